@@ -25,25 +25,27 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Continues a file in place that grew in place on its own node, so that programs which follow the file read each line
-/// once. Owned by the control loop.
+/// Appends to a file in the folder if programs only appended to it on its original node. Replacing the file would
+/// make a program such as `tail -F` read all lines again. Only the control loop uses this class.
 ///
-/// The scan on that node marks the change as grown, and the catalog's `Provenance` keeps the revision since which the
-/// file has only grown. If that is no later than the revision here, the plan marks its `Step.Replace` as grown, and
-/// [Materializer] tries this class first. Where it cannot append, the file is replaced as usual.
+/// The scan on the original node marks the change as grown, and the catalog's `Provenance` stores the revision
+/// since which the file has only grown. If this folder has that revision or a later one, the plan marks its
+/// `Step.Replace` as grown, and [Materializer] tries this class first. If appending is not possible, the file is
+/// replaced as usual.
 ///
-/// A lease is taken only for a moment, to detect writers: held longer, it would make their `open` fail. This node
-/// writes with O_APPEND, so it never overwrites their bytes. Nor do they overwrite its bytes unseen: see
-/// [Writer#isOvertaken].
+/// A lease is taken only briefly to detect writers, because holding it longer would make their `open` calls fail.
+/// This node writes with O_APPEND, so it never overwrites the bytes of another program. If a program overwrites
+/// the bytes that this node has appended, that is detected as a conflict: see [Writer#isOvertaken].
 ///
-/// @param leased owners of files for which the kernel has granted a lease
+/// @param leased the file owners (per device) for whose files the kernel has granted a lease before
 record Appends(FolderIndex index, Observation observation, ContentStore contents, Set<Owner> leased) {
     record Owner(long device, int user) {}
 
-    /// An empty file may be a placeholder. It only gets as many bytes as readers see at once: one page.
+    /// The maximum number of bytes to append to an empty file. An empty file may be a placeholder, so it only
+    /// gets as many bytes as become visible atomically, which is one page.
     private static final int FIRST_BYTES_MAX = 4096;
 
-    /// Appends the next part of a revision.
+    /// Appends the next part of a revision to the file.
     ///
     /// @return null if the file has to be replaced instead
     @Nullable
@@ -65,7 +67,7 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
             }
             file = at.root().openAppend(at.path());
         } catch (IOException refused) {
-            // For example a read-only file, or a program that is running.
+            // Appending fails, for example, if the file is read-only or is a running executable.
             return null;
         }
         IndexRecord after;
@@ -75,7 +77,9 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         return after != null && record(after, at) ? new StepResult.Done() : new StepResult.Changed(at.path());
     }
 
-    /// Other names of the file must not change, and a set-user-ID program must not get bytes from elsewhere.
+    /// Returns whether the file may be changed in place. It must have no other hard links, because they would
+    /// change too. Its mode and owner must stay the same, so that a set-user-ID program never gets bytes from
+    /// another source.
     private static boolean mayAppend(Item item, IndexRecord record, Entry by) {
         return !record.revision().equals(Revision.NONE)
                 && item.stamp().links() == 1
@@ -83,8 +87,9 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
                 && at(item.attributes(), by.attributes().mtimeNanos()).equals(by.attributes());
     }
 
-    /// False if the kernel grants no leases, and if a program here is in the middle of writing: it wrote last,
-    /// which leaves mtime and ctime equal, and has the file open.
+    /// Returns false if appending is unsafe, because the kernel grants no leases or a local program is in the
+    /// middle of writing. A program counts as writing if it has the file open and made the last write, which
+    /// leaves mtime and ctime equal.
     private boolean areWritersKnown(IndexRecord record, Location at) throws IOException {
         Owner owner = new Owner(record.stamp().device(), record.stamp().owner());
         boolean isWrittenHere = record.stamp().mtimeNanos() == record.stamp().ctimeNanos();
@@ -99,7 +104,8 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         }
     }
 
-    /// Also copies the shorter content to the history.
+    /// Returns the bytes that `to` adds to `from`, or null if they are not available. Also copies the shorter
+    /// content to the history.
     private GrowingCopies.@Nullable Tail smallTail(Content.File from, Content.File to) throws IOException {
         try (OpenContent open = contents.open(to.digest())) {
             Bytes bytes = open == null || !open.beginsWith(from) ? null : open.first(to.sizeBytes());
@@ -111,7 +117,7 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         }
     }
 
-    /// @return the next record; null if a program has changed the file
+    /// Appends the bytes, and returns the new index record, or null if a program has changed the file.
     private @Nullable IndexRecord append(
             FileHandle file, Item item, IndexRecord base, Entry by, GrowingCopies.Tail tail) throws IOException {
         Content.File reached = tail.reached();
@@ -134,11 +140,13 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
                         && !FileDigests.of(file, reached.sizeBytes()).equals(reached.digest()))) {
             return null;
         }
-        // A program may have overwritten bytes in between: the events of this write have the file read again.
+        // A program may have overwritten bytes during the append. The record is therefore marked as not settled,
+        // so that the events of this write cause the file to be read again.
         return after.seen(now, false);
     }
 
-    /// A program that opens the file from now on reads the appended bytes.
+    /// Writes the index record after an append. The record notes whether a program has the file open, because
+    /// only a program that opens the file later is certain to read the appended bytes.
     ///
     /// @return false if a program has changed the file
     private boolean record(IndexRecord after, Location at) throws IOException {
@@ -155,8 +163,11 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         return true;
     }
 
-    /// After a kill, a full disk, or a write by a program. A beginning of the intended content is no edit, and the next
-    /// plan completes it; a file that continues the intended content is an edit of that revision.
+    /// Updates the index after an append was interrupted by a kill, a full disk or a write by another program.
+    ///
+    /// If the file contains a prefix of the intended content, the new bytes are not a user's edit, and the next
+    /// plan completes the append. If the file contains the whole intended content followed by more bytes, those
+    /// bytes are an edit of the intended revision.
     StepResult resume(Item item, Optional<Entry> current, Location at) throws IOException {
         IndexRecord record = index.record(item.inode());
         boolean isOpen = ReadLease.isOpen(at, item.content());

@@ -27,18 +27,22 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Files that were taken out of the folder, and may have a program's bytes or get some. A large one may have been
-/// edited in the moment of its exchange, which only reading it shows. Without a lease, a program may still have it
-/// open.
+/// Watches files that were replaced or removed, but may still contain or receive a program's changes. This can
+/// happen in two ways. A large file may have been edited at the moment of its exchange, which only reading the
+/// whole file reveals. And if the kernel refused a lease, a program may still have the file open for writing.
 ///
-/// Such a file is in the history at once, but keeps its staged name until it is proved or a minute has passed. If it
-/// differs, it returns to the folder and becomes a conflict copy. After a kill the next start finds it by that name.
-/// Owned by the control loop.
+/// Such a file is added to the history immediately, but also keeps its name in the staging directory until it is
+/// known to be unchanged or a minute has passed. If the file turns out to have changed, it is returned to the
+/// folder and becomes a conflict copy. After a kill, the next start finds the file by its name in the staging
+/// directory.
+///
+/// Only the control loop uses this class.
 public final class DoubtfulFiles {
     private static final long WATCHED_NANOS = Duration.ofMinutes(1).toNanos();
     private static final long EVERY_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /// Beyond this, the oldest are watched for less than a minute.
+    /// The maximum number of watched files. If there are more, the oldest files are watched for less than a
+    /// minute.
     private static final int WATCHED_MAX = 10_000;
 
     private static final int READS_MAX = 4;
@@ -52,24 +56,28 @@ public final class DoubtfulFiles {
     private final Consumer<RelativePath> compare;
     private final Deque<Watched> unread = new ArrayDeque<>();
     private final Deque<Watched> watched = new ArrayDeque<>();
-    /// Files that were found changed, until they are read.
+    /// The files whose stat data has changed, each with a future that completes when the file has been read
+    /// again.
     private final Map<Displaced, CompletableFuture<Void>> awaited = new HashMap<>();
     private int reads;
     private long nextNanos;
 
-    /// A file outside the folder.
+    /// A file that was moved out of the folder.
     ///
-    /// @param content that it had in the folder
-    /// @param path    that it had there
+    /// @param content the content that the file had in the folder
+    /// @param path the path that the file had in the folder
     public record Displaced(Location file, Content.File content, EntryId entry, RelativePath path) {}
 
-    /// @param stamp          with which it had the content
-    /// @param isHistory      whether the history has the content
-    /// @param isLeaseRefused whether the system has refused a lease on it
+    /// A displaced file that is being watched for late writes.
+    ///
+    /// @param stamp the stat data with which the file was last believed to have its expected content
+    /// @param isHistory whether the content is already in the history
+    /// @param isLeaseRefused whether the kernel has refused a lease on the file
     private record Watched(
             Displaced displaced, Stamp stamp, boolean isHistory, boolean isLeaseRefused, long untilNanos) {}
 
-    /// @param compare receives the paths of files that have returned
+    /// @param compare is called with the path of each file that was returned to the folder, so that the file is
+    ///     scanned
     public DoubtfulFiles(
             TakenOut takenOut,
             FolderIndex index,
@@ -95,7 +103,8 @@ public final class DoubtfulFiles {
         readNext();
     }
 
-    /// Keeps a file that the last run took out of the folder, and that has its content still.
+    /// Handles a file that the previous run of the node moved out of the folder, and that still has its expected
+    /// content.
     public void addLeftover(Displaced displaced, Stamp stamp) throws IOException {
         boolean isClosed;
         try (ReadLease lease = new ReadLease(displaced.file(), displaced.content())) {
@@ -108,7 +117,7 @@ public final class DoubtfulFiles {
         }
     }
 
-    /// Compares the watched files if it is time.
+    /// Checks the watched files for changes if the next check is due.
     public void step() {
         if (restNanos() == 0) {
             nextNanos = clock.getAsLong() + EVERY_NANOS;
@@ -118,9 +127,9 @@ public final class DoubtfulFiles {
         }
     }
 
-    /// Compares the watched files now.
+    /// Checks the watched files for changes immediately.
     ///
-    /// @return completes once those that programs have written to are back in the folder
+    /// @return a future that completes when all files that programs have written to are back in the folder
     public CompletableFuture<Void> returnWritten() {
         for (int left = watched.size(); left > 0; left--) {
             Watched one = watched.removeFirst();
@@ -135,7 +144,7 @@ public final class DoubtfulFiles {
         return CompletableFuture.allOf(awaited.values().toArray(CompletableFuture<?>[]::new));
     }
 
-    /// @return nanoseconds until [#step] has work, [Long#MAX_VALUE] if no file is watched
+    /// Returns the nanoseconds until [#step] has work to do, or [Long#MAX_VALUE] if no file is watched.
     public long restNanos() {
         return watched.isEmpty() ? Long.MAX_VALUE : Math.clamp(nextNanos - clock.getAsLong(), 0, EVERY_NANOS);
     }
@@ -153,9 +162,9 @@ public final class DoubtfulFiles {
         }
     }
 
-    /// Any thread.
+    /// Verifies the content of a displaced file. Runs in a worker thread.
     ///
-    /// @return the next step, for the control loop
+    /// @return the follow-up action, which the control loop has to run
     private Runnable read(Watched one) {
         Displaced displaced = one.displaced();
         try (FileHandle file = displaced.file().root().openRead(displaced.file().path())) {
@@ -173,7 +182,7 @@ public final class DoubtfulFiles {
                 }
             };
         } catch (IOException failed) {
-            // A write during the copy is no failure.
+            // If the read failed because a program wrote to the file, the next check handles the change.
             return isUnchangedOrUnreadable(one) ? () -> warn(displaced, failed) : () -> watched.addLast(one);
         }
     }
@@ -190,11 +199,13 @@ public final class DoubtfulFiles {
         }
     }
 
-    /// Removes the staged name if the file is unchanged, and no program is expected to write to it any more.
+    /// Checks one file. If the file is unchanged and no program is expected to write to it any more, removes its
+    /// name from the staging directory.
     private void compare(Watched one, boolean isLast) {
         Displaced displaced = one.displaced();
         boolean isOver = isLast || clock.getAsLong() - one.untilNanos() >= 0;
-        // In place of a lease the open files of all processes are read, which is too slow for every look.
+        // If leases are refused, the fallback inspects the open files of all processes. That is too slow for
+        // every check, so it is done only at the end.
         boolean asks = isOver || !one.isLeaseRefused();
         try (ReadLease lease = asks ? new ReadLease(displaced.file(), displaced.content()) : null) {
             if (!isUnchanged(displaced, one.stamp())) {
@@ -219,7 +230,8 @@ public final class DoubtfulFiles {
         return now != null && now.isUnchangedSince(before);
     }
 
-    /// Beside the entry's file it is recorded as an edit of no revision; if the entry is deleted, it is a new file.
+    /// Returns a changed file to the folder. If its entry still exists, the file is put next to the entry's file
+    /// and recorded without a base revision, so that it becomes a conflict copy. Otherwise it becomes a new file.
     private void giveBack(Displaced displaced, Stamp stamp) {
         try {
             takenOut.contents().files().unlinkUnverified(displaced.content().digest(), stamp);
@@ -240,7 +252,8 @@ public final class DoubtfulFiles {
         if (to == null || stamp == null) {
             return false;
         }
-        // The other file's stamp, so that the next scan reads this one.
+        // The record gets the stamp of the entry's main file, so that the next scan finds a mismatch and reads
+        // this file.
         IndexRecord late = new IndexRecord(
                 main.id(),
                 Inode.of(stamp, aside),
@@ -267,6 +280,6 @@ public final class DoubtfulFiles {
         log.atWarn()
                 .addKeyValue("path", displaced.path())
                 .addKeyValue("cause", cause.toString())
-                .log("a replaced file cannot be compared; the next start tries again");
+                .log("cannot check a replaced file for late writes; the node retries at its next start");
     }
 }

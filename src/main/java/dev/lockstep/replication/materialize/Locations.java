@@ -12,15 +12,15 @@ import dev.lockstep.replication.reconcile.Disk;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the path of a [DiskName].
+/// Resolves a [DiskName] to its current path in the folder.
 public record Locations(Disk disk, FolderRoot folder) {
-    /// @return null if a directory above is missing
+    /// Returns the location of the name, or null if a directory above it is missing.
     public @Nullable Location of(DiskName diskName) {
         RelativePath path = path(diskName);
         return path == null ? null : new Location(folder, path, true);
     }
 
-    /// Why nothing can be changed at a disk name now; null if it can.
+    /// Returns the reason why nothing can be written under this name at present, or null if writing is possible.
     public @Nullable String obstacle(DiskName diskName) {
         boolean isReserved = FolderRoot.RESERVED.contains(diskName.name());
         RelativePath path = isReserved || folder.disks().reason() != null ? path(diskName) : null;
@@ -28,11 +28,11 @@ public record Locations(Disk disk, FolderRoot folder) {
             return null;
         }
         return isReserved && folder.disks().isReserved(folder, path)
-                ? "the name is reserved for Lockstep at the top of a disk"
+                ? "this name is reserved for Lockstep in the top directory of a disk"
                 : folder.disks().reason(path);
     }
 
-    /// @return null if a directory above is missing
+    /// Returns the path of the name, or null if a directory above it is missing.
     public @Nullable RelativePath path(DiskName diskName) {
         return disk.path(diskName);
     }
@@ -41,7 +41,7 @@ public record Locations(Disk disk, FolderRoot folder) {
         StepResult run(Location at) throws IOException;
     }
 
-    /// Runs a step at a disk name, and turns a failure into its result.
+    /// Runs an action at the location of a name, and converts an I/O error into a [StepResult].
     StepResult act(DiskName diskName, Action action) {
         Location at = of(diskName);
         if (at == null) {
@@ -65,7 +65,7 @@ public record Locations(Disk disk, FolderRoot folder) {
         }
     }
 
-    /// Whether a directory holds only files that are never replicated, such as sockets.
+    /// Returns whether a directory contains only special files, such as sockets, which are never replicated.
     static boolean holdsUnsupportedOnly(Location directory) throws IOException {
         for (DirectoryItem item : directory.root().list(directory.path())) {
             Stamp stamp =

@@ -25,20 +25,25 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the steps that change the folder. Each step compares the file with its observation, records its intent in the
-/// index, and only then changes the file. A file is replaced atomically:
+/// Runs the steps that change the folder. Each step first checks that the file is still as the scan observed it,
+/// then records its intent in the folder index, and only then changes the file.
 ///
-/// 1. [Staging] writes the whole revision, with its attributes, on the same disk.
-/// 2. The two files are exchanged by renameat2(2). On a file system without it, the name is briefly missing.
-/// 3. The displaced file is checked under a [ReadLease]. If a program has changed it or has it open for writing, the
-///    exchange is undone. An open file is tried again with a backoff of up to 2 s, until it is closed.
-/// 4. It becomes history. If it is larger than 1 MiB or got no lease, [DoubtfulFiles] checks it for late writes.
+/// A file is replaced atomically, in four stages:
 ///
-/// [NewEntries], [Moves] and [Removals] run the other steps; [Appends] continues a grown file in place. Placed files
-/// are durable at the next sync point. Owned by the control loop.
+/// 1. [Staging] writes the whole new revision, with its attributes, to the same file system.
+/// 2. The new and the old file are exchanged by renameat2(2). On a file system that lacks this call, the name is
+///    missing for a moment.
+/// 3. The old file is checked under a [ReadLease]. If a program has changed it or has it open for writing, the
+///    exchange is reverted. The step is then retried, with a backoff of up to 2 s, until the file is closed.
+/// 4. The old file is moved to the history. If it is larger than 1 MiB or the lease was refused, [DoubtfulFiles]
+///    checks it for late writes.
+///
+/// [NewEntries], [Moves] and [Removals] run the other steps, and [Appends] appends to a file that has only grown.
+/// Placed files become durable at the next sync point. Only the control loop uses this class.
 public final class Materializer {
     private static final int UNDONE_FILES_MAX = 1000;
-    /// After so many undone exchanges a file is leased before the next one, not only after it.
+    /// After this many reverted exchanges, a file is checked for writers before the next exchange as well as
+    /// after it.
     private static final int UNDONE_EXCHANGES_MAX = 3;
 
     private final FolderIndex index;
@@ -52,10 +57,10 @@ public final class Materializer {
     private final Moves moves;
     private final NewEntries created;
     private final Removals removals;
-    /// How often a file was exchanged and put back, because a program had it open for writing.
+    /// For each file, how often its exchange was reverted because a program had the file open for writing.
     private final Map<Inode, Integer> undoneExchanges = new HashMap<>();
 
-    /// Whether a directory holds only ignored files.
+    /// Tells whether a directory contains only ignored files.
     @FunctionalInterface
     public interface IgnoredContents {
         boolean isHeldBy(RelativePath directory) throws IOException;
@@ -82,7 +87,7 @@ public final class Materializer {
         this.moves = new Moves(index, observation, locations, staging, created::place);
     }
 
-    /// Changes an existing file.
+    /// Runs a step that changes an existing file or directory.
     public StepResult run(Step.OnItem step) {
         StepResult result = locations.act(step.item().diskName(), at -> switch (step) {
             case Step.Replace(Item item, Entry by, boolean isGrown) -> replace(item, by, isGrown, at);
@@ -115,7 +120,7 @@ public final class Materializer {
         return created;
     }
 
-    /// Compares inode, kind, size and mtime, but not the ctime, which a rename changes.
+    /// Returns whether inode, kind, size and mtime are equal. The ctime is ignored, because a rename changes it.
     static boolean isSame(Stamp now, Stamp before) {
         boolean isDirectory = before.kind() == Kind.DIRECTORY;
         return now.isSameInode(before)
@@ -130,8 +135,8 @@ public final class Materializer {
 
     // --- existing files ---
 
-    /// Exchanges the files first and checks the old one afterwards: a lease on a file under its own name makes
-    /// programs fail that open it.
+    /// Replaces a file with another revision. The files are exchanged first and the old file is checked
+    /// afterwards, because a lease on a file that still has its name can make `open` fail in other programs.
     private StepResult replace(Item item, Entry by, boolean isGrown, Location at) throws IOException {
         IndexRecord before = index.record(item.inode());
         Stamp now = at.root().stat(at.path());
@@ -187,7 +192,7 @@ public final class Materializer {
         created.placed(record, at.root().stat(at.path()));
         FailPoint.PLACING_RECORDED.pass();
         NewEntries.announce(at, staged.stamp());
-        // For programs that watch the file itself, not its directory.
+        // This event is for programs that watch the old inode instead of its directory.
         NewEntries.announce(out, displaced);
         if (item.content().equals(by.content())) {
             out.root().unlink(out.path());
@@ -206,8 +211,11 @@ public final class Materializer {
         return new StepResult.Busy(at.path());
     }
 
-    /// The displaced file was edited or is open, so exchange the two again. If that displaces a third file, a
-    /// program has replaced ours: then exchange once more, and give the older file a new name.
+    /// Reverts an exchange, because the old file was edited or is open for writing.
+    ///
+    /// If the reverse exchange takes a third file out of the folder, a program has replaced this node's file in
+    /// the meantime. The files are then exchanged once more, so that the newest file keeps the name, and the old
+    /// file is returned to the folder under a new name.
     private void undo(IndexRecord before, IndexRecord placed, Staging.Staged staged, Location at) throws IOException {
         Location from = staged.at();
         boolean isUndone = false;
@@ -220,16 +228,17 @@ public final class Materializer {
             Stamp out = from.root().stat(from.path());
             isUndone = out != null && out.isSameInode(staged.stamp());
         }
-        // While our file is still staged: after a kill, its record alone would look like a deletion by a user.
+        // Restore the index while the new file is still in the staging directory. After a kill, a record without
+        // its file would look like a deletion by a user.
         index.removeLater(placed.inode());
         index.put(before);
-        // A program may have opened our file while it had the name.
+        // A program may have opened the new file during the moment in which that file was in the folder.
         Stamp ours = isUndone ? from.root().stat(from.path()) : null;
         ReadLease.State state = ours != null && isSame(ours, staged.stamp())
                 ? ReadLease.stateOf(from, placed.content())
                 : ReadLease.State.CHANGED;
         switch (state) {
-            // A received content may be one of the copies that made its commit durable.
+            // Keep the staged content, because it may be one of the copies that made its commit durable.
             case AS_EXPECTED, UNREAD -> staging.giveBack(placed.content(), staged);
             case DOUBTFUL -> from.root().unlink(from.path());
             case OPEN, CHANGED -> takenOut.giveBack(from, at.path());
@@ -256,7 +265,8 @@ public final class Materializer {
                 && after.isSameInode(now)
                 && !after.isAllowedAs(given)
                 && after.isAllowedAs(given.allowing(now))) {
-            // A program has set the old permissions again, or the file system cannot store the new ones.
+            // Either a program has restored the old permissions, or the file system cannot store the new ones.
+            // Try once more.
             owners.give(wanted, after, Owners.like(to, now, at), at.root().rights(at.path(), after));
             after = at.root().statWithLists(at.path());
         }
@@ -269,8 +279,9 @@ public final class Materializer {
         return new StepResult.Done();
     }
 
-    /// Whether a program changed the file while its attributes were set. Permissions that kept their old value do
-    /// not count: the file system may be unable to store the new one.
+    /// Returns whether a program changed the file while this node was setting its attributes. Permissions that
+    /// kept their old value do not count as a change, because the file system may be unable to store the new
+    /// value.
     private static boolean isChangedMeanwhile(Attributes wanted, Stamp before, Stamp given, Stamp after) {
         boolean isTime = after.attributes().mtimeNanos() == wanted.mtimeNanos();
         boolean isAllowed = after.isAllowedAs(given) || after.isAllowedAs(given.allowing(before));

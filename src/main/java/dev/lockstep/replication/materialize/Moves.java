@@ -22,15 +22,18 @@ import dev.lockstep.replication.scan.observed.Observation;
 import java.io.IOException;
 import java.util.function.Function;
 
-/// Runs the steps that give files and directories other names. Owned by the control loop. The way of a rename:
+/// Runs the steps that rename files and directories. Only the control loop uses this class.
 ///
-/// 1. A file is identified by its inode, so `Reconciler` takes a known inode under another name for a move. A file
-///    that is renamed over another one is an edit of that one instead (`SavedOver`).
-/// 2. `ProposalSteps` proposes the move once all earlier proposals are decided. It names the entry by its id and has
-///    no content, so a directory moves by one change, and a concurrent edit follows. `Rules` decide conflicts.
-/// 3. On the other nodes, `Arrangement` orders the renames so that each name is free or exchanged.
+/// A rename is replicated in three stages:
 ///
-/// @param place creates an entry on another disk
+/// 1. Files are identified by their inodes, so `Reconciler` treats a known inode under a new name as a move. A
+///    file that is renamed over another file is treated as an edit of that other file instead (see `SavedOver`).
+/// 2. `ProposalSteps` proposes the move once all earlier proposals are decided. The move refers to the entry by
+///    its id and contains no content. A whole directory therefore moves with one change, and a concurrent edit
+///    applies to the moved file. The catalog's `Rules` resolve conflicts.
+/// 3. On the other nodes, `Arrangement` orders the renames so that each target name is either free or exchanged.
+///
+/// @param place creates the file of an entry; used when an entry moves to another file system
 record Moves(
         FolderIndex index,
         Observation observation,
@@ -75,8 +78,8 @@ record Moves(
         return new StepResult.Done();
     }
 
-    /// Moves an entry to another disk, which no rename can do: creates a new file there, and makes the old one a
-    /// spare, which the next plan removes.
+    /// Moves an entry to another file system, which rename(2) cannot do. Creates a new file at the target, and
+    /// marks the old file as a spare, so that the next plan removes it.
     private StepResult copy(Item item, IndexRecord old, DiskName to, Location at, Location target) throws IOException {
         if (ReadLease.isOpen(at, item.content())) {
             return new StepResult.Busy(at.path());
@@ -103,14 +106,15 @@ record Moves(
         return result;
     }
 
-    /// Two directories seem to have the same path: one of them is a stale record after a power loss.
+    /// Handles two directories that seem to have the same path. One of them is a stale index record that was left
+    /// by a power loss, and is marked as missing.
     private StepResult missDirectory(DiskName one, DiskName other, Location at) {
         missIfGone(one.directory());
         missIfGone(other.directory());
         return changed(at);
     }
 
-    /// Whether the item is still at its path. Its content may have changed: that does not prevent a rename.
+    /// Returns whether the item's inode is still at its path. A changed content does not matter for a rename.
     static boolean isThere(Item item, Location at) throws IOException {
         Stamp now = at.root().stat(at.path());
         return now != null
@@ -118,8 +122,8 @@ record Moves(
                 && now.kind() == item.stamp().kind();
     }
 
-    /// Keeps the old stamp in the record, so that the next scan compares the content: a program may have written
-    /// to the file before the rename.
+    /// Records a completed rename. The record keeps its old stamp, so that the next scan reads the file, because
+    /// a program may have written to the file just before the rename.
     private void moved(IndexRecord base, DiskName to) {
         Inode inode = base.inode().movedTo(to);
         if (!inode.equals(base.inode())) {
@@ -160,14 +164,16 @@ record Moves(
             throw refused;
         }
         FailPoint.PLACING_MOVED.pass();
-        // The last event under the second name is MOVED_FROM, although a file is there.
+        // The last inotify event for the target name is MOVED_FROM, although a file has that name. Cause another
+        // event, so that programs that watch the folder notice the file.
         target.root().announce(target.path());
         moved(one, other.diskName());
         moved(two, item.diskName());
         return new StepResult.Done();
     }
 
-    /// After a step that did nothing: marks the file as missing if it is not where it was observed.
+    /// Marks the file as missing if it is no longer where the scan observed it. Called after a step that could
+    /// not run.
     void missIfGone(Inode file) {
         Item item = observation.item(file);
         Location at = item == null ? null : locations.of(item.diskName());
@@ -180,7 +186,7 @@ record Moves(
                 observation.miss(file);
             }
         } catch (IOException unreadable) {
-            // The next scan reports it.
+            // The next scan reports the error.
         }
     }
 }

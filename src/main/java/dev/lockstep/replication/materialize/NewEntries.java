@@ -31,11 +31,13 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Creates files, symlinks and directories under free names, in batches. The files of a batch are staged, one write
-/// records them all in the index, and then they are renamed in their order. Each directory is read once for a batch.
-/// Owned by the control loop.
+/// Creates files, symlinks and directories under free names. Only the control loop uses this class.
+///
+/// Files and symlinks are created in batches. All files of a batch are staged, a single write records them in the
+/// folder index, and then they are renamed into the folder in order. The stat data of each parent directory is
+/// read only once per batch.
 public final class NewEntries {
-    /// Bounds the open files.
+    /// The maximum size of a batch, which limits the number of open file descriptors.
     private static final int BATCH_MAX = 256;
 
     private final FolderIndex index;
@@ -64,7 +66,7 @@ public final class NewEntries {
         this.ignored = ignored;
     }
 
-    /// Creates one entry. No batch may be under way.
+    /// Creates one entry immediately. Must not be called while a batch is in progress.
     public StepResult place(Step.Create step) {
         if (step.entry().content().isDirectory()) {
             return locations.act(step.to(), at -> makeDirectory(step.entry(), step.to(), at));
@@ -74,9 +76,9 @@ public final class NewEntries {
         return results.getLast();
     }
 
-    /// Adds a file or symlink to the batch.
+    /// Stages a file or symlink and adds it to the current batch.
     ///
-    /// @return [StepResult.Done] if [#reveal] has its result
+    /// @return [StepResult.Done] if the file was added; [#reveal] then reports the final result
     public StepResult stage(Step.Create step) {
         return locations.act(step.to(), at -> stage(step, at));
     }
@@ -85,7 +87,7 @@ public final class NewEntries {
         return staged.size() >= BATCH_MAX;
     }
 
-    /// Gives the files of the batch their names, and ends it.
+    /// Renames the staged files into the folder, reports the result of each, and ends the batch.
     public void reveal(BiConsumer<Step.Create, StepResult> ended) {
         List<NewFile> batch = List.copyOf(staged);
         staged.clear();
@@ -96,7 +98,8 @@ public final class NewEntries {
         batch.forEach(one -> ended.accept(one.step(), Locations.act(one.at(), _ -> reveal(one))));
     }
 
-    /// Only a content that is costly to stage is worth asking whether its name is free: the rename finds out, too.
+    /// Stages one file. Checks in advance that the name is free only if the content is expensive to stage,
+    /// because the rename detects a taken name anyway.
     private StepResult stage(Step.Create step, Location at) throws IOException {
         Entry entry = step.entry();
         if (entry.content().inlineBytes() == 0 && at.root().stat(at.path()) != null) {
@@ -109,7 +112,7 @@ public final class NewEntries {
         }
         Staging.Staged file = staging.stage(entry, at, null, Revision.NONE, directory);
         if (file == null) {
-            // A file that the scan has not reached yet may have the content: then nothing has to be fetched.
+            // If an unscanned file has the name, it may already have this content, so scan it before fetching.
             return entry.content().inlineBytes() > 0 && at.root().stat(at.path()) != null
                     ? changed(at)
                     : missing(entry, at);
@@ -132,7 +135,7 @@ public final class NewEntries {
         return placed(one.record(), at.root().stat(at.path()));
     }
 
-    /// @return see [Renames#toFree]
+    /// Renames a staged file into the folder, and returns the result of [Renames#toFree].
     private boolean rename(NewFile one) throws IOException {
         try {
             return Renames.toFree(one.file().at(), one.at());
@@ -143,7 +146,7 @@ public final class NewEntries {
         }
     }
 
-    /// Gives programs that watch the folder the event of a saved file.
+    /// Causes the inotify event of a saved file, for programs that watch the folder.
     static void announce(Location at, Stamp stamp) throws IOException {
         if (stamp.kind() == Kind.FILE) {
             at.root().announce(at.path());
@@ -171,7 +174,7 @@ public final class NewEntries {
         try {
             at.root().mkdir(at.path(), permissions);
         } catch (FolderException refused) {
-            // A directory that holds only ignored files becomes the entry.
+            // If a directory with only ignored files already has this name, it is used for the entry.
             if (refused.errno() != Errno.EXISTS || !ignored.isHeldBy(at.path())) {
                 throw refused;
             }
@@ -179,7 +182,7 @@ public final class NewEntries {
         }
         FailPoint.PLACING_DIRECTORY.pass();
         Stamp made = at.root().statWithLists(at.path());
-        // A user may have changed it already, or renamed another directory over it.
+        // A user may already have changed the new directory, or renamed another directory over it.
         if (made == null
                 || made.kind() != Kind.DIRECTORY
                 || (made.mode() & Attributes.MODE_MASK) != permissions
@@ -217,8 +220,8 @@ public final class NewEntries {
                 !(entry.content() instanceof Content.File));
     }
 
-    /// Records the new ctime after the rename. If size, mtime, owner or permissions have changed too, a program
-    /// did that: then the record keeps the old stamp, and the next scan finds the difference.
+    /// Records the ctime that the rename has given the file. If size, mtime, owner or permissions differ too, a
+    /// program has changed the file. The record then keeps the old stamp, so that the next scan finds the change.
     StepResult placed(IndexRecord record, @Nullable Stamp now) {
         owners.compare(record.attributes(), record.stamp(), record.diskName().name());
         if (now != null && Materializer.isSame(now, record.stamp()) && now.isAllowedAs(record.stamp())) {

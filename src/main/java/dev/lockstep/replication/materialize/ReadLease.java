@@ -10,10 +10,12 @@ import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// A read lease on a file. Until it is closed, a program that opens the file for writing is blocked, or gets
-/// EAGAIN if it opens without blocking. So take a lease on a file under its own name only if the file is about to
-/// be moved or removed, or was open before. Where the system refuses leases, open files may go unnoticed: see
-/// [DoubtfulFiles].
+/// A read lease on a file (see F_SETLEASE in fcntl(2)), which detects programs that have the file open for
+/// writing.
+///
+/// While the lease is held, a program that opens the file for writing is blocked, or gets EAGAIN if it uses
+/// O_NONBLOCK. Therefore, lease a file that is still in the folder only if it is about to be moved or removed, or
+/// if it was found open before. If the kernel refuses leases, an open file may go unnoticed: see [DoubtfulFiles].
 final class ReadLease implements AutoCloseable {
     private final Content content;
     private final @Nullable FileHandle file;
@@ -24,7 +26,7 @@ final class ReadLease implements AutoCloseable {
         this(at, content, false);
     }
 
-    /// @param isFound whether a regular file was found there a moment ago
+    /// @param isFound whether the caller has just found a regular file at this location
     ReadLease(Location at, Content content, boolean isFound) throws IOException {
         this.content = content;
         file = !(content instanceof Content.File)
@@ -33,14 +35,16 @@ final class ReadLease implements AutoCloseable {
         isBusy = file != null && !tryLease(file);
     }
 
-    /// The state of a file that was taken out of the folder.
+    /// The state of a file that was moved out of the folder.
     enum State {
         AS_EXPECTED,
-        /// No program has it open for writing, but it is too large to be read at once: see [DoubtfulFiles].
+        /// No program has the file open for writing, but it is too large to verify immediately. [DoubtfulFiles]
+        /// verifies it in the background.
         UNREAD,
-        /// It seems as expected, but there is no lease: see [DoubtfulFiles].
+        /// The file seems unchanged, but the kernel refused the lease. [DoubtfulFiles] watches it for late
+        /// writes.
         DOUBTFUL,
-        /// A program has it open for writing.
+        /// A program has the file open for writing.
         OPEN,
         CHANGED;
 
@@ -49,7 +53,9 @@ final class ReadLease implements AutoCloseable {
         }
     }
 
-    /// @param at outside the folder, where no program opens the file by its name
+    /// Checks whether a file that was moved out of the folder has changed or is still open for writing.
+    ///
+    /// @param at a location outside the folder, where no program opens the file by name
     static State stateOf(Location at, Content content) throws IOException {
         try (ReadLease lease = new ReadLease(at, content)) {
             if (lease.isBusy) {
@@ -86,8 +92,8 @@ final class ReadLease implements AutoCloseable {
         }
     }
 
-    /// Makes later writes through a memory mapping change the stamp. For a large file this takes too long and is
-    /// only begun: some of its pages may need another attempt.
+    /// Ensures that later writes through a memory mapping change the stat data. For a large file this would take
+    /// too long, so writeback is only started, and some pages may need another attempt.
     private static void exposeMappedWrites(FileHandle file) throws FolderException {
         long sizeBytes = file.stamp().sizeBytes();
         if (sizeBytes > Staging.PROMPT_BYTES_MAX) {
@@ -97,12 +103,12 @@ final class ReadLease implements AutoCloseable {
         }
     }
 
-    /// Whether a program has the file open for writing.
+    /// Returns whether a program has the file open for writing.
     boolean isBusy() {
         return isBusy;
     }
 
-    /// False if the system has refused the lease: a program may have the file open unnoticed.
+    /// Returns false if the kernel has refused the lease, so that a program may have the file open unnoticed.
     boolean isCertain() {
         return isBusy || file == null || file.isLeased();
     }
@@ -111,13 +117,14 @@ final class ReadLease implements AutoCloseable {
         return content instanceof Content.File file && file.sizeBytes() > Staging.PROMPT_BYTES_MAX;
     }
 
-    /// Whether a program is blocked while opening the file for writing.
+    /// Returns whether the lease is blocking a program that is trying to open the file for writing.
     boolean hasBlockedWriter() throws IOException {
         return file != null && file.isAwaited();
     }
 
-    /// Whether a small file has the expected content; larger ones are not read. An unchanged stamp is not enough:
-    /// a program may have written to the file and restored its mtime.
+    /// Returns whether a small file has the expected content. Larger files are not read, and count as unchanged.
+    /// Comparing the stat data is not enough, because a program may have written to the file and restored its
+    /// mtime.
     private boolean isAsExpected() {
         if (file == null || !(content instanceof Content.File expected) || isLarge(content)) {
             return true;
@@ -126,7 +133,7 @@ final class ReadLease implements AutoCloseable {
             return file.stamp().sizeBytes() == expected.sizeBytes()
                     && FileDigests.of(file, expected.sizeBytes()).equals(expected.digest());
         } catch (IOException unreadable) {
-            // The disk fails; that is no change by a program.
+            // A read error is a disk fault, and does not mean that a program has changed the file.
             return true;
         }
     }

@@ -26,10 +26,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Takes deleted entries out of the folder, and files into the history. A file leaves under a lease, and only if it is
-/// as it was observed. Owned by the control loop.
+/// Removes deleted entries from the folder, and moves their files to the history. A file is removed under a
+/// lease, and only if it is still as the scan observed it. Only the control loop uses this class.
 public final class Removals {
-    /// Records of removed files that a kill may leave: too few for the next start to take them for a lost folder.
+    /// The index is written after this many removals. A kill therefore leaves so few records without a file that
+    /// the next start does not mistake them for a mass deletion.
     private static final int UNWRITTEN_MAX = 64;
 
     private final FolderIndex index;
@@ -66,7 +67,10 @@ public final class Removals {
         return removeFile(item, at, at.path());
     }
 
-    /// @param path that the file has in the folder, or had before its directory left
+    /// Removes one file, unless a program has changed it or has it open for writing.
+    ///
+    /// @param path the path that the file has in the folder, or had before its directory was moved out of the
+    ///     folder
     private StepResult removeFile(Item item, Location at, RelativePath path) throws IOException {
         IndexRecord record = index.record(item.inode());
         if (record == null) {
@@ -113,7 +117,7 @@ public final class Removals {
         observation.settle(record.inode());
     }
 
-    /// Moves the recorded file, which was taken from `path` to `out`, into the history.
+    /// Moves a file to the history after it was renamed from `path` in the folder to `out`.
     void keep(IndexRecord record, RelativePath path, Location out, Stamp stamp, boolean isCertain) throws IOException {
         if (!isCertain && record.content() instanceof Content.File file) {
             doubtful.add(new DoubtfulFiles.Displaced(out, file, record.id(), path), stamp);
@@ -134,10 +138,11 @@ public final class Removals {
             }
             if (!ignored.isHeldBy(at.path())) {
                 return Locations.holdsUnsupportedOnly(at)
-                        ? new StepResult.Refused(at.path(), "it holds files that are never replicated, such as sockets")
+                        ? new StepResult.Refused(at.path(),
+                                "it contains files that cannot be replicated, such as sockets")
                         : changed(at);
             }
-            // It keeps its ignored files, and is ignored itself from now on.
+            // The directory stays on disk with its ignored files, and is itself ignored from now on.
         }
         index.remove(item.inode());
         observation.settle(item.inode());
@@ -146,12 +151,14 @@ public final class Removals {
 
     // --- whole trees ---
 
-    /// Takes a directory out by one rename, so that programs find all of it or nothing, and then empties it. If a
-    /// program has written there in that moment, the directory returns with those files. After a kill the next
-    /// start returns it.
+    /// Moves a directory tree out of the folder with one rename, so that programs see either all of it or
+    /// nothing, and then empties it.
     ///
-    /// @return the result of each step; none if the tree has stayed, because it holds an uncommitted, ignored or
-    ///     open file, or because that cannot be ruled out
+    /// If a program has written into the tree in the meantime, the directory is returned to the folder with the
+    /// changed files. If the node is killed during the removal, its next start returns the directory.
+    ///
+    /// @return the result of each step. The list is empty if the tree was left in the folder because it contains,
+    ///     or may contain, an uncommitted, ignored or open file.
     public List<StepResult> removeWhole(Step.RemoveTree tree) {
         Item top = tree.top();
         Location at = locations.of(top.diskName());
@@ -169,12 +176,12 @@ public final class Removals {
             FailPoint.PLACING_TREE.pass();
             return empty(tree, at, out, paths);
         } catch (IOException refused) {
-            // The single steps report the reason.
+            // The caller falls back to removing the files one by one, which reports the error.
             return List.of();
         }
     }
 
-    /// Below the top of the tree.
+    /// Returns the path of each file relative to the top directory of the tree.
     private static Map<Inode, RelativePath> paths(Step.RemoveTree tree) {
         Map<Inode, RelativePath> paths = new HashMap<>();
         for (Step.Remove step : tree.steps().reversed()) {
@@ -213,7 +220,8 @@ public final class Removals {
         return true;
     }
 
-    /// Renaming one name of a file changes the stamp of its others.
+    /// Returns whether the file is certainly not open for writing and has no other hard links. Hard links are
+    /// excluded because renaming one link changes the stat data of the others.
     private static boolean isClosed(Item file, Location at) throws IOException {
         try (ReadLease lease = new ReadLease(at, file.content(), true)) {
             return file.stamp().links() == 1 && lease.isCertain() && !lease.isBusy();

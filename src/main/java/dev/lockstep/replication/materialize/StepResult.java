@@ -5,24 +5,25 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.Staging;
 import java.util.Optional;
 
-/// The result of a step on the folder.
+/// The result of a step that changes the folder.
 public sealed interface StepResult {
-    /// Folder and index have been changed.
+    /// The step has succeeded. The folder and the folder index were updated.
     record Done() implements StepResult {}
 
-    /// Nothing was done, because the folder differs from its observation.
+    /// The step did nothing, because the folder has changed since it was scanned.
     ///
-    /// @param path to be compared again, with everything below it
+    /// @param path the path that has to be scanned again, with everything below it
     record Changed(RelativePath path) implements StepResult {}
 
-    /// The content is not on the disk of its target.
+    /// The step cannot run yet, because the content is not on the file system of the target path.
     ///
-    /// @param copy brings it from another disk of this node; empty if it has to be fetched
+    /// @param copy copies the content from another file system of this node; empty if it has to be fetched from a
+    ///     peer
     record Missing(Content.File content, RelativePath path, Optional<Staging.Copy> copy) implements StepResult {}
 
     /// A program has the file open for writing.
     record Busy(RelativePath path) implements StepResult {}
 
-    /// The step is impossible at present.
+    /// The step cannot run at present, for the given reason.
     record Refused(RelativePath path, String reason) implements StepResult {}
 }

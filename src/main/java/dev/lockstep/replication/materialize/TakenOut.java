@@ -16,18 +16,21 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves files that were taken out of the folder: old revisions into the history, users' files back into the
-/// folder. Owned by the control loop.
+/// Handles files that were moved out of the folder. An old revision is moved to the history, and a file with a
+/// user's changes is returned to the folder. Only the control loop uses this class.
 ///
-/// @param beside the directory from which files can be renamed into the history; others are copied
-/// @param workers copy large files
+/// @param beside the staging directory from which files can be renamed into the history; files in other
+///     directories have to be copied
+/// @param workers the threads that copy large files
 public record TakenOut(FolderRoot folder, Location beside, ContentStore contents, Executor workers) {
     private static final int NAMES_MAX = 1000;
     private static final Logger log = LoggerFactory.getLogger(TakenOut.class);
 
-    /// Moves a user's file back to its path, or to a new name if that is taken.
+    /// Moves a user's file back to its path in the folder. If that fails, the file gets a name that starts with
+    /// `recovered-`.
     public void giveBack(Location file, RelativePath path) throws IOException {
-        // Files of another disk are staged in a directory at its top, and can be renamed only on that disk.
+        // Files on another file system are staged near the top directory of that file system, and can be renamed
+        // only within it.
         RelativePath top = file.directory().equals(beside)
                 ? RelativePath.ROOT
                 : file.path().parent().parent();
@@ -41,10 +44,11 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
                 to = directory.child(Name.of("recovered-" + number + "-" + Integer.toHexString(path.hashCode())));
             }
         }
-        throw new IOException("no name is free for " + path);
+        throw new IOException("cannot return " + path + " to the folder: no free name was found");
     }
 
-    /// Moves an old revision into the history, unless it was undone and has a copy.
+    /// Moves an old revision to the history. If the file is a reverted local change of which this node already
+    /// has a copy, the file is deleted instead.
     void keep(Content content, Location file, Stamp stamp) throws IOException {
         Content.File old =
                 content instanceof Content.File whole ? contents.undone().toKeep(whole) : null;
@@ -59,7 +63,8 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
         }
     }
 
-    /// Like [#keep] for a file that the last run left behind; done on return.
+    /// Like [#keep], but always finishes before it returns. Used for files that the previous run of the node left
+    /// behind.
     void keepNow(Content.File old, Location file, Stamp stamp) throws IOException {
         if (file.directory().equals(beside) && old.equals(contents.undone().toKeep(old))) {
             contents.files().keepDisplaced(old.digest(), file.path(), stamp);
@@ -68,9 +73,9 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
         }
     }
 
-    /// Puts a file into the history that keeps its name, too.
+    /// Adds a file to the history as a hard link, so that the file also keeps its current name.
     ///
-    /// @return false if it has to be copied instead
+    /// @return false if the file has to be copied instead
     boolean link(Content.File old, Location file, Stamp stamp) throws IOException {
         return stamp.links() == 1
                 && old.equals(contents.undone().toKeep(old))
@@ -78,7 +83,8 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
                 && contents.files().linkUnverified(old.digest(), file.path(), stamp);
     }
 
-    /// Like [#keep], but deletes the file if this node has its content elsewhere: in most cases the entry has it.
+    /// Like [#keep], but deletes the file if this node has the same content elsewhere, usually in the entry's
+    /// main file.
     void keepSpare(Content content, Location file, Stamp stamp) throws IOException {
         if (content instanceof Content.File old && contents.stands(old.digest())) {
             file.root().unlink(file.path());
@@ -87,14 +93,15 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
         }
     }
 
-    /// Copies instead of renaming: programs may write to the file through its other names, or it is on another
-    /// disk.
+    /// Copies the file to the history and deletes it. Renaming is not possible if the file is on another file
+    /// system, and not safe if programs can still write to it through another hard link.
     private void copy(Content.File old, Location file) throws IOException {
         copyToHistory(old, file);
         file.root().unlink(file.path());
     }
 
-    /// Copies the bytes that no copy of an undone file has. Any thread.
+    /// Copies the content to the history, except for bytes that the copy of a reverted file already has.
+    /// Thread-safe.
     void copyToHistory(Content.File old, Location file) throws IOException {
         Content.File lacking = contents.undone().toKeep(old);
         if (lacking != null) {
@@ -106,10 +113,10 @@ public record TakenOut(FolderRoot folder, Location beside, ContentStore contents
         try {
             copy(old, file);
         } catch (IOException refused) {
-            // The file stays where it is until the next start.
+            // The file stays in the staging directory until the next start.
             log.atWarn()
                     .addKeyValue("cause", refused.toString())
-                    .log("copying an old revision to the history failed; the next start tries again");
+                    .log("copying an old revision to the history failed; the node retries at its next start");
         }
     }
 }

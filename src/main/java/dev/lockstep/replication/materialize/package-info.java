@@ -1,5 +1,6 @@
-/// Changes the folder. In: steps. Out: files, directories and symlinks created, moved or removed, and their index
-/// records. Changes a file only if it is as it was observed.
+/// Writes committed changes to the folder. In: the steps of a plan. Out: files, directories and symlinks that
+/// were created, moved or removed, and their records in the folder index. A file is replaced or removed only if
+/// it is still in the state that the scan observed.
 ///
 /// May use `content`, `content.read`, `folder`, `folder.metadata`, `index`, `linux`, `owners`, `reconcile`,
 /// `scan.compare` and `scan.observed`.

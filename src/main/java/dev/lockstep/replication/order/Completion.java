@@ -5,21 +5,28 @@ import java.util.Comparator;
 
 /// The position of a change in the order in which programs completed their changes on one node.
 ///
-/// Events give that order exactly. A change that only a listing has found, because its directory was not watched, has
-/// no event, and its change time decides. Within one tick of that clock, deeper files come first, because a marker file
-/// is written beside or above the files that it is about. On the other nodes the position is that in the log.
+/// There are three sources of positions:
 ///
-/// @param timeNanos of a listed change its ctime; of an event the latest ctime among the events so far; 0 in the log
-/// @param sequence  the number of the event, or of the hint that caused the listing; in the log, the log index
-/// @param depth     of a listed path; otherwise 0
-/// @param number    breaks ties; in the log, the position in the commit
+/// - For a change with an inotify event, the order of the events is exact.
+/// - A *listed* change has no event. It was found by listing a directory that was not being watched, and is
+///   ordered by its ctime. Within one tick of that clock, deeper files come first, because a marker file such as
+///   `DONE` is written next to or above the files that it refers to.
+/// - On the nodes that receive a change, its position is its position in the Raft log.
+///
+/// @param timeNanos the ctime of a listed change; for an event, the latest ctime of all events so far; 0 for a
+///     position in the log
+/// @param sequence the sequence number of the event, or of the hint that caused the listing; for a position in
+///     the log, the log index
+/// @param depth the path depth of a listed change; otherwise 0
+/// @param number a tie-breaker; for a position in the log, the position within the commit
 public record Completion(long timeNanos, long sequence, int depth, long number) implements Comparable<Completion> {
-    /// For a change whose position is unknown: it may be earlier than any other.
+    /// The position of a change whose real position is unknown, and which may therefore precede every other
+    /// change.
     public static final Completion EARLIEST = new Completion(Long.MIN_VALUE, -1, 0, 0);
 
     public static final Completion NEVER = new Completion(Long.MAX_VALUE, Long.MAX_VALUE, 0, Long.MAX_VALUE);
 
-    /// By the earliest moment at which a change may have been completed, see [#mayPrecede].
+    /// Orders changes by the earliest point at which they may have been completed. See [#mayPrecede].
     static final Comparator<Completion> BY_EVENT = Comparator.comparingLong(Completion::sequence)
             .thenComparingLong(one -> one.isListed() ? Long.MIN_VALUE : one.number());
 
@@ -35,17 +42,19 @@ public record Completion(long timeNanos, long sequence, int depth, long number) 
         return new Completion(0, revision.logIndex(), 0, revision.position());
     }
 
-    /// @param hint the sequence number of the hint that caused the listing
+    /// Returns this position of a listed change, combined with the hint that caused the listing.
+    ///
+    /// @param hint the sequence number of that hint
     public Completion foundBy(long hint) {
         return new Completion(timeNanos, hint, depth, number);
     }
 
-    /// After all earlier events, and before this one.
+    /// Returns a position before this event, but after all earlier events.
     public Completion justBefore() {
         return new Completion(timeNanos, sequence, depth, number - 1);
     }
 
-    /// After this event, and before all later ones.
+    /// Returns a position after this event, but before all later events.
     public Completion justAfter() {
         return new Completion(timeNanos, sequence, depth, number + 1);
     }
@@ -58,15 +67,16 @@ public record Completion(long timeNanos, long sequence, int depth, long number) 
         return compareTo(other) < 0;
     }
 
-    /// Whether the change may have been completed before another one. A listed change may be as early as the hint that
-    /// has found it.
+    /// Returns whether this change may have been completed before the other change. The exact position of a
+    /// listed change is unknown, so it may be as early as the hint that caused the listing.
     boolean mayPrecede(Completion other) {
         return other.isListed()
                 || sequence < other.sequence
                 || (sequence == other.sequence && (isListed() || number < other.number));
     }
 
-    /// Whether it is later than the other one, and not of the same event, tick or commit.
+    /// Returns whether this position is later than `other`, and does not belong to the same event, clock tick or
+    /// commit.
     boolean isWellAfter(Completion other) {
         return timeNanos != other.timeNanos ? timeNanos > other.timeNanos : sequence > other.sequence;
     }

@@ -5,14 +5,18 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// The directories that have one of some files in them or below them, each with a value of the first such file.
+/// Records which directories contain one of a set of files, directly or in a subdirectory. Each such directory is
+/// mapped to the value of the first file that was added below it.
 public final class DirectoriesAbove<T> {
-    /// Beyond so many directories, every directory counts as having a file.
+    /// The maximum number of directories. Once it is reached, every directory is assumed to contain one of the
+    /// files.
     private static final int DIRECTORIES_MAX = 1 << 14;
 
     private final Map<RelativePath, T> values = new HashMap<>();
 
-    /// @param directory of the file
+    /// Adds a file.
+    ///
+    /// @param directory the parent directory of the file
     public void add(RelativePath directory, T value) {
         RelativePath at = directory;
         while (values.size() < DIRECTORIES_MAX && values.putIfAbsent(at, value) == null && !at.isRoot()) {

@@ -14,15 +14,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One pass over the pending changes of one side: sorts them, and asks [OrderRules] about each in turn.
+/// One pass over the pending changes of one direction. The pass sorts the changes, and then asks [OrderRules]
+/// about each change in that order.
 ///
-/// A node does not see every version. If a file is saved twice before it is read or placed, its last version
-/// substitutes for the first, and the changes in between may depend on either. Two rules keep that safe:
+/// A node does not see every version of a file. If a file is saved twice before it is read or placed, the first
+/// version is skipped, and the second version *substitutes* for it. A change that was made between the two saves
+/// may depend on either version. The *span* of a change reaches from its first skipped version to its own
+/// version. Two rules keep skipping safe:
 ///
-/// - A symlink or a deletion comes after every version that substitutes for an earlier one.
-/// - In an ordered directory, changes whose spans overlap form a batch. None of them proceeds before all can.
+/// - A symlink or a deletion is sorted behind every version that substitutes for an earlier version. Otherwise a
+///   deletion could remove old data before the data that replaces it has arrived.
+/// - In an ordered directory, changes with overlapping spans form a *batch*, and no change of a batch proceeds
+///   until all of them can. Between two batches, the directory is in a state that really existed on the writing
+///   node.
 public final class OrderPass<K> {
-    /// The changes of a larger batch proceed one by one, so that a directory that is never quiet still makes progress.
+    /// The maximum size of a batch. The changes of a larger batch proceed one by one, so that a directory that
+    /// changes continuously still makes progress.
     public static final int BATCH_MAX = 4096;
 
     private final List<Turn<K>> turns;
@@ -30,7 +37,7 @@ public final class OrderPass<K> {
     private final long nowNanos;
     private OptionalLong retryAt = OptionalLong.empty();
 
-    /// A change with its place in the pass.
+    /// A change together with its position in the pass.
     public static final class Turn<K> {
         private final PendingChange<K> change;
         private Completion position;
@@ -45,13 +52,14 @@ public final class OrderPass<K> {
             return change;
         }
 
-        /// Is equal for the changes of one batch; empty for a change that is in none.
+        /// Returns the batch that the change belongs to, or empty if it belongs to none. All changes of one batch
+        /// return the same object.
         public Optional<Batch> batch() {
             return Optional.ofNullable(batch);
         }
     }
 
-    /// Two or more changes in an ordered directory that belong into one commit.
+    /// Two or more changes in an ordered directory that have to proceed together.
     public static final class Batch {
         private final RelativePath directory;
         private final int size;
@@ -68,8 +76,9 @@ public final class OrderPass<K> {
         }
     }
 
-    /// @param changes      those with the same position keep their order
-    /// @param holdsItsBatch whether a change with such an obstacle also holds the earlier changes of its batch
+    /// @param changes the pending changes; changes with the same position keep their order in this list
+    /// @param holdsItsBatch tells whether a change with the given obstacle also holds the earlier changes of its
+    ///     batch
     public OrderPass(List<PendingChange<K>> changes, Predicate<HoldReason> holdsItsBatch, long nowNanos) {
         this.nowNanos = nowNanos;
         this.turns = new ArrayList<>(changes.size());
@@ -90,7 +99,7 @@ public final class OrderPass<K> {
                                 && turn.change.ordered().isEmpty())
                         .toList();
         byDirectory.forEach((directory, members) -> {
-            // The deletions in the directory also wait for symlinks outside of it.
+            // Deletions in an ordered directory also wait for symlinks outside that directory.
             moveBehindSubstitutes(
                     Stream.concat(members.stream(), links.stream()).toList(),
                     turn -> turn.change.ordered().isPresent());
@@ -107,11 +116,14 @@ public final class OrderPass<K> {
                 : one.change.span().last().compareTo(other.change.span().last());
     }
 
-    /// New data comes first, then the symlinks that lead to it, and then the deletion of the old data.
+    /// Ranks changes that have the same position. New data comes first, then the symlinks that point to it, and
+    /// then the deletion of the old data.
     private static int rank(Turn<?> turn) {
         return turn.change.kind() == ChangeKind.DELETION ? 2 : turn.change.kind() == ChangeKind.SYMLINK ? 1 : 0;
     }
 
+    /// Moves each symlink behind the files whose skipped versions may have preceded it, and then each deletion
+    /// behind such files and symlinks.
     private static <K> void moveBehindSubstitutes(List<Turn<K>> all, Predicate<Turn<K>> isMovable) {
         int rankMax = all.stream().mapToInt(OrderPass::rank).max().orElse(0);
         for (int rank = 1; rank <= rankMax; rank++) {
@@ -132,7 +144,8 @@ public final class OrderPass<K> {
         }
     }
 
-    /// Sweeps over both lists in the order of their events.
+    /// Moves each turn in `moved` behind the substitutes whose span may have started before it. Both lists are
+    /// sorted by their events, so that one sweep is enough.
     private static <K> void moveBehind(List<Turn<K>> moved, List<Turn<K>> substitutes) {
 
         moved.sort(Comparator.comparing(turn -> turn.position, Completion.BY_EVENT));
@@ -172,7 +185,7 @@ public final class OrderPass<K> {
         }
     }
 
-    /// The changes in the order in which [#decide] has to be asked about them.
+    /// Returns the changes in the order in which the caller has to pass them to [#decide].
     public List<Turn<K>> turns() {
         return turns;
     }
@@ -191,7 +204,8 @@ public final class OrderPass<K> {
         return verdict;
     }
 
-    /// A change that was let through is still pending: its step has failed, or it needs another one.
+    /// Records that a change is still pending although [#decide] let it proceed, because its step failed or it
+    /// needs another step. Later changes in this pass then wait for it.
     public OrderVerdict.Hold failed(Turn<K> turn, HoldReason reason) {
         Obstacle cause = new Obstacle(turn.change.path(), reason);
         earlier.add(turn.change, cause, nowNanos);
@@ -202,7 +216,7 @@ public final class OrderPass<K> {
         retryAt = retryAt.isPresent() && retryAt.getAsLong() - nanos <= 0 ? retryAt : OptionalLong.of(nanos);
     }
 
-    /// The earliest time at which a hold so far may end without an event.
+    /// Returns the earliest time at which one of the holds decided so far may end without an event.
     public OptionalLong retryAt() {
         return retryAt;
     }

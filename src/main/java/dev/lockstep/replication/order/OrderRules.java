@@ -5,37 +5,51 @@ import dev.lockstep.replication.order.PendingChange.ChangeKind;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The one place that decides whether a change is proposed, or placed, now. A change is held by an obstacle of its own,
-/// or by an earlier change that is held:
+/// Decides whether a change is proposed or placed now, or is held back. No other class makes this decision.
 ///
-/// | change | waits for | for how long |
+/// Careful programs write new data first, then switch a name to point to it, and delete the old data last. Other
+/// servers have to see these steps in the same order. A strict order for the whole folder would achieve that, but
+/// one large file would then delay every save. Each kind of change therefore waits only for the earlier changes
+/// that it is likely to depend on:
+///
+/// | change | waits for | maximum wait |
 /// |---|---|---|
-/// | any in an ordered directory | all earlier changes in that directory | without a limit |
-/// | a file | the earlier files of its server, except slow ones and a bulk copy elsewhere | 2 s |
-/// | a new file | the earlier files in its directory or below, because it may be their marker | without a limit |
-/// | a new file | a slow file in its own directory | 60 s |
-/// | a symlink | the earlier changes at or below its target | without a limit |
-/// | a deletion | the earlier changes in its top-level directory and at the top of the folder | 60 s for a slow file |
+/// | any change in an ordered directory | all earlier changes in that directory | unlimited |
+/// | any file | earlier files from its server, except slow files and a bulk copy elsewhere | 2 s |
+/// | a new file | earlier files in or below its directory, except slow files | unlimited |
+/// | a new file | an earlier slow file in its own directory | 60 s |
+/// | a symlink | earlier changes at or below its target | unlimited |
+/// | a deletion | earlier changes in its top-level directory or at the top level | 60 s for a slow file |
 ///
-/// docs/order.md says the same for users. [OrderPass] asks about the changes in their order.
+/// A *slow file* is a single file that takes a long time to read or to transfer. Holding a change never discards
+/// it. A held local change stays in the folder, a held commit stays in the backlog, and a later pass asks again.
+///
+/// [OrderPass] calls this class for each change in order. docs/order.md describes the same rules for users.
 public final class OrderRules {
-    /// After so long a file passes earlier ones, unless it may be their marker.
+    /// How long a file waits for earlier files before it overtakes them. A new file waits longer for files in or
+    /// below its own directory, because it may be their marker file.
     public static final long PATIENCE_NANOS = 2_000_000_000L;
 
-    /// Outside of ordered directories, only a symlink waits longer for a slow file.
+    /// How long a new file or a deletion waits for a slow file. Only symlinks and the changes in ordered
+    /// directories wait longer.
     public static final long SLOW_NANOS_MAX = 60_000_000_000L;
 
-    /// For obstacles that end without an event, and behind a file that may turn out to be slow.
+    /// The polling interval for holds that can end without an event. It also applies behind a file that is being
+    /// transferred, because that file may turn out to be slow.
     static final long RECHECK_NANOS = 50_000_000;
 
     private static final OrderVerdict SEND = new OrderVerdict.Send();
 
     private OrderRules() {}
 
-    /// @param earlier the held changes that were completed before this one
+    /// Decides about one change. The change is held if it has an obstacle of its own, or if it has to wait for an
+    /// earlier change that is held.
+    ///
+    /// @param earlier the held changes that were completed before this change
     public static OrderVerdict decide(PendingChange<?> change, Predecessors earlier, long nowNanos) {
         Obstacle own = change.obstacle().orElse(null);
-        // A held change is often left out of the plan, so the order is the better explanation.
+        // A change often has no step only because it was left out of the plan to wait for an earlier change. That
+        // earlier change is then the more useful explanation.
         Optional<Hold> hold =
                 own == null || own.reason().isOfThePlan() ? byOrder(change, earlier, nowNanos) : Optional.empty();
         if (hold.isPresent()) {
@@ -44,7 +58,18 @@ public final class OrderRules {
         return own == null ? SEND : hold(own.reason(), own, nowNanos);
     }
 
-    // A bulk copy asks about each file many times, so these methods avoid lambdas, which allocate.
+    // The following methods run many times for each file of a bulk copy, so they avoid lambdas, which allocate
+    // memory.
+
+    /// Returns the hold that earlier changes impose on this change, or empty if the change may proceed.
+    ///
+    /// In an ordered directory, a change waits for every earlier change without a time limit, because a
+    /// repository such as `.git` can be unusable if any change arrives too early. A file that is open for
+    /// writing is exempt, because it is not complete and therefore has no position yet.
+    ///
+    /// The remaining rules apply in every directory. A symlink waits for its target without a time limit. Until
+    /// then, programs keep using the old target, which is better than an incomplete new target. The methods
+    /// below explain the rules for files and deletions. Other kinds of changes do not wait.
     private static Optional<Hold> byOrder(PendingChange<?> change, Predecessors earlier, long nowNanos) {
         if (earlier.isEmpty() && !change.span().isAfterUnlisted()) {
             return Optional.empty();
@@ -58,7 +83,8 @@ public final class OrderRules {
             return Optional.empty();
         }
         Optional<Obstacle> cause = earlier.inOrderedDirectory(change.ordered().get())
-                // The earlier changes may be unplanned because they need this directory.
+                // The earlier change may have no step because it needs this new directory. Waiting for it would
+                // then cause a deadlock.
                 .filter(one -> change.kind() != ChangeKind.NEW_DIRECTORY || one.reason() != HoldReason.NOT_PLANNED);
         return behind(cause, HoldReason.ORDERED_DIRECTORY, nowNanos);
     }
@@ -73,6 +99,12 @@ public final class OrderRules {
         };
     }
 
+    /// Decides about a new file, which may be a marker such as `DONE` that declares earlier files to be complete.
+    ///
+    /// A marker is written next to or above its files, so the new file waits without a limit for earlier files in
+    /// or below its directory. Slow files are an exception, because one large download would otherwise block
+    /// every new file above it. The new file waits 60 s for a slow file in its own directory, and not at all for
+    /// a slow file in a subdirectory.
     private static Optional<Hold> ofNewFile(PendingChange<?> file, Predecessors earlier, long nowNanos) {
         Optional<Hold> asMarker = behind(earlier.fileAtOrBelowDirectory(file), HoldReason.EARLIER_FILE, nowNanos);
         Optional<Hold> hold = asMarker.isPresent() ? asMarker : afterFiles(file, earlier, nowNanos);
@@ -81,6 +113,11 @@ public final class OrderRules {
                 : forAMinute(HoldReason.EARLIER_FILE, file, earlier.slowFileInDirectory(file), nowNanos);
     }
 
+    /// Holds a new or edited file for up to 2 s behind any earlier file from the same server. This keeps files
+    /// that were saved in quick succession in order, such as a video segment and the playlist that lists it. The
+    /// time limit prevents unrelated files from delaying each other for long.
+    ///
+    /// The file also waits if earlier files may exist that are not known yet.
     private static Optional<Hold> afterFiles(PendingChange<?> file, Predecessors earlier, long nowNanos) {
         if (isOverdue(file, nowNanos)) {
             return Optional.empty();
@@ -99,6 +136,11 @@ public final class OrderRules {
                 : Optional.empty();
     }
 
+    /// Holds a deletion behind earlier changes, because the deleted data may be needed until those changes have
+    /// arrived. For example, `git gc` deletes loose objects only after it has written the pack file that contains
+    /// them.
+    ///
+    /// Deleting late only costs disk space, so the wait is unlimited, except for 60 s behind a slow file.
     private static Optional<Hold> afterChanges(PendingChange<?> deletion, Predecessors earlier, long nowNanos) {
         Optional<Hold> hold = behind(earlier.changeBefore(deletion), HoldReason.EARLIER_CHANGE, nowNanos);
         return hold.isPresent()
@@ -118,12 +160,14 @@ public final class OrderRules {
                 : Optional.empty();
     }
 
+    /// Creates a hold, with a retry time if the hold can end without an event.
     private static Hold hold(HoldReason reason, Obstacle cause, long nowNanos) {
         boolean isRechecked = cause.reason().isPolled()
                 || (reason != cause.reason() && cause.reason().isTransfer() && !cause.isSlow());
         return new Hold(reason, isRechecked ? OptionalLong.of(nowNanos + RECHECK_NANOS) : OptionalLong.empty(), cause);
     }
 
+    /// Returns whether the change has been waiting for at least [#PATIENCE_NANOS].
     public static boolean isOverdue(PendingChange<?> change, long nowNanos) {
         return nowNanos - change.span().sinceNanos() >= PATIENCE_NANOS;
     }

@@ -20,12 +20,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the ordered directory above a path: one that `.lockstepordered` lists, or a repository that is recognized by
-/// its layout. The outermost one counts. Caches its answers until [#forget].
+/// Finds the ordered directory that contains a path. A directory is ordered if `.lockstepordered` lists it, or if
+/// its layout is that of a known kind of repository. If ordered directories are nested, the outermost one
+/// applies. The results are cached until [#forget] is called.
 ///
-/// @param <D> identifies a directory in the tree that is asked
+/// @param <D> the type that identifies a directory in the queried tree
 public final class OrderedDirectories<D> {
-    /// In the root of the folder.
+    /// The name of the file in the root of the folder that lists ordered directories.
     public static final Name FILE = Name.of(".lockstepordered");
 
     private static final int CACHED_MAX = 8192;
@@ -33,13 +34,14 @@ public final class OrderedDirectories<D> {
     private static final List<Name> REGISTRY =
             RelativePath.of("docker/registry/v2").names();
 
-    /// The first name of each is the rarest, because it is looked up in every directory.
+    /// The layouts of known repositories. Each starts with its rarest name, because that name is looked up in
+    /// every directory.
     private static final List<Layout> LAYOUTS = List.of(
-            // A bare repository of git: gitrepository-layout(5)
+            // A bare git repository; see gitrepository-layout(5)
             Layout.of("HEAD", "objects/", "refs/"),
-            // restic
+            // A restic repository
             Layout.of("config", "keys/", "data/"),
-            // borg 1, and borg 2
+            // The repositories of borg 1 and borg 2
             Layout.of("config", "README", "data/"),
             Layout.of("config/", "archives/", "data/"),
             // The storage of a Docker registry
@@ -55,7 +57,7 @@ public final class OrderedDirectories<D> {
     private final Map<RelativePath, Known<D>> known = new HashMap<>();
     private @Nullable Listed lastList;
 
-    /// A tree of files: the catalog, or the folder as it is observed.
+    /// The tree of files to query: either the catalog or the observed folder.
     public interface Names<D> {
         D root();
 
@@ -65,9 +67,10 @@ public final class OrderedDirectories<D> {
     /// An entry of a directory.
     public record Child<D>(D id, boolean isDirectory) {}
 
-    /// The content of [#FILE]. It has the syntax of the ignore rules, and the line `/` means the whole folder.
+    /// The parsed content of [#FILE]. The file has the syntax of the ignore rules, and the line `/` stands for
+    /// the whole folder.
     public record Listed(IgnoreRules rules, Optional<Boolean> wholeFolder) {
-        /// The ignore rules would report this line as invalid.
+        /// Matches the lines `/` and `!/`. They are handled here, because the ignore rules would reject them.
         private static final Pattern WHOLE_FOLDER = Pattern.compile("(?<![^\\r\\n])[ \\t]*!?/[ \\t]*(?![^\\r\\n])");
 
         public static Listed parse(Bytes text) {
@@ -83,7 +86,8 @@ public final class OrderedDirectories<D> {
             return new Listed(IgnoreRules.parse(others), whole);
         }
 
-        /// @return false for a line with `!`; empty if no line matches
+        /// Returns true if the directory is listed, false if a line with `!` excludes it, and empty if no line
+        /// matches.
         private Optional<Boolean> decide(RelativePath directory) {
             return directory.isRoot()
                     ? wholeFolder
@@ -94,7 +98,7 @@ public final class OrderedDirectories<D> {
     private record Marker(Name name, boolean isDirectory) {}
 
     private record Layout(List<Marker> markers) {
-        /// @param names those of directories end with a slash
+        /// @param names the names that identify the layout; the name of a directory ends with a slash
         private static Layout of(String... names) {
             return new Layout(Stream.of(names)
                     .map(name -> new Marker(Name.of(name.replace("/", "")), name.endsWith("/")))
@@ -102,8 +106,10 @@ public final class OrderedDirectories<D> {
         }
     }
 
-    /// @param id         empty if the tree lacks the directory
-    /// @param isOptedOut whether a line with `!` matches it or a directory above
+    /// The cached result for one directory.
+    ///
+    /// @param id empty if the directory does not exist in the tree
+    /// @param isOptedOut whether a line with `!` matches the directory or a directory above it
     private record Known<D>(Optional<D> id, Optional<RelativePath> ordered, boolean isOptedOut) {}
 
     public OrderedDirectories(Names<D> tree, Supplier<Listed> list) {
@@ -111,22 +117,25 @@ public final class OrderedDirectories<D> {
         this.list = list;
     }
 
-    /// Whether a change of an entry with this name can change the layout of its directory.
+    /// Returns whether creating or deleting an entry with this name can change whether its directory is a
+    /// repository.
     public static boolean isMarker(Name name) {
         return MARKERS.contains(name) || name.equals(GIT);
     }
 
-    /// Whether an answer depends on the directory that had this path.
+    /// Returns whether a cached result depends on the directory at this path.
     public boolean knows(RelativePath directory) {
         return known.containsKey(directory);
     }
 
-    /// Call this when the tree may have changed.
+    /// Clears the cache. Call this whenever the tree may have changed.
     public void forget() {
         known.clear();
     }
 
-    /// @param path not the root
+    /// Returns the outermost ordered directory above the path, or empty if there is none.
+    ///
+    /// @param path must not be the root
     public Optional<RelativePath> above(RelativePath path) {
         Listed now = list.get();
         if (!now.equals(lastList) || known.size() > CACHED_MAX) {
@@ -146,14 +155,16 @@ public final class OrderedDirectories<D> {
             }
         }
         for (RelativePath directory : unknown) {
-            above = above != null && above.ordered().isPresent() ? above : judge(directory, above, now);
+            above = above != null && above.ordered().isPresent() ? above : classify(directory, above, now);
             known.put(directory, above);
         }
         return above == null ? Optional.empty() : above.ordered();
     }
 
-    /// @param parent null for the root
-    private Known<D> judge(RelativePath directory, @Nullable Known<D> parent, Listed lines) {
+    /// Decides whether a directory is ordered, given that no directory above it is.
+    ///
+    /// @param parent the result for the parent directory; null if `directory` is the root
+    private Known<D> classify(RelativePath directory, @Nullable Known<D> parent, Listed lines) {
         Optional<D> id = parent == null
                 ? Optional.of(tree.root())
                 : parent.id()

@@ -4,30 +4,33 @@ import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import java.util.Optional;
 
-/// A change that is still to be proposed or placed, with the facts that [OrderRules] need.
+/// A change that still has to be proposed or placed, with the facts that [OrderRules] needs.
 ///
-/// @param subject identifies it for the caller
-/// @param place   its path, and the ordered directory above that
-/// @param span    when it was completed
-/// @param obstacle why it cannot proceed even if no other change is pending
+/// @param subject identifies the change for the caller
+/// @param place the path of the change, and the ordered directory that contains it
+/// @param span when the change was completed
+/// @param obstacle why the change could not proceed even if no other change were pending; empty if it could
 public record PendingChange<K>(
         K subject, ChangeKind kind, Place place, Span span, Pace pace, Optional<Obstacle> obstacle) {
 
-    /// The kind of a change, as far as the order depends on it.
+    /// The kinds of changes that the ordering rules distinguish.
     public enum ChangeKind {
-        /// A closed file under a name that was free. It may be the marker of a finished copy.
+        /// A closed file under a name that was free before. It may be a marker file that says that a copy is
+        /// complete.
         NEW_FILE,
         EDIT,
         SYMLINK,
-        /// A deletion that may wait. One that frees a needed name, and that of a lock file, are [#OTHER].
+        /// A deletion that can wait. The deletion of a lock file, and a deletion that frees a name that another
+        /// file needs, have the kind [#OTHER] instead.
         DELETION,
         NEW_DIRECTORY,
-        /// Has an order only in an ordered directory.
+        /// Any other change, such as new permissions or a renamed directory. It is ordered only in an ordered
+        /// directory.
         OTHER,
-        /// A version that was deleted or renamed before it was read or placed. Nothing is to be done for it, but the
-        /// changes that were completed while it existed may depend on it.
+        /// A version that was deleted or renamed before it was read or placed. The version itself is not
+        /// replicated, but the changes that were completed while it existed may depend on it.
         SKIPPED,
-        /// A file that is open for writing has no order.
+        /// A file that is open for writing. It neither waits for other changes nor delays them.
         OPEN_FILE;
 
         boolean isFile() {
@@ -35,18 +38,20 @@ public record PendingChange<K>(
         }
     }
 
-    /// How the change relates to other traffic.
+    /// Describes how fast the change can proceed, compared with other changes.
     public enum Pace {
         USUAL,
-        /// A single file that takes long to read or to transfer.
+        /// A single file that takes a long time to read or to transfer.
         SLOW,
-        /// A file in a quiet directory, while a bulk copy is under way in other ones.
+        /// A file in a directory with few changes, saved while a bulk copy is in progress in other directories.
         BESIDE_BULK_COPY
     }
 
-    /// @param ordered   the outermost ordered directory above the path
-    /// @param target    of a symlink that leads to a path in the folder
-    /// @param oldTarget of the symlink that this one replaces
+    /// The paths that determine which other changes this change waits for.
+    ///
+    /// @param ordered the outermost ordered directory above the path
+    /// @param target the target of a symlink, if the target is in the folder
+    /// @param oldTarget the target of the symlink that this symlink replaces
     public record Place(
             RelativePath path,
             Optional<RelativePath> ordered,
@@ -57,11 +62,15 @@ public record PendingChange<K>(
         }
     }
 
-    /// @param origin          the node that made the change; empty for this one, and if it is unknown
-    /// @param first           the position of the earliest version that this change substitutes for
-    /// @param last            the position of its own version
-    /// @param sinceNanos      when it began to wait
-    /// @param isAfterUnlisted whether its origin may have earlier files that are not pending yet
+    /// The range of positions that a change covers, from the first skipped version of its file to its own
+    /// version.
+    ///
+    /// @param origin the node that made the change; empty if that is this node or is unknown
+    /// @param first the position of the earliest skipped version that this change substitutes for
+    /// @param last the position of the change's own version
+    /// @param sinceNanos the time at which the change started to wait
+    /// @param isAfterUnlisted whether the same node may have earlier files that are not among the pending changes
+    ///     yet
     public record Span(
             Optional<NodeId> origin, Completion first, Completion last, long sinceNanos, boolean isAfterUnlisted) {
         public Span between(Completion from, Completion to) {

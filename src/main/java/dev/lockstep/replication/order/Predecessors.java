@@ -13,21 +13,24 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The changes that are held so far in one pass, indexed for the questions of [OrderRules]. A held change delays others
-/// as its root cause does: behind a slow file it counts as slow, and behind one that cannot be placed it delays nothing
-/// outside its ordered directory.
+/// The changes that one pass has held so far, indexed for the queries of [OrderRules].
+///
+/// A held change delays later changes in the same way as its root cause does. For example, a file that waits for
+/// a slow file counts as slow too. A file that waits for a file that cannot be placed delays only symlinks and
+/// its own ordered directory.
 public final class Predecessors {
     private final Map<RelativePath, Obstacle> orderedDirectories = new HashMap<>();
     private final Map<Optional<NodeId>, OfOrigin> origins = new HashMap<>();
 
-    /// Few passes have a symlink, so the next two maps are filled from this queue only when one asks.
+    /// The held changes that are not yet in the next two maps. Only symlinks need those maps, and few passes
+    /// contain a symlink, so the maps are filled on demand.
     private final Deque<Held> unindexed = new ArrayDeque<>();
 
     private final Map<RelativePath, Held> at = new HashMap<>();
     private final Map<RelativePath, Held> atOrBelow = new HashMap<>();
 
     private record Held(PendingChange<?> change, Obstacle cause) {
-        /// @return the one that may have been completed first
+        /// Returns whichever of the two changes may have been completed first.
         private static Held earlier(@Nullable Held known, Held next) {
             return known == null || Completion.BY_EVENT.compare(next.first(), known.first()) < 0 ? next : known;
         }
@@ -41,19 +44,20 @@ public final class Predecessors {
         }
     }
 
-    /// The held changes of one server.
+    /// The held changes that were made on one server.
     private static final class OfOrigin {
         private final DirectoriesAbove<Obstacle> files = new DirectoriesAbove<>();
         private final Map<RelativePath, Obstacle> slowFiles = new HashMap<>();
         private @Nullable Obstacle besideBulkCopy;
 
-        /// The earliest change in each top-level directory. The key for the top of the folder is the root.
+        /// The earliest held change in each top-level directory. Changes at the top level use the root as their
+        /// key.
         private final Map<RelativePath, Held> byTop = new HashMap<>();
 
         private final Map<RelativePath, Held> slowByTop = new HashMap<>();
 
-        /// Symlinks that may never be switched, or only after deletions have freed disk space. They keep back only the
-        /// deletions below their old target, by which they are indexed.
+        /// The symlinks that may never be switched, or only after deletions have freed disk space, by their old
+        /// target. They delay only the deletions below their old target, which programs are still using.
         private final Map<RelativePath, Held> blockedLinks = new HashMap<>();
     }
 
@@ -82,7 +86,8 @@ public final class Predecessors {
         }
     }
 
-    /// Holds all later changes in the directory. Any other cause is preferred to a change that is only unplanned.
+    /// Holds all later changes in the ordered directory. The first cause is kept, except that any other cause
+    /// replaces [HoldReason#NOT_PLANNED].
     void holdOrderedDirectory(RelativePath directory, Obstacle cause) {
         orderedDirectories.merge(
                 directory,
@@ -123,7 +128,7 @@ public final class Predecessors {
         return top;
     }
 
-    // --- questions ---
+    // --- queries ---
 
     boolean isEmpty() {
         return origins.isEmpty() && orderedDirectories.isEmpty();
@@ -133,7 +138,8 @@ public final class Predecessors {
         return Optional.ofNullable(orderedDirectories.get(directory));
     }
 
-    /// Without slow files. For a file beside a bulk copy, also without the files of that copy.
+    /// Returns the cause of any held file that is not slow. If `file` was saved during a bulk copy in other
+    /// directories, the files of that copy are ignored too.
     Optional<Obstacle> anyFile(PendingChange<?> file) {
         return find(
                 file,
@@ -142,7 +148,7 @@ public final class Predecessors {
                         : origin.files.get(RelativePath.ROOT));
     }
 
-    /// Without slow files.
+    /// Returns the cause of a held file in or below the directory of `file`, ignoring slow files.
     Optional<Obstacle> fileAtOrBelowDirectory(PendingChange<?> file) {
         return find(file, origin -> origin.files.get(file.path().parent()));
     }
@@ -153,7 +159,8 @@ public final class Predecessors {
                 origin -> Optional.ofNullable(origin.slowFiles.get(file.path().parent())));
     }
 
-    /// Without slow files, but with the symlinks that wait for them.
+    /// Returns the cause of a held change that the deletion has to wait for. Slow files are ignored, but symlinks
+    /// that wait for slow files are not.
     Optional<Obstacle> changeBefore(PendingChange<?> deletion) {
         return find(
                 deletion,
@@ -172,7 +179,8 @@ public final class Predecessors {
                         .or(() -> ifBefore(byTop.get(top(deletion.path())), deletion));
     }
 
-    /// A change at or below the target, or of a directory or symlink on the way to it.
+    /// Returns the cause of an earlier held change at or below the target of the symlink, or at a directory or
+    /// symlink on the path to that target.
     Optional<Obstacle> atTarget(PendingChange<?> link) {
         return link.place().target().flatMap(target -> {
             while (!unindexed.isEmpty()) {
@@ -204,7 +212,9 @@ public final class Predecessors {
         return held != null && held.mayPrecede(later) ? Optional.of(held.cause()) : Optional.empty();
     }
 
-    /// Changes of different servers have no order. One of an unknown server may be of the same as any other.
+    /// Runs a query against the held changes from the same server as `later`, because changes from different
+    /// servers are not ordered. A change from an unknown server is assumed to come from the same server as every
+    /// other change.
     private Optional<Obstacle> find(PendingChange<?> later, Function<OfOrigin, Optional<Obstacle>> question) {
         Optional<NodeId> own = later.span().origin();
         for (Map.Entry<Optional<NodeId>, OfOrigin> origin : origins.entrySet()) {

@@ -1,6 +1,9 @@
-/// Decides which changes have to wait, and why. In: the pending changes of one side, with all that is known about them.
-/// Out: a [OrderVerdict] for each. The same rules order the proposals of a node and the steps on its folder. Pure: no
-/// disk, clock, thread or randomness.
+/// Decides which changes have to wait for other changes, and why. In: the pending changes of one direction (local
+/// changes to propose, or committed changes to place), with the facts about each. Out: an [OrderVerdict] for each
+/// change. The same rules apply in both directions. This package is pure: it uses no disk, clock, thread or
+/// randomness.
+///
+/// [OrderRules] contains the rules, and [HoldReason] lists every reason why a change can be held back.
 ///
 /// May use `ignore`.
 @NullMarked

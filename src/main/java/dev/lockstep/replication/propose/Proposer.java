@@ -20,30 +20,36 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends proposals to the cluster until their outcomes are known: at least once, with an effect exactly once.
+/// Sends proposals to the cluster until their outcomes are known. Each proposal is sent at least once, and takes
+/// effect exactly once.
 ///
-/// Proposals are numbered within a client session (Ongaro 2014, section 6.3). The log grants the session: the first
-/// proposal changes nothing and takes a session number, and the catalog gives each number once. So no counter or clock
-/// of this machine has to be right. The session is lost if another process has used it, as before a virtual machine was
-/// reverted, or if a member has revoked it.
+/// Proposals are numbered within a client session (Ongaro 2014, section 6.3). A session is granted through the
+/// log: its first proposal changes no file and only claims a session number, and the catalog grants each number
+/// only once. Correctness therefore does not depend on any counter or clock on this machine. The session is lost
+/// if another process has used it, for example before a virtual machine was reverted to a snapshot, or if a
+/// member has revoked it.
 ///
-/// An outcome is taken from the catalog, never from the reply of the cluster: a proposal that was answered by an error
-/// may still be committed. After an error all undecided proposals are sent again, unchanged and in order, and no new
-/// one is sent before they are decided.
+/// An outcome is always taken from the catalog and never from the cluster's reply, because a proposal that was
+/// answered with an error may still be committed. After an error, all pending proposals are sent again, unchanged
+/// and in order. No new proposal is sent until they are decided.
 ///
-/// Owned by the folder's control loop, which calls every method.
+/// Only the folder's control loop uses this class.
 public final class Proposer {
     private static final int IN_FLIGHT_MAX = 4;
-    /// Over a far line a proposal takes several round trips until its outcome is known here.
+    /// The maximum number of proposals in flight over a high-latency link, where an outcome takes several round
+    /// trips.
     private static final int FAR_IN_FLIGHT_MAX = 12;
 
-    /// Short: a new leader may be elected at any moment, and without one a retry costs nothing.
+    /// The delay before a retry. It is short because a new leader may be elected at any time, and a retry costs
+    /// nothing while there is no leader.
     private static final long RETRY_NANOS = 50_000_000;
-    /// How long an outcome may take once the catalog has passed its commit. Then the proposal is sent again: its entry
-    /// may have been in a snapshot.
+    /// How long to wait for the outcome of a committed proposal after the catalog has reached its log index. The
+    /// proposal is then sent again, because its log entry may have arrived inside a snapshot, which reports no
+    /// outcomes.
     private static final long APPLY_PATIENCE_NANOS = 2_000_000_000;
     private static final long STALLED_NANOS = 500_000_000;
-    /// Time without a decision before the first warning; each further one takes twice as long.
+    /// How long proposals may be pending before the first warning is logged. The interval doubles with each
+    /// warning.
     private static final long WARN_FIRST_NANOS = 10_000_000_000L;
     private static final long WARN_LAST_NANOS = 600_000_000_000L;
 
@@ -57,10 +63,10 @@ public final class Proposer {
     private final LongSupplier clock;
     private final NavigableMap<Long, InFlight> inFlight = new TreeMap<>();
     private State state = State.CLOSED;
-    /// Of the session, or the number to try next.
+    /// The number of the current session, or the number to try next if no session is open.
     private long incarnation;
     private long lastSequence;
-    /// Proposals are being sent again: no new one is sent before all are decided.
+    /// Whether proposals are being retried. No new proposal is sent until all pending proposals are decided.
     private boolean isRetrying;
     private boolean isRetryPlanned;
     private long retryAtNanos;
@@ -69,10 +75,10 @@ public final class Proposer {
     private long warnAfterNanos = WARN_FIRST_NANOS;
 
     /// @param incarnation the first session number to try
-    /// @param encoder     makes the command of a proposal
-    /// @param loop        runs a task on the control loop
-    /// @param clock       monotonic, nanoseconds
-    /// @param wallClock   for the time that a proposal shows to people
+    /// @param encoder encodes a proposal as a command for the Raft log
+    /// @param loop runs a task on the control loop
+    /// @param clock a monotonic clock, in nanoseconds
+    /// @param wallClock supplies the timestamp of a proposal, which is shown to users
     public Proposer(
             NodeId node,
             long incarnation,
@@ -91,9 +97,13 @@ public final class Proposer {
         progressed(clock.getAsLong());
     }
 
-    /// @param propose      takes a command; completes with its log index once it is committed
-    /// @param windowBytes see `Consensus.windowBytes`
-    /// @param changesMax in a proposal that all members can read
+    /// The operations of the cluster that the proposer needs.
+    ///
+    /// @param propose submits a command, and returns a future that completes with its log index once it is
+    ///     committed
+    /// @param windowBytes the congestion window of the high-latency link that proposals have to cross; 0 if there
+    ///     is none
+    /// @param changesMax the maximum number of changes in a proposal that all members can read
     public record Cluster(
             Function<Bytes, CompletableFuture<Long>> propose, IntSupplier windowBytes, IntSupplier changesMax) {}
 
@@ -103,25 +113,26 @@ public final class Proposer {
         OPEN
     }
 
-    /// The meaning of a commit for this node's proposals.
+    /// What a commit means for this node's proposals.
     public enum Consequence {
         NONE,
-        /// The outcomes are those of a proposal that was under way.
+        /// The commit contains the outcomes of a pending proposal.
         DECIDED,
-        /// The session is open. No proposal of an earlier one can take effect any more.
+        /// The session is now open. No proposal from an earlier session can take effect any more.
         SESSION_OPENED,
-        /// The proposals that were under way are no longer sent. Their fate is known once the next session is open.
+        /// The session was lost, and the pending proposals are no longer retried. Whether they took effect is
+        /// known once the next session is open.
         SESSION_LOST
     }
 
     private static final class InFlight {
         private final Receipt receipt;
         private final Bytes command;
-        /// 0 until the cluster reports the commit.
+        /// The time at which the cluster reported the commit; 0 until then.
         private long committedAtNanos;
 
         private long logIndex;
-        /// The last reply of the cluster, for the log.
+        /// The last reply of the cluster, which is included in warnings.
         private String answer = "none";
 
         private InFlight(Receipt receipt, Bytes command) {
@@ -130,7 +141,7 @@ public final class Proposer {
         }
     }
 
-    /// Whether proposals are under way, and none was decided for a while.
+    /// Returns whether proposals are pending and none has been decided for 500 ms.
     public boolean isStalled() {
         return !inFlight.isEmpty() && clock.getAsLong() - undecidedSinceNanos > STALLED_NANOS;
     }
@@ -139,9 +150,9 @@ public final class Proposer {
         return state == State.OPEN;
     }
 
-    /// Asks the log for a session, unless one is open or asked for.
+    /// Requests a session from the cluster, unless a session is already open or has been requested.
     ///
-    /// @param used supplies the highest session number that is known to be taken
+    /// @param used supplies the highest session number that is known to be in use
     public void openSession(LongSupplier used) {
         if (state == State.CLOSED) {
             state = State.OPENING;
@@ -152,14 +163,15 @@ public final class Proposer {
         }
     }
 
-    /// Whether a proposal can be sent now.
+    /// Returns whether another proposal can be sent now.
     public boolean hasRoom() {
         int window = cluster.windowBytes().getAsInt();
-        return hasSession() && !isRetrying && (window == 0 ? inFlight.size() < IN_FLIGHT_MAX : hasRoomIn(window));
+        return hasSession() && !isRetrying && (window == 0 ? inFlight.size() < IN_FLIGHT_MAX : fitsIntoWindow(window));
     }
 
-    /// More than one window, because the answer may wait for a second crossing: that of the leader's entry.
-    private boolean hasRoomIn(int window) {
+    /// Returns whether another proposal fits on a high-latency link. One and a half windows may be unanswered,
+    /// because the answer may also have to wait until the leader's log entry has crossed the link.
+    private boolean fitsIntoWindow(int window) {
         long unanswered = inFlight.values().stream()
                 .filter(flight -> flight.committedAtNanos == 0)
                 .mapToLong(flight -> flight.command.size())
@@ -167,7 +179,7 @@ public final class Proposer {
         return inFlight.size() < FAR_IN_FLIGHT_MAX && unanswered < 3L * window / 2;
     }
 
-    /// How many bytes of contents the next proposal should have.
+    /// Returns the recommended maximum number of bytes of file contents in the next proposal.
     public int fittingBytes() {
         int window = cluster.windowBytes().getAsInt();
         return Math.min(Limits.PROPOSAL_CONTENT_BYTES_MAX, window == 0 ? Integer.MAX_VALUE : window / 3);
@@ -177,20 +189,25 @@ public final class Proposer {
         return cluster.changesMax().getAsInt();
     }
 
-    /// Names the next proposal, so that it can be recorded before it is sent.
+    /// Returns the id of the next proposal, so that the caller can record the proposal before it is sent.
     public OperationId next() {
         return new OperationId(node, incarnation, lastSequence + 1);
     }
 
-    /// @param operation from [#next]
-    /// @param contents  the bytes of small files that the changes name
-    /// @param person    as in [Proposal]
+    /// Encodes a proposal as a command for the Raft log.
+    ///
+    /// @param operation the id from [#next]
+    /// @param contents the contents of the small files that the changes refer to
+    /// @param person see [Proposal]
     public Bytes command(OperationId operation, List<Change> changes, List<Bytes> contents, String person) {
         return encoder.apply(new Proposal(operation, changes, contents, wallClock.millis(), person));
     }
 
-    /// @param receipt of the command, with the id from [#next]
-    /// @param command from [#command]; small enough for the log, because it is sent until it is decided
+    /// Sends a proposal, and keeps retrying it until it is decided.
+    ///
+    /// @param receipt the receipt of the command, with the id from [#next]
+    /// @param command the result of [#command]. It must fit into a log entry, because it would be retried
+    ///     indefinitely.
     public void propose(Receipt receipt, Bytes command) {
         lastSequence = receipt.operation().sequence();
         if (inFlight.isEmpty()) {
@@ -201,9 +218,9 @@ public final class Proposer {
         propose(flight);
     }
 
-    /// Sends proposals again that may be lost.
+    /// Resends the proposals that may have been lost.
     ///
-    /// @param appliedIndex of this node's catalog
+    /// @param appliedIndex the applied index of this node's catalog
     public void step(long nowNanos, long appliedIndex) {
         retryUnapplied(nowNanos, appliedIndex);
         warnIfUndecided(nowNanos);
@@ -212,7 +229,7 @@ public final class Proposer {
         }
     }
 
-    /// Nanoseconds until the next [#step] is due, [Long#MAX_VALUE] if none is.
+    /// Returns the nanoseconds until the next [#step] is due, or [Long#MAX_VALUE] if no proposal is pending.
     public long restNanos(long nowNanos) {
         if (isRetryPlanned) {
             return Math.max(0, retryAtNanos - nowNanos);
@@ -223,7 +240,7 @@ public final class Proposer {
     private void retryUnapplied(long nowNanos, long appliedIndex) {
         for (InFlight flight : inFlight.values()) {
             if (flight.committedAtNanos != 0 && appliedIndex < flight.logIndex) {
-                // The entry is still on its way to this node.
+                // This node has not applied the log entry yet, so restart the timeout.
                 flight.committedAtNanos = nowNanos;
             } else if (flight.committedAtNanos != 0 && nowNanos - flight.committedAtNanos > APPLY_PATIENCE_NANOS) {
                 flight.committedAtNanos = 0;
@@ -242,7 +259,7 @@ public final class Proposer {
                     .addKeyValue("proposals", inFlight.size())
                     .addKeyValue("seconds", (nowNanos - undecidedSinceNanos) / 1_000_000_000)
                     .addKeyValue("lastAnswer", oldest.answer)
-                    .log("proposals are not committed; retrying");
+                    .log("the cluster has not committed this node's changes yet; retrying");
             warnedAtNanos = nowNanos;
             warnAfterNanos = Math.min(2 * warnAfterNanos, WARN_LAST_NANOS);
         }
@@ -291,15 +308,15 @@ public final class Proposer {
         inFlight.values().forEach(this::propose);
     }
 
-    /// Takes a commit that has outcomes.
+    /// Handles a commit that has outcomes.
     ///
-    /// @param answered the proposal that they belong to
+    /// @param answered the receipt of the proposal that the outcomes belong to
     public Consequence answered(Receipt answered) {
         InFlight flight = inFlight(answered.operation());
         if (flight == null) {
             return Consequence.NONE;
         }
-        // An opening must be known to be this one, and repeating it costs little.
+        // A proposal that opens a session must match exactly. In case of doubt, opening another one is cheap.
         if (state == State.OPENING ? !flight.receipt.equals(answered) : !flight.receipt.matches(answered)) {
             return loseSession();
         }
@@ -313,7 +330,8 @@ public final class Proposer {
         return effect;
     }
 
-    /// The catalog has refused a proposal because its session has ended, or has gone on without it.
+    /// Handles a proposal that the catalog has refused because its session has ended or is already past its
+    /// number.
     public Consequence outdated(OperationId operation) {
         return inFlight(operation) == null ? Consequence.NONE : loseSession();
     }
@@ -329,7 +347,7 @@ public final class Proposer {
             log.atInfo()
                     .addKeyValue("session", incarnation)
                     .log(
-                            "the session has ended, because this node was unreachable, reverted or cloned; opening another one");
+                            "opening a new session, because this node was unreachable, reverted or cloned");
         }
         state = State.CLOSED;
         incarnation++;
@@ -343,12 +361,13 @@ public final class Proposer {
         isRetrying = false;
     }
 
-    /// The cluster refused a proposal because its predecessor is missing: all are sent again, in order.
+    /// Handles a proposal that the catalog has refused because the preceding proposal is missing. All pending
+    /// proposals are then sent again, in order.
     public void refusedForGap(OperationId operation, long nowNanos) {
         if (operation.node().equals(node) && operation.incarnation() == incarnation) {
             InFlight flight = inFlight.get(operation.sequence());
             if (flight != null) {
-                flight.answer = "refused: an earlier one is missing";
+                flight.answer = "refused: an earlier proposal is missing";
             }
             planRetry(nowNanos);
         }

@@ -1,4 +1,5 @@
-/// Sends proposals to the cluster until they are decided.
+/// Sends proposals to the cluster, and repeats them until their outcomes are known. In: the changes to propose,
+/// and the commits that this node has applied. Out: commands for the Raft log.
 @NullMarked
 package dev.lockstep.replication.propose;
 

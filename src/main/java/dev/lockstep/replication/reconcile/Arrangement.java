@@ -14,26 +14,30 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// The steps that make the folder match the catalog, ordered so that each name is free when a step needs it.
+/// Collects the steps that make the folder match the catalog, and orders them so that each name is free when a
+/// step needs it. No step renames a file over another file, so a rename cannot destroy data.
 ///
-/// A plan renames each file at most once; the next plan starts from the result. No cycle blocks: of directories
-/// that are to move into each other the innermost can move, and in any other cycle one file is set aside.
+/// A plan renames each file at most once, and the next plan continues from the result. Cycles of renames do not
+/// cause a deadlock. If directories have to move into each other, the innermost directory can move first. In any
+/// other cycle, one file is set aside under a temporary name.
 ///
-/// Names are exchanged, so that none is ever missing. The files of a [dev.lockstep.base.model.naming.Rotation] are
-/// renamed from the
-/// free end of their chain instead, as on their own node: a follower would read each file that passes through the
-/// log's name.
+/// If the target name is in use, the two names are exchanged atomically, so that programs never find a name
+/// missing. Rotated log files (see `Rotation`) are an exception, because a program such as `tail -F` would read
+/// every file that passes through the name of the log. They are renamed as on their original node, starting at
+/// the free end of the chain: first `log.1` to `log.2`, and then `log` to `log.1`.
 final class Arrangement {
     private final Trees trees;
     private final List<Step> steps = new ArrayList<>();
 
-    /// Before the other steps: a directory has its new name before a part of the old one is carried over.
+    /// The exchanges run before all other steps, so that a directory has its new name before any part of the
+    /// directory that it replaces is moved into it.
     private final List<Step> exchanges = new ArrayList<>();
 
-    /// Rotated files by their next name.
+    /// The rotated log files that have to be renamed, by their target name.
     private final Map<DiskName, Item> rotated = new LinkedHashMap<>();
 
     private final List<Item> removed = new ArrayList<>();
+    /// The files that already have a step in this plan.
     private final Set<Inode> used = new HashSet<>();
     private final Map<Inode, Boolean> claimedDirectories = new HashMap<>();
 
@@ -41,8 +45,14 @@ final class Arrangement {
         this.trees = trees;
     }
 
-    /// Creates the entry's file, unless this node has proposed one of that name. A user may have deleted it since:
-    /// the outcome says whether it was this entry.
+    /// Plans to create an entry that the folder lacks, if its directory exists and its name is free.
+    ///
+    /// A name with a pending proposal does not count as free, even if no file has that name. The entry may be
+    /// this node's own file, which a user has deleted since it was proposed. Only the outcome of the proposal
+    /// shows that.
+    ///
+    /// If an unchanged file of another live entry has the name, that file is set aside, and the next plan creates
+    /// the entry. A file with local changes is left alone until its changes are committed.
     void place(Entry entry) {
         DiskName target = trees.target(entry);
         Item occupant = target == null ? null : trees.disk().at(target);
@@ -52,7 +62,8 @@ final class Arrangement {
         }
 
         if (occupant != null && trees.isUntouched(occupant) && trees.isAlive(occupant) && !trees.isRotated(occupant)) {
-            // It may belong inside the directory that is to take its name, and could not move before.
+            // The occupant may have to move into the new directory that takes its name, so it cannot move to its
+            // final name first.
             setAside(occupant, occupant);
         }
     }
@@ -63,8 +74,16 @@ final class Arrangement {
         }
     }
 
-    /// Exchanges the item with a file that has the target name. A file that is to be removed is then removed under the
-    /// other name.
+    /// Plans one step that brings the item closer to its target name.
+    ///
+    /// - If the target name is free, the item is renamed. But if another file is to take the item's current name,
+    ///   the item waits and is exchanged with that file, so that the name is never missing.
+    /// - If the target name belongs to a directory above the item, the two cannot be exchanged. The item is first
+    ///   set aside next to that directory.
+    /// - If another file without local changes has the target name, the two files are exchanged. A later plan
+    ///   then moves or removes the other file under its new name.
+    ///
+    /// In all other cases the item waits for a later plan.
     private void rename(Item item, DiskName target) {
         Item occupant = trees.disk().at(target);
         boolean isBlocked = occupant == null && isClaimed(item.diskName());
@@ -86,7 +105,8 @@ final class Arrangement {
         }
     }
 
-    /// A chain that ends at a rotated file which has yet to grow waits for it.
+    /// Plans the renames of rotated log files, starting each chain at its free end. If a chain ends at a rotated
+    /// file that is still waiting for its last lines, the whole chain waits.
     private void rotate() {
         Map<DiskName, DiskName> targets = new HashMap<>();
         rotated.forEach((target, item) -> targets.put(item.diskName(), target));
@@ -105,9 +125,10 @@ final class Arrangement {
         cycles.forEach((target, item) -> rename(item, target));
     }
 
-    /// Moves the last file of a chain. If it is to replace a deleted one, it is exchanged with that from aside.
+    /// Plans to move the last file of a chain of rotated logs. If a deleted file still has the target name, the
+    /// last file is only set aside, and a later plan exchanges it with the deleted file.
     ///
-    /// @return whether its name is free after this plan
+    /// @return whether the current name of `last` is free after this plan
     private boolean leave(Item last, DiskName end) {
         Item occupant = trees.disk().at(end);
         if (occupant == null) {
@@ -122,7 +143,9 @@ final class Arrangement {
         return false;
     }
 
-    /// A deleted directory comes back if a program saves a file in it, and must not do so under a reserved name.
+    /// Returns false if an exchange would give a deleted directory the temporary name of an item that was set
+    /// aside. If a program saved a file in that directory, the directory would be replicated again under the
+    /// temporary name.
     private boolean mayTakeNameOf(Item item, Item occupant) {
         return !(occupant.content().isDirectory() && isAside(item));
     }
@@ -132,12 +155,14 @@ final class Arrangement {
         return record != null && item.diskName().isAside(record.id());
     }
 
+    /// Returns whether the item's entry is deleted in the catalog, and no user has changed the item.
     private boolean isDeleted(Item item) {
         IndexRecord record = trees.index().record(item.inode());
         return record != null && trees.entry(record.id()) == null && trees.isUntouched(item);
     }
 
-    /// Whether another file of this folder belongs under the name.
+    /// Returns whether the catalog assigns this name to a file that the folder has under another name, and that
+    /// file can be moved here.
     private boolean isClaimed(DiskName diskName) {
         Entry entry = trees.entryAt(diskName);
         IndexRecord record = entry == null || !diskName.equals(trees.target(entry))
@@ -153,13 +178,18 @@ final class Arrangement {
                 && (!next.isRead() || next.content().equals(record.content()));
     }
 
+    /// Plans to give the item the content and the attributes of the entry. The caller has checked that no user
+    /// has edited the item.
+    ///
     /// @param isGrown see [Step.Replace]
     void change(Item item, Entry to, boolean isGrown) {
-        // A rename by a user is committed first: the replacement would get the old name.
+        // If a user has renamed the file, the rename has to be committed first. Otherwise the replacement would
+        // get the old name.
         if (!trees.isPlaceAgreed(item) || !used.add(item.inode())) {
             return;
         }
-        // Setting attributes would change the file's other hard links, too: a copy replaces this one.
+        // Setting the attributes of a file with several hard links would change the other links too, so such a
+        // file is replaced by a copy.
         boolean isSame = item.content().equals(to.content()) && item.inode().name() == 0;
         steps.add(isSame ? new Step.SetAttributes(item, to.attributes()) : new Step.Replace(item, to, isGrown));
     }
@@ -168,7 +198,11 @@ final class Arrangement {
         removed.add(item);
     }
 
-    /// Removes a directory after its files, and only if nothing else is in it.
+    /// Returns all steps in the order in which they have to run.
+    ///
+    /// Removals come last, and the deepest paths come first. A directory is removed only if everything in it is
+    /// removed too, so a new or ignored file is never deleted together with its directory. A deleted file whose
+    /// name another file is about to take is not removed yet, so that the two files can be exchanged.
     List<Step> steps() {
         rotate();
         steps.addAll(0, exchanges);
@@ -198,8 +232,9 @@ final class Arrangement {
         return steps;
     }
 
-    /// Whether a directory above is about to be exchanged with another one. It keeps its files until then, except for
-    /// those in the way of a new entry: the exchange waits for that entry.
+    /// Returns whether a directory above the item is about to be exchanged with another directory. The directory
+    /// keeps its deleted files until the exchange, so that programs never see it half empty. Files that are in
+    /// the way of a new entry are removed earlier, because the exchange waits for that entry.
     private boolean isInClaimed(Item item) {
         return trees.entryAt(item.diskName()) == null
                 && claimedDirectories.computeIfAbsent(item.diskName().directory(), _ -> {
@@ -220,7 +255,10 @@ final class Arrangement {
         return isDeleted(directory) && trees.entryAt(directory.diskName()) != null && !isClaimed(directory.diskName());
     }
 
-    /// @param beside has the contested name
+    /// Plans to rename the item to a temporary name in the directory that contains `beside`.
+    ///
+    /// @param beside the file that currently has the contested name
+    /// @return whether a step was added
     private boolean setAside(Item item, Item beside) {
         IndexRecord record = trees.index().record(item.inode());
         Inode directory = beside.diskName().directory();

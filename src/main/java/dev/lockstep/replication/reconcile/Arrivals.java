@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Directories with committed files that this folder lacks. A link to such a directory is placed after
-/// these files, and the directory does not take the name of another one before: nobody finds a release in part.
+/// Tracks which directories still lack committed files, so that programs never see a partial release. A symlink
+/// to such a directory is placed only after the missing files. For the same reason, such a directory does not
+/// take the name of another directory until the missing files have arrived.
 public final class Arrivals {
 
     private final Trees trees;
@@ -24,21 +25,24 @@ public final class Arrivals {
     private final Predicate<EntryId> open;
     private final Reconciler.Scope scope;
     private final LinkTargets targets;
-    /// For each directory, the lowest log index of a revision below it that the folder lacks, 0 for a missing file;
-    /// empty until a link asks.
+    /// For each directory, the lowest log index of a revision below it that the folder lacks. A file that is
+    /// missing entirely counts as log index 0, so that every symlink waits for it. The map is filled on first
+    /// use.
     private final Map<EntryId, Long> first = new HashMap<>();
 
-    /// Like [#first], but a missing file counts with its revision.
+    /// Like [#first], but a missing file counts with the log index of its revision instead of 0.
     private final Map<EntryId, Long> firstCommitted = new HashMap<>();
 
-    /// Like [#first], for entries that are still to be moved there.
+    /// For each directory, the lowest log index of a move into it or below it that is not yet applied to the
+    /// folder.
     private final Map<EntryId, Long> firstMoved = new HashMap<>();
 
     private final Set<EntryId> awaitingLater = new HashSet<>();
     private boolean isAnyAwaited;
 
-    /// @param open    whether a program has the file open for writing, perhaps for ever: nothing waits for it
-    /// @param folder  its absolute path, for links that name it
+    /// @param open tells whether a program has the file of an entry open for writing. Nothing waits for such a
+    ///     file, because it may stay open indefinitely.
+    /// @param folder the absolute path of the folder, which is needed to resolve absolute symlinks
     Arrivals(Trees trees, Reconciler.Scope scope, Predicate<EntryId> open, Bytes folder) {
         this.trees = trees;
         this.lacking = scope.lacking();
@@ -47,12 +51,13 @@ public final class Arrivals {
         this.targets = new LinkTargets(folder);
     }
 
-    /// Whether something waits for files to be placed.
+    /// Returns whether any symlink or move in this plan waits for files to be placed.
     boolean isAnyAwaited() {
         return isAnyAwaited;
     }
 
-    /// Whether a file is missing where the link leads, or older than it was when the link was committed.
+    /// Returns whether the entry is a symlink that has to wait, because a file at or below its target is missing
+    /// or is older than it was when the symlink was committed.
     boolean isAwaited(Entry link) {
         RelativePath path =
                 link.content() instanceof Content.Symlink ? trees.catalog().path(link.id()) : null;
@@ -74,13 +79,13 @@ public final class Arrivals {
         return isAwaited;
     }
 
-    /// See [Reconciler.Plan].
+    /// Returns the symlinks that wait only for later or unknown files. See [Reconciler.Plan].
     Set<EntryId> awaitingLater() {
         return awaitingLater;
     }
 
-    /// Whether the directory lacks a revision that was committed up to a log index. Later ones do not count: others may
-    /// be adding files all the time.
+    /// Returns whether the directory lacks a revision that was committed at or before `logIndex`. Later revisions
+    /// do not count, because other nodes may be adding files continuously.
     boolean isAwaited(EntryId directory, long logIndex) {
         return isAwaited(firstCommitted, directory, logIndex);
     }
@@ -95,9 +100,10 @@ public final class Arrivals {
         return isAwaited;
     }
 
-    /// Whether the folder lacks a directory or the revision of a file. Only those make a link wait.
+    /// Returns whether the folder lacks the entry's directory or the current revision of the entry's file. Always
+    /// returns false for a symlink, because symlinks wait only for missing directories and files.
     ///
-    /// @param entry  null if it was deleted
+    /// @param entry null if the entry was deleted
     /// @param record null if the folder does not have the entry
     public static boolean isLacking(@Nullable Entry entry, @Nullable IndexRecord record) {
         return entry != null
@@ -119,7 +125,8 @@ public final class Arrivals {
         enter(firstCommitted, entry, entry.revision().logIndex());
     }
 
-    /// An entry that leaves its name to a link waits for that link instead.
+    /// Returns whether the entry still has to be moved in the folder. Returns false if a symlink takes the old
+    /// name of the entry: the move then waits for that symlink, so the symlink must not wait for the move.
     private boolean isToMove(Entry entry, IndexRecord record) {
         if (record.diskName().equals(trees.target(entry))) {
             return false;

@@ -6,7 +6,7 @@ import dev.lockstep.disk.index.Inode;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The folder as last scanned: without its root.
+/// A read-only view of the folder as it was last scanned. The root directory has no [Item].
 public interface Disk {
     @Nullable
     Item item(Inode inode);
@@ -14,23 +14,27 @@ public interface Disk {
     @Nullable
     Item at(DiskName diskName);
 
-    /// Whether a directory has no other children than these.
+    /// Returns whether all children of the directory are contained in `files`.
     boolean holdsOnly(Inode directory, Set<Inode> files);
 
-    /// @return null if a directory above is missing
+    /// Returns the path of the name, or null if a directory above it is missing.
     @Nullable
     RelativePath path(DiskName diskName);
 
-    /// Whether every directory was scanned after its last event. If not, a file that seems to be missing may be
-    /// elsewhere, and directories may seem to contain each other: only content, attributes and new names are
-    /// planned.
+    /// Returns whether every directory has been scanned since its last event.
+    ///
+    /// If not, a file that seems to be missing may only have been moved, and two directories may seem to contain
+    /// each other. A plan then handles only contents, attributes and new files, but no renames or deletions.
     boolean isComplete();
 
-    /// Like [#isComplete], except that files which were saved may not be read yet.
+    /// Returns whether all renames and deletions have been observed. Unlike [#isComplete], this is also true
+    /// while saved files are still waiting to be read.
     boolean areRenamesKnown();
 
-    /// Whether so many changes wait for the end of the scan that they do not fit into memory. Then those that no
-    /// deletion depends on are planned without waiting. A file that was renamed and replaced may be proposed as an
-    /// edit and a new file instead, and a link may pass files that are not scanned yet.
+    /// Returns whether so many changes are waiting for the end of the scan that they do not fit into memory.
+    ///
+    /// If so, the changes that no deletion depends on are planned without waiting. This loses no data, but has
+    /// two side effects. A file that was renamed and replaced may be proposed as an edit and a new file, and a
+    /// symlink may overtake files that have not been scanned yet.
     boolean isOverfull();
 }

@@ -12,15 +12,15 @@ import dev.lockstep.disk.index.Writer;
 import java.util.Optional;
 import java.util.Set;
 
-/// One file, symlink or directory as last scanned.
+/// A file, symlink or directory as it was last scanned.
 ///
-/// @param content    meaningless unless `isRead`
-/// @param attributes as the cluster has them: see [dev.lockstep.disk.owners.Owners]
-/// @param stamp      of the file when it was read
-/// @param isSettled  see [IndexRecord]
-/// @param isRead     false while a program writes the file, or while a long one is being read
-/// @param isOpen     whether a program is known to have had it open for writing when it was read
-/// @param prefixes those of its recorded and proposed contents that it continues
+/// @param content the content; only valid if `isRead` is true
+/// @param attributes the attributes in the form in which the cluster stores them; see `Owners`
+/// @param stamp the stat data at the time when the file was read
+/// @param isSettled whether an unchanged stamp proves an unchanged content; see [IndexRecord]
+/// @param isRead false while a program is writing the file, or while a large file is still being read
+/// @param isOpen whether a program is known to have had the file open for writing when it was read
+/// @param prefixes the earlier (recorded or proposed) contents of the file that its current content starts with
 public record Item(
         Inode inode,
         DiskName diskName,
@@ -56,7 +56,7 @@ public record Item(
         return new Item(inode, diskName, content, other, stamp, isSettled, isRead, isOpen, prefixes);
     }
 
-    /// Whether the record says all that was observed.
+    /// Returns whether the index record matches everything that the scan has observed about the file.
     public boolean isAs(IndexRecord record) {
         return isRead
                 && record.intent().isEmpty()
@@ -69,7 +69,8 @@ public record Item(
                 && attributes.equals(record.attributes());
     }
 
-    /// Of a file that is not read yet, size and modification time decide: a rename changes neither.
+    /// Returns whether the file has the recorded content. If the file has not been read yet, this compares only
+    /// size and mtime, which a rename does not change.
     public boolean hasContentOf(IndexRecord record) {
         return isRead
                 ? content.equals(record.content())
@@ -77,7 +78,7 @@ public record Item(
                         && stamp.mtimeNanos() == record.stamp().mtimeNanos();
     }
 
-    /// The index record of this file as a revision of the entry.
+    /// Returns an index record that describes this file as the given revision of the given entry.
     public IndexRecord record(EntryId entry, Revision revision, boolean isSpare) {
         return new IndexRecord(
                 entry,
@@ -93,7 +94,7 @@ public record Item(
                 isOpen ? Writer.MIDWAY : Writer.NONE);
     }
 
-    /// Whether it is the recorded file, and programs have only added to its end.
+    /// Returns whether this is the same inode as `base`, and programs have only appended to it.
     public boolean hasGrownFrom(IndexRecord base) {
         return stamp.isSameInode(base.stamp()) && prefixes.contains(base.content());
     }

@@ -7,19 +7,24 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 
-/// The names that stay taken in the catalog because a rename or a deletion is left out of a plan.
+/// Tracks the names that remain in use in the catalog because a rename or a deletion is left out of a plan. A
+/// change that needs such a name has to be left out too, because the catalog would otherwise give it a conflict
+/// name.
 final class KeptNames {
     private final Trees trees;
     private final boolean isPartial;
+    /// The files that keep their recorded name in the catalog, because their rename or deletion is left out.
     private final Set<Inode> kept;
 
     /// The files whose rename or deletion is in the plan.
     private final Set<Inode> freed = new HashSet<>();
 
-    /// The directories that still contain a kept file in the catalog.
+    /// The directories that, in the catalog, still contain a file from [#kept]. They cannot be deleted yet.
     private final Set<Inode> inhabited = new HashSet<>();
 
-    /// @param isPartial whether files are missing that the plan does not know: they keep their names, too
+    /// @param held the files whose rename or deletion has to wait
+    /// @param isPartial whether more files are missing than the plan knows about; those files keep their names
+    ///     too
     KeptNames(Trees trees, Set<Inode> held, boolean isPartial) {
         this.trees = trees;
         this.isPartial = isPartial;
@@ -31,7 +36,10 @@ final class KeptNames {
         freed.add(file);
     }
 
-    /// Whether a deletion has to be left out. Its name is kept from then on.
+    /// Returns whether a deletion has to be left out of the plan, and if so, marks its name as still in use.
+    ///
+    /// A deletion is left out if it is held, if the deleted directory still contains a kept file, or if the file
+    /// was overwritten by a rename that is left out.
     boolean keepsDeleted(IndexRecord record) {
         Item next = record.content().isDirectory() ? null : trees.disk().at(record.diskName());
         boolean isOverwrittenLater =
@@ -40,7 +48,11 @@ final class KeptNames {
                 && keep(record.inode(), record.diskName());
     }
 
-    /// Like [#keepsDeleted]. A move into a directory whose own move is left out could make a cycle.
+    /// Returns whether a move has to be left out of the plan, and if so, marks its old name as still in use.
+    ///
+    /// A move is left out if it is held or if its target name is still in use. The move of a directory is also
+    /// left out if it leads into a directory whose own move is left out, because that could create a cycle in the
+    /// catalog.
     boolean keepsMoved(IndexRecord to, DiskName from) {
         boolean isKept = kept.contains(to.inode())
                 || isTaken(to.diskName())
@@ -49,7 +61,7 @@ final class KeptNames {
         return isKept && keep(to.inode(), from);
     }
 
-    /// Whether a kept file has the name, or that of a new directory above it.
+    /// Returns whether a kept file still uses this name, or the name of a new directory above it.
     boolean isTaken(DiskName diskName) {
         IndexRecord resident = trees.index().at(diskName);
         if (resident != null) {

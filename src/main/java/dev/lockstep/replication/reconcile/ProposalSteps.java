@@ -30,21 +30,25 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The changes that users made, in an order that the catalog accepts: names are freed before they are used again,
-/// and directories exist before their files.
+/// Collects the changes that users have made in the folder, and orders them so that the catalog accepts them
+/// without conflict names. A name is freed before it is used again, and a directory is created before the files
+/// in it.
+///
+/// These steps never change the folder. A change that is left out of one plan remains visible on disk, and a
+/// later plan finds it again.
 final class ProposalSteps {
     private final Trees trees;
     private final List<IndexRecord> deleted = new ArrayList<>();
-    /// The index records once the moves are committed.
+    /// The moved entries, each with the index record that it will have once the move is committed.
     private final Map<EntryId, IndexRecord> moved = new LinkedHashMap<>();
     private final Map<EntryId, DiskName> movedFrom = new HashMap<>();
 
-    /// Directories that a file was moved out of, from any depth.
+    /// The directories that a file was moved out of, directly or from a subdirectory.
     private final Set<Inode> left = new HashSet<>();
     private final SequencedSet<Item> created = new LinkedHashSet<>();
     private final List<Step> edited = new ArrayList<>();
 
-    /// The new contents and attributes of moved files. They are committed with the move.
+    /// The content and attribute changes of moved files. They are committed together with the move.
     private final Map<EntryId, Step.ProposedChange> carried = new HashMap<>();
 
     ProposalSteps(Trees trees) {
@@ -64,6 +68,12 @@ final class ProposalSteps {
         movedFrom.put(record.id(), record.diskName());
     }
 
+    /// Adds an edit of a replicated file. The edit is normally based on the recorded revision.
+    ///
+    /// There is one exception. If this node appended to the file while a program had it open, the program may
+    /// have overwritten the appended bytes without ever reading them. Unless the new content still starts with
+    /// the recorded content, the edit gets no base revision. The catalog then keeps both versions, the edit as a
+    /// conflict copy.
     void edit(IndexRecord record, Item item) {
         boolean isContinued = item.prefixes().contains(record.content());
         boolean isOvertaken = record.writer().isOvertaken();
@@ -83,25 +93,32 @@ final class ProposalSteps {
         }
     }
 
-    /// The writer has closed the file, and the recorded content is all that it wrote.
+    /// Proposes to mark the recorded revision as complete, because its writer has closed the file without further
+    /// changes.
     void finish(IndexRecord record) {
         edited.add(
                 propose(new Step.ProposedChange(new Change.Finish(record.id(), record.revision()), List.of(record))));
     }
 
-    /// Names only the attributes that changed: another node may set the others at the same time.
+    /// Proposes only the attributes that have changed, because another node may change the others at the same
+    /// time.
     void changeAttributes(IndexRecord record, Item item) {
         Change change = Change.SetAttributes.between(record.id(), record.attributes(), item.attributes());
         IndexRecord agreed = record.at(item.diskName()).with(item.attributes()).seen(item.stamp(), item.isSettled());
         change(record, new Step.ProposedChange(change, List.of(agreed)));
     }
 
-    /// Renames and deletions wait until every earlier proposal is decided, and all other changes wait with them:
-    /// together they are one consistent change of the tree. Only an independent rename or deletion does not
-    /// wait, and a save beside a large deletion.
+    /// Returns the proposals of this plan: first deletions, then moves, then new files, and finally edits.
     ///
-    /// @param isPartial whether more files are missing than were compared
-    /// @param held      see [Reconciler.Scope]
+    /// Renames and deletions change which entry a name refers to, so they form one consistent change of the tree
+    /// together with the other changes of the plan. If the plan contains a rename or deletion, all its changes
+    /// therefore wait until no earlier proposal is pending and all missing files are known.
+    ///
+    /// There are two exceptions. A rename or deletion that no other change depends on does not wait. And during a
+    /// deletion that is too large for one plan, new and edited files do not wait unless files were also renamed.
+    ///
+    /// @param isPartial whether more files are missing than the plan has compared
+    /// @param held the files whose rename or deletion has to wait; see [Reconciler.Scope]
     List<Step> steps(boolean isPartial, Set<Inode> held) {
         leaveOut(held, isPartial);
         deleted.removeIf(this::isInReplacedDirectory);
@@ -135,7 +152,8 @@ final class ProposalSteps {
         return steps;
     }
 
-    /// Whether a file was renamed over this one. Both changes are one commit, so that the name is never missing.
+    /// Returns whether another replicated file was renamed over the deleted file. The deletion and the move are
+    /// then committed together, so that other nodes never find the name missing.
     private boolean isOverwritten(IndexRecord gone) {
         Item next = gone.content().isDirectory() ? null : trees.disk().at(gone.diskName());
         IndexRecord record = next == null ? null : trees.index().record(next.inode());
@@ -146,7 +164,7 @@ final class ProposalSteps {
         return Objects.requireNonNull(movedFrom.get(id));
     }
 
-    /// Leaves out the renames and deletions that are held, and the changes that depend on those.
+    /// Removes the held renames and deletions from the plan, together with all changes that depend on them.
     private void leaveOut(Set<Inode> held, boolean isPartial) {
         if (held.isEmpty() && !isPartial) {
             return;
@@ -162,8 +180,9 @@ final class ProposalSteps {
         created.removeIf(item -> kept.isTaken(item.diskName()));
     }
 
-    /// Takes the moves of files between two names that no other change is about. Each is a change of its own, so that
-    /// it keeps its place among the files that were closed before and after it.
+    /// Removes the file moves whose old and new names no other change uses from `moved`, and returns one proposal
+    /// for each. As a separate proposal, a move keeps its position among the files that were closed before and
+    /// after it.
     private List<Step> independentMoves() {
         List<Step> steps = new ArrayList<>();
         for (IndexRecord one : List.copyOf(moved.values())) {
@@ -199,8 +218,9 @@ final class ProposalSteps {
         return item == null ? directory.equals(Inode.ROOT) : trees.isPlaceAgreed(item);
     }
 
-    /// Whether the file was deleted in a directory that has left its name to another one. That is committed first:
-    /// until then other nodes have the file under the old path.
+    /// Returns whether the file was deleted from a directory that was renamed and then replaced by another one.
+    /// The replacement has to be committed first, because until then other nodes still show the file under the
+    /// old path.
     private boolean isInReplacedDirectory(IndexRecord gone) {
         return !moved.isEmpty()
                 && areNamesFree(gone)
@@ -211,14 +231,16 @@ final class ProposalSteps {
                                 && trees.disk().at(one.diskName()) != null);
     }
 
-    /// Whether nothing has taken the recorded name of a file, or that of a deleted directory above it.
+    /// Returns whether no file on disk uses the recorded name of this file, or the name of a deleted directory
+    /// above it.
     private boolean areNamesFree(IndexRecord record) {
         return Stream.concat(Stream.of(record), goneAbove(record))
                 .allMatch(one -> trees.disk().at(one.diskName()) == null);
     }
 
-    /// Whether the deletion frees a name that nothing else takes, and deletes a single entry. No directory above
-    /// may be on the move: the catalog would not find the entry at its path.
+    /// Returns whether a deletion can be proposed without waiting for other changes. It must delete only one
+    /// entry, and no other file may have taken the name. No directory above may have a pending proposal either,
+    /// because after a move the catalog would not find the entry at the path that the deletion specifies.
     private boolean isIndependent(IndexRecord gone, boolean isPartial) {
         boolean mayHoldAny = gone.content().isDirectory()
                 && (!trees.undecided().isEmpty() || trees.index().holdsAny(gone.inode()));
@@ -228,11 +250,14 @@ final class ProposalSteps {
                 && !trees.isBelowUndecided(gone.diskName());
     }
 
-    /// If directories above were deleted, too, the deletion applies only while they are in their paths: a
-    /// directory that another node moves at the same time keeps its files.
+    /// Returns the change that deletes the recorded entry.
+    ///
+    /// If directories above the entry were deleted too, the deletion applies only if those directories are still
+    /// at their recorded paths. A directory that another node moves at the same time therefore keeps all its
+    /// files.
     private Step.ProposedChange deletion(IndexRecord record) {
         Change delete = new Change.Delete(record.id(), record.revision(), trees.entryPath(record.diskName()));
-        // The outermost ones, if there are more.
+        // A condition can list only a limited number of directories, so the outermost ones are used.
         List<Change.Expected> directories = goneAbove(record)
                 .map(one -> new Change.Expected(trees.entryPath(one.diskName()), Optional.of(one.id()), one.revision()))
                 .limit(Change.Conditional.CHANGES_MAX)
@@ -241,15 +266,19 @@ final class ProposalSteps {
                 directories.isEmpty() ? delete : new Change.Conditional(directories, List.of(delete)), List.of(record));
     }
 
+    /// Returns the records of the directories above the file that are missing from the disk, the outermost first.
     private Stream<IndexRecord> goneAbove(IndexRecord gone) {
         return trees.above(gone.diskName()).reversed().stream()
                 .map(trees.index()::record)
                 .filter(one -> one != null && trees.disk().item(one.inode()) == null);
     }
 
-    /// If an entry took the name of a deleted directory, the two exchange their names, and the directory is
-    /// deleted under the other one in a later plan. Other nodes have the old tree or the new one under the name,
-    /// never a mixture. Deleted directories above the other name stay as long.
+    /// Turns the replacement of a directory into an exchange of two names.
+    ///
+    /// If a moved entry has taken the name of a deleted directory, the deleted directory is moved to the old name
+    /// of that entry in the same change. A later plan deletes it under that name, together with any deleted
+    /// directories above that name. Other nodes therefore see either the old tree or the new tree under the name,
+    /// but never a mixture.
     private void exchangeNames() {
         Set<Inode> exchanged = new HashSet<>();
         for (IndexRecord gone : deleted) {
@@ -268,12 +297,15 @@ final class ProposalSteps {
                 || trees.above(one.diskName()).stream().anyMatch(exchanged::contains));
     }
 
-    /// Moves files out of directories before these are deleted. An entry that took the name of a deleted
-    /// directory is moved twice within one entry of the log: to a conflict name first, and to its own once the
-    /// directory is gone. So is one entry of a cycle that is too long for one change.
+    /// Proposes the remaining moves, and then the deletions of the directories that files were moved out of.
     ///
-    /// @param overwritten the deletions of the files whose names they take
-    /// @return false if one proposal does not hold all moves: later changes may need the names, and wait
+    /// If an entry takes the name of a deleted directory, it is moved twice within one log entry. The first move
+    /// gives it a conflict name, and the second move gives it its real name once the directory is deleted. One
+    /// entry of a rename cycle that is too long for a single change is moved twice in the same way.
+    ///
+    /// @param overwritten the deletions of the files whose names the moved files take
+    /// @return false if not all moves fit into one proposal. Later changes then have to wait, because they may
+    ///     need the names that the remaining moves free.
     private boolean move(List<Step> steps, List<Step.ProposedChange> overwritten) {
         List<IndexRecord> order = order();
         boolean isAll = order.size() == moved.size();
@@ -284,7 +316,8 @@ final class ProposalSteps {
             deleted.clear();
             changes.addAll(relocation(order()));
         }
-        // A move creates missing directories in the catalog; the outcomes of these changes name their entries.
+        // A move creates missing directories in the catalog implicitly. They are also proposed explicitly,
+        // because this node learns their entry ids from the outcomes.
         List<Item> made = order.stream()
                 .flatMap(one -> trees.above(one.diskName()).stream())
                 .distinct()
@@ -308,8 +341,8 @@ final class ProposalSteps {
         return isAll;
     }
 
-    /// As many moves as one proposal holds. In a chain, where each takes the name of the next, the last one comes
-    /// first.
+    /// Returns as many moves as fit into one proposal. If moves form a chain in which each file takes the name of
+    /// the next file, the last move of the chain comes first, because its target name is free.
     private List<IndexRecord> order() {
         List<IndexRecord> order = new ArrayList<>();
         Set<EntryId> seen = new HashSet<>();
@@ -325,8 +358,9 @@ final class ProposalSteps {
         return order.subList(0, Math.min(order.size(), Limits.CHANGE_NAMES_MAX / deepest));
     }
 
-    /// The order within one change does not matter, so that it can hold cycles. A move whose name is still taken
-    /// by an entry that leaves it later stays in `moved`.
+    /// Groups the moves into changes. The moves of one change are applied simultaneously, so a change can contain
+    /// cycles. If the target name of a move is freed only by a later change, the move stays in `moved` and is
+    /// proposed again.
     private List<Step.ProposedChange> relocation(List<IndexRecord> order) {
         List<Step.ProposedChange> changes = new ArrayList<>();
         for (int from = 0; from < order.size(); from += CommandCodec.RELOCATIONS_MAX) {
@@ -349,7 +383,8 @@ final class ProposalSteps {
                 || deleted.stream().anyMatch(gone -> gone.id().equals(entry));
     }
 
-    /// The entry that has the name in the catalog, or the name of the outermost new directory above it.
+    /// Returns the entry that has this name in the catalog, or [EntryId#ROOT] if the name is free. For a name
+    /// below new directories, the name of the outermost new directory is looked up instead.
     private EntryId resident(DiskName diskName) {
         Item above = trees.disk().item(diskName.directory());
         if (above != null && trees.index().record(above.inode()) == null) {
@@ -364,7 +399,7 @@ final class ProposalSteps {
         private final List<Step.ProposedChange> changes = new ArrayList<>();
         private int contentBytes;
 
-        boolean hasRoomFor(Item item) {
+        boolean canHold(Item item) {
             return changes.size() < Proposal.GROUP_MAX
                     && contentBytes + item.content().inlineBytes() <= Limits.PROPOSAL_CONTENT_BYTES_MAX;
         }
@@ -375,8 +410,11 @@ final class ProposalSteps {
         }
     }
 
-    /// A new directory is proposed together with its files, as many as one proposal holds. The others wait until
-    /// the directory has an entry: by name alone the catalog would not find it after a rename.
+    /// Proposes the new files and directories.
+    ///
+    /// A new directory is proposed together with as many of its files as fit into one proposal. The remaining
+    /// files wait until the directory has an entry. Until then they could refer to the directory only by its
+    /// name, and the catalog would not find the directory if it were renamed in the meantime.
     private void create(List<Step> steps) {
         Map<Inode, Group> groups = new HashMap<>();
         List<Item> topDown = new ArrayList<>(created);
@@ -386,7 +424,7 @@ final class ProposalSteps {
             Inode directory = item.diskName().directory();
             boolean isKnown = directory.equals(Inode.ROOT) || trees.index().record(directory) != null;
             Group group = isKnown ? new Group() : groups.get(directory);
-            if (group != null && group.hasRoomFor(item)) {
+            if (group != null && group.canHold(item)) {
                 group.add(item, creation(item));
                 groups.put(item.inode(), group);
                 if (isKnown) {

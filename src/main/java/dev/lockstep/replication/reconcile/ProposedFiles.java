@@ -10,15 +10,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The files that have a proposal under way, and their names once it is decided. Owned by the control loop.
+/// Tracks the files that have a pending proposal (one whose outcome is not known yet), and the names that those
+/// files will have afterwards. Only the control loop uses this class.
 public final class ProposedFiles {
-    /// The number of undecided changes of each file and each name.
+    /// The number of pending changes for each file. The next map has the same count for each name.
     private final Map<Inode, Integer> files = new HashMap<>();
     private final Map<DiskName, Integer> names = new HashMap<>();
 
     private final Map<Inode, IndexRecord> last = new HashMap<>();
 
-    /// @param agreed the records of one change
+    /// Registers a pending change.
+    ///
+    /// @param agreed the index records that apply once the change is decided
     public void add(List<IndexRecord> agreed) {
         count(agreed, 1);
         agreed.forEach(one -> last.put(one.inode(), one));
@@ -52,12 +55,12 @@ public final class ProposedFiles {
         return names.containsKey(name);
     }
 
-    /// The content that the file's record has once its changes are decided.
+    /// Returns the content of the file's latest pending change, or empty if no change is pending.
     public Optional<Content> content(Inode file) {
         return agreed(file).map(IndexRecord::content);
     }
 
-    /// The record of the file's last undecided change.
+    /// Returns the index record of the file's latest pending change, or empty if no change is pending.
     public Optional<IndexRecord> agreed(Inode file) {
         return Optional.ofNullable(last.get(file));
     }

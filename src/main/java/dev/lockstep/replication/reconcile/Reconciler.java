@@ -25,19 +25,34 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A three-way merge of trees: the catalog (remote), the folder index (base) and the folder (disk). Path, content and
-/// attributes of an entry are compared separately, by the same rules:
+/// Plans a three-way merge of the catalog (the state that the cluster has agreed on), the folder index (the base:
+/// the last state that this folder and the catalog had in common) and the disk (the folder as last scanned).
 ///
-/// | disk against base | disk against catalog | step |
+/// The path, the content and the attributes of an entry are compared separately, by the same rules:
+///
+/// | disk compared with the base | disk compared with the catalog | decision |
 /// |---|---|---|
-/// | same | | make the folder match the catalog |
-/// | changed | same | write the new base |
-/// | changed | differs | propose the change; the catalog decides |
+/// | same | same | Nothing has changed. |
+/// | same | different | Only the catalog has changed. Update the folder. |
+/// | different | same | Both sides made the same change. Update the base. |
+/// | different | different | A user changed the file here. Propose the change. |
 ///
-/// [Arrangement] orders the steps on the folder, [ProposalSteps] the changes to propose.
+/// This class never decides a conflict. A local edit is proposed with the revision that it is based on. If
+/// another node has edited the entry in the meantime, the catalog's `Rules` keep the later edit as a conflict
+/// copy.
+///
+/// No bytes are lost, for three reasons. First, a plan replaces or removes a file only if its content equals the
+/// base, which means that no user has edited it. Second, a plan has no step for a file whose proposal is pending,
+/// because the base of that file is unknown until the outcome arrives. Third, `Materializer` checks each file
+/// again when it runs a step, because the scan may be out of date.
+///
+/// One plan does not have to finish the merge. If a decision is not safe yet, the plan leaves the file in the
+/// [DirtySet], and a later plan compares the file again.
+///
+/// [Arrangement] orders the steps that change the folder, and [ProposalSteps] orders the changes to propose.
 public final class Reconciler {
     private static final int DEPTH_MAX = 4096;
-    /// Missing files below missing directories that one plan compares.
+    /// The maximum number of missing files below missing directories that one plan compares.
     private static final int BELOW_MAX = 2048;
 
     private final Trees trees;
@@ -47,11 +62,13 @@ public final class Reconciler {
     private final ProposalSteps proposals;
     private final Arrivals arrivals;
     private final Predicate<EntryId> open;
-    /// Entries that this plan has matched with a file.
+    /// The entries that this plan has matched with a file on disk. The plan must not create them a second time.
     private final Set<EntryId> found = new HashSet<>();
-    /// Log indexes of the commits with a move that has to wait. Their other moves wait with it.
+    /// The log indexes of the commits that contain a move that has to wait. The other moves of such a commit wait
+    /// too.
     private final Set<Long> awaitedCommits = new HashSet<>();
 
+    /// The number of missing files below missing directories that this plan has added to the dirty set.
     private int below;
 
     private Reconciler(Trees trees, Arrivals arrivals, Predicate<EntryId> open) {
@@ -62,24 +79,29 @@ public final class Reconciler {
         proposals = new ProposalSteps(trees);
     }
 
-    /// Entries and files that may differ: the only state between two plans. Events, commits and scans add to it;
-    /// a plan removes those that are the same in all three trees.
+    /// The entries and files that may differ between catalog, folder index and disk. Events, commits and scans
+    /// add to this set, and a plan removes the elements that are equal in all three trees. The reconciler keeps
+    /// no other state between two plans.
     ///
-    /// @param entries changed by a commit
-    /// @param files   that appeared, changed or disappeared
+    /// @param entries the entries that a commit has changed
+    /// @param files the files that have appeared, changed or disappeared on disk
     public record DirtySet(NavigableSet<EntryId> entries, NavigableSet<Inode> files) {
         public DirtySet() {
             this(new TreeSet<>(), new TreeSet<>());
         }
     }
 
-    /// @param steps in the order in which they are to be run
-    /// @param left      not the same in all three trees yet
-    /// @param isAwaiting whether more steps may follow once those on the folder are done
-    /// @param isPartial whether more files are missing than it has compared
-    /// @param awaitingLater symlinks without a step, which wait only for files that were committed after them or
-    ///     that the plan does not know
-    /// @param entries   those that it has read from the catalog; empty for a deleted one
+    /// The result of one three-way merge.
+    ///
+    /// @param steps the steps, in the order in which they have to run
+    /// @param left the entries and files that are not yet equal in all three trees
+    /// @param isAwaiting whether a symlink or a move waits for other files, so that another plan may find more
+    ///     steps once those files are placed
+    /// @param isPartial whether more files are missing from the disk than this plan has compared
+    /// @param awaitingLater the symlinks that have no step because they wait only for files that were committed
+    ///     after the symlink, or for files that this plan does not know about
+    /// @param entries the entries that this plan has read from the catalog; the value is empty for a deleted
+    ///     entry
     public record Plan(
             List<Step> steps,
             DirtySet left,
@@ -88,21 +110,22 @@ public final class Reconciler {
             Set<EntryId> awaitingLater,
             Map<EntryId, Optional<Entry>> entries) {}
 
-    /// The part of the backlog that one plan compares, and the rest.
+    /// Defines which part of the backlog one plan compares, and summarizes the remaining backlog.
     ///
-    /// @param dirty   nothing else is compared
-    /// @param held    files whose rename or deletion has to wait; so do the changes that need their names
+    /// @param dirty the entries and files to compare
+    /// @param held the files whose rename or deletion has to wait; changes that need their names have to wait too
     /// @param lacking the entries that may not be in the folder yet
-    /// @param isMoreLacking whether the folder lacks files that `lacking` does not list; then every link waits
-    /// @param isPartial whether more files are missing than `dirty` has
+    /// @param isMoreLacking whether the folder also lacks entries that `lacking` does not list; if so, every
+    ///     symlink to a path in the folder waits
+    /// @param isPartial whether more files are missing from the disk than `dirty` contains
     public record Scope(
             DirtySet dirty, Set<Inode> held, Set<EntryId> lacking, boolean isMoreLacking, boolean isPartial) {}
 
-    /// The folder's side of a plan.
+    /// The inputs of a plan that describe this node's folder.
     ///
-    /// @param undecided files with a proposal under way
-    /// @param open      whether a program has an entry's file open for writing
-    /// @param path      absolute
+    /// @param undecided the files that have a pending proposal
+    /// @param open tells whether a program has the file of an entry open for writing
+    /// @param path the absolute path of the folder
     public record Folder(
             FolderIndex index,
             Disk disk,
@@ -111,9 +134,11 @@ public final class Reconciler {
             Predicate<EntryId> open,
             Bytes path) {}
 
-    /// @param catalog no newer than the outcomes in the index: a file proposed by this node would seem to be
-    ///     missing here
-    /// @param known   entries as the catalog has them; the plan adds those that it reads
+    /// Compares the three trees within `scope`, and returns the steps that bring them closer together.
+    ///
+    /// @param catalog must not contain commits whose outcomes the folder index lacks. Otherwise a file that this
+    ///     node has proposed would look like a new entry that is missing from the folder.
+    /// @param known a cache of catalog entries; the plan adds the entries that it reads
     public static Plan plan(Catalog.View catalog, Map<EntryId, Optional<Entry>> known, Folder folder, Scope scope) {
         DirtySet dirty = scope.dirty();
         Trees trees = new Trees(
@@ -132,8 +157,8 @@ public final class Reconciler {
                 known);
     }
 
-    /// Whether a directory above the file was moved here, and the cluster has not committed that yet. Such a file
-    /// survives its deletion by another node.
+    /// Returns whether a directory above the file was created or moved on this node, and that change is not
+    /// committed yet. The file then has a new path, so the file is kept even if another node deletes its entry.
     public static boolean isMovedAlong(FolderIndex index, Disk disk, Item file) {
         Item at = disk.item(file.diskName().directory());
         for (int depth = 0; at != null && depth < DEPTH_MAX; depth++) {
@@ -146,11 +171,18 @@ public final class Reconciler {
         return false;
     }
 
+    /// Runs the phases of the merge.
+    ///
+    /// Files that were saved over other files ([SavedOver]) get a plan of their own. That plan only attaches
+    /// index records to the new inodes, so that the next plan sees an edit instead of a deletion and a new file.
+    ///
+    /// Otherwise, the files with an index record are compared first, and the files without a record second.
+    /// Entries that still have no file after these two phases are created in the folder.
     private List<Step> plan(boolean isPartial, Set<Inode> held) {
         List<Step> replaced = new SavedOver(trees).steps(dirty.files());
         if (!replaced.isEmpty()) {
-            // Records below a replaced directory refer to the old one, and so do undecided proposals: these are
-            // decided first.
+            // Pending proposals and the index records below a replaced directory refer to the old inodes. Unless
+            // all replacements are new files, they therefore wait until no proposal is pending.
             return trees.undecided().isEmpty() || replaced.stream().allMatch(this::isOfNewFile) ? replaced : List.of();
         }
         dirty.files().forEach(this::noteAwaitedExchange);
@@ -161,15 +193,19 @@ public final class Reconciler {
                 .filter(entry -> entry != null && isLacking(entry) && !arrivals.isAwaited(entry))
                 .filter(entry -> !mayGetDeletedFile(entry))
                 .forEach(arrangement::place);
-        // Records come first: the steps on the folder write newer ones.
+        // The index updates have to run first, because the steps that change the folder write newer records.
         List<Step> steps = new ArrayList<>(records);
         steps.addAll(arrangement.steps());
         steps.addAll(proposals.steps(isPartial, held));
         return steps;
     }
 
-    /// Whether a directory of that name was deleted here while a file in it was proposed. The catalog puts the file
-    /// into the new one, and both are deleted then.
+    /// Returns whether the entry is a directory that a user deleted here while the proposal of a file in it was
+    /// pending.
+    ///
+    /// The catalog creates such a directory again in order to store the file. Creating the directory in the
+    /// folder would undo the user's deletion. The plan waits for the outcome instead, and a later plan proposes
+    /// to delete both the file and the directory.
     private boolean mayGetDeletedFile(Entry entry) {
         DiskName target = entry.content().isDirectory() && !trees.undecided().isEmpty() ? trees.target(entry) : null;
         IndexRecord before = target == null ? null : trees.index().at(target);
@@ -190,7 +226,8 @@ public final class Reconciler {
         }
     }
 
-    /// Adds the file, its entry, and the missing files below it if it is a missing directory.
+    /// Adds the file and its entry to the dirty set. For a missing directory, also adds the missing files below
+    /// it.
     private void add(Inode file) {
         IndexRecord record = trees.index().record(file);
         if (dirty.files().add(file) && record != null) {
@@ -198,7 +235,8 @@ public final class Reconciler {
             if (record.content().isDirectory()
                     && trees.undecided().isEmpty()
                     && trees.disk().item(file) == null) {
-                // Files that were moved out of it are compared anyway.
+                // Files that were moved out of the directory are skipped, because the scan has marked them as
+                // dirty.
                 List<Inode> gone = new ArrayList<>();
                 trees.index().below(file, one -> {
                     if (trees.disk().item(one.inode()) == null) {
@@ -212,6 +250,7 @@ public final class Reconciler {
         }
     }
 
+    /// Returns the part of the dirty set that the next plan has to compare again.
     private DirtySet left() {
         DirtySet left = new DirtySet();
         for (Inode file : dirty.files()) {
@@ -230,6 +269,8 @@ public final class Reconciler {
         return left;
     }
 
+    /// Returns whether the file is equal in the catalog, in the folder index and on disk, and has no pending
+    /// proposal.
     private boolean isSettled(IndexRecord record) {
         Item item = trees.disk().item(record.inode());
         Entry entry = trees.entry(record.id());
@@ -244,8 +285,16 @@ public final class Reconciler {
                 && item.attributes().equals(entry.attributes());
     }
 
-    // --- files that are no entry yet ---
+    // --- files without an index record ---
 
+    /// Decides about a file that is on disk but not in the folder index.
+    ///
+    /// If the catalog has an entry with the same name and content, and the folder lacks that entry, both sides
+    /// created the same file. The file is recorded as that entry, and nothing has to be transferred.
+    ///
+    /// Otherwise the file is proposed as a new entry. If the catalog has a different content under that name, the
+    /// catalog stores the file as a conflict copy. The entry does not overwrite the file in the meantime, because
+    /// [Arrangement#place] creates entries only under free names.
     private void compareNew(Inode file) {
         Item item = trees.index().record(file) == null ? trees.disk().item(file) : null;
         if (item == null || !item.isRead() || !isNameCertain(item)) {
@@ -259,8 +308,11 @@ public final class Reconciler {
         }
     }
 
-    /// A new file is not proposed before the previous file of that name and the entries of the directories above
-    /// are known.
+    /// Returns whether it is safe to propose the item as a new entry under its current path.
+    ///
+    /// If the index has another file under the name, only a complete scan shows whether that file was renamed or
+    /// overwritten. If the name or a directory above it has a pending proposal, the outcome determines which
+    /// entries the path refers to. The new file has to wait in both cases.
     private boolean isNameCertain(Item item) {
         boolean isFree = trees.disk().isComplete() || trees.index().at(item.diskName()) == null;
         if (!isFree || !trees.isReachable(item.diskName()) || trees.undecided().contains(item.inode())) {
@@ -275,7 +327,8 @@ public final class Reconciler {
         return !trees.isBelowUndecided(item.diskName());
     }
 
-    /// The entry under the item's name, if the folder lacks it and the item has the same content.
+    /// Returns the catalog entry with the item's name and content if the folder lacks that entry, and null
+    /// otherwise.
     private @Nullable Entry lackingAt(Item item) {
         Entry entry = trees.entryAt(item.diskName());
         return entry != null && isLacking(entry) && entry.content().equals(item.content()) ? entry : null;
@@ -285,6 +338,7 @@ public final class Reconciler {
         return trees.index().main(entry.id()) == null && !found.contains(entry.id());
     }
 
+    /// Records the item as the file of the entry, without changing the disk or the catalog.
     private void adopt(Entry entry, Item item) {
         found.add(entry.id());
         rebase(item.record(entry.id(), entry.revision(), false));
@@ -294,13 +348,19 @@ public final class Reconciler {
         records.add(new Step.Rebase(record, record.inode()));
     }
 
-    // --- files that are entries ---
+    // --- files with an index record ---
 
+    /// Decides about a file that has an index record.
+    ///
+    /// The file is skipped while it has a pending proposal, because its base is about to change. While the scan
+    /// is incomplete, a file that seems to be missing may only have been moved to a directory that was not
+    /// scanned yet. Proposing its deletion would be wrong, so an incomplete scan compares only the files that are
+    /// still at their recorded path (for the exception, see [#isIndependentMove]).
     private void compare(Inode file) {
         IndexRecord written = trees.index().record(file);
         Item item = trees.disk().item(file);
         Entry entry = written == null ? null : trees.entry(written.id());
-        // After a kill, only a complete scan shows whether an intended rename was made.
+        // If this node was killed during a rename, only a complete scan shows whether the rename took place.
         boolean isIntended = written != null
                 && written.intent()
                         .filter(intent -> !intent.diskName().equals(written.diskName()))
@@ -318,29 +378,35 @@ public final class Reconciler {
             compareMissing(written, entry);
         } else if (written.intent().flatMap(IndexRecord.Intent::longer).isPresent()) {
             if (item.isRead()) {
+                // This node was interrupted while it appended to the file. The appended bytes are not a user's
+                // edit, so the index has to record them before the content can be compared.
                 records.add(new Step.Resume(item, Optional.ofNullable(entry)));
             }
         } else if (entry != null
                 && !written.isSpare()
                 && isGeneratedByRename(Trees.resumed(written, item), item, entry)) {
-            // It becomes a new file. A move would get a conflict name if another node is first.
+            // A move would get a conflict name if another node generated the same file first. Delete the old
+            // entry instead. The file stays on disk, and a later plan proposes it as a new generated file.
             proposals.delete(written);
         } else if (entry != null && !written.isSpare()) {
-            // The new name is recorded even before the file can be read: another file may have the old one.
+            // This is the normal case: the file exists in all three trees. Its path is compared even if its
+            // content has not been read yet, because another file may already use its old name.
             IndexRecord base = comparePath(Trees.resumed(written, item), item, entry);
             IndexRecord agreed = item.isRead() ? compareContent(base, item, entry) : base;
             if (!agreed.equals(written)) {
                 rebase(agreed);
             }
         } else if (item.isRead() && entry != null && isWrittenLate(written, item)) {
+            // The record of such a file has no base revision, so the catalog keeps the edit as a conflict copy.
             proposals.edit(written, item);
         } else if (item.isRead()) {
             compareSurplus(written, item);
         }
     }
 
-    /// Whether a renamed file need not wait for the end of the scan, because its new name was free, its old
-    /// one is free, and the directories above have not moved.
+    /// Returns whether a renamed file can be compared before the scan ends, which is necessary if the waiting
+    /// changes no longer fit into memory. This is safe if the rename involves no other file: the new name was
+    /// free, the old name is free, and no directory above the new name has moved.
     private boolean isIndependentMove(IndexRecord written, Item item) {
         return trees.disk().isOverfull()
                 && trees.index().at(item.diskName()) == null
@@ -351,12 +417,14 @@ public final class Reconciler {
                 });
     }
 
-    /// Whether it is a replaced file that was brought back, because a program has written to it since.
+    /// Returns whether the item is an old revision that a program wrote to after this node had replaced it.
+    /// `DoubtfulFiles` returns such a file to the folder under a temporary name.
     private static boolean isWrittenLate(IndexRecord record, Item item) {
         return item.diskName().isAside(record.id()) && !item.content().equals(record.content());
     }
 
-    /// Whether a program has renamed its temporary file to the name of a generated one.
+    /// Returns whether a program has renamed a replicated temporary file to the name of a generated file in the
+    /// same directory.
     private boolean isGeneratedByRename(IndexRecord base, Item item, Entry entry) {
         return !base.diskName().equals(item.diskName())
                 && base.diskName().directory().equals(item.diskName().directory())
@@ -366,9 +434,21 @@ public final class Reconciler {
                 && trees.isGenerated(item, trees.entryPath(item.diskName()));
     }
 
+    /// Decides about a file that is in the folder index but no longer on disk.
+    ///
+    /// Only the index record is removed in three cases. If the entry is deleted in the catalog too, both sides
+    /// agree. If another file on this disk holds the same entry, the entry is not missing. If another node has
+    /// moved the entry, the move wins over the deletion, and a later plan creates the file again under its new
+    /// path.
+    ///
+    /// Otherwise a user deleted the file, and the deletion is proposed with the base revision. If another node
+    /// has edited the entry in the meantime, the catalog rejects the deletion, so that edit is not lost.
+    ///
+    /// @param entry null if the entry is deleted in the catalog
     private void compareMissing(IndexRecord record, @Nullable Entry entry) {
         if (entry == null && record.content().isDirectory() && trees.isAboveUndecided(record.inode())) {
-            // The catalog creates the directory again for the file, and both are deleted then.
+            // The catalog will create this directory again for a file whose proposal is pending. Keep the record,
+            // so that a later plan deletes both the file and the directory.
             return;
         }
         boolean isHeldElsewhere = trees.index().of(record.id()).stream()
@@ -380,8 +460,8 @@ public final class Reconciler {
         }
     }
 
-    /// Whether the entry, and every missing directory above it, is in the catalog where this folder had it. An
-    /// entry that another node moved survives a deletion here.
+    /// Returns whether the catalog still has the entry, and every missing directory above it, at the path that
+    /// the folder index has recorded. An entry that another node has moved survives a local deletion.
     private boolean isWhereItWas(IndexRecord record) {
         Entry entry = trees.entry(record.id());
         IndexRecord directory = trees.index().record(record.diskName().directory());
@@ -394,8 +474,15 @@ public final class Reconciler {
                 && (directory == null || trees.disk().item(directory.inode()) != null || isWhereItWas(directory));
     }
 
-    /// A file whose entry was deleted, or has another file here as well. If a user changed it, it becomes a new
-    /// entry.
+    /// Decides about a file that the catalog no longer needs: its entry was deleted, or the file is a spare (a
+    /// second file on this disk for the same entry). The first matching case applies:
+    ///
+    /// 1. A user has edited or moved the file. A change wins over a deletion, so only the index record is
+    ///    removed, and a later plan proposes the file as a new entry. A file whose entry was released from
+    ///    replication also loses only its record, and stays in the folder as an ignored file.
+    /// 2. The catalog has a new entry with the same name and content. The file is recorded as that entry.
+    /// 3. The file is a spare, and the entry has no main file any more. The spare becomes the main file.
+    /// 4. Otherwise the file has no local change that could be lost. It is moved from the folder to the history.
     private void compareSurplus(IndexRecord written, Item item) {
         IndexRecord base = Trees.resumed(written, item);
         Entry successor = lackingAt(item);
@@ -403,7 +490,8 @@ public final class Reconciler {
         boolean isChanged = !item.diskName().equals(base.diskName())
                 || !item.content().equals(base.content())
                 || (!isDamaged && isMovedAlong(trees.index(), trees.disk(), item));
-        // A lock file that lost is proposed again once the winner is deleted: its document is still open here.
+        // If this lock file lost a conflict and the winner has been deleted, the lock file is proposed again,
+        // because the document that it locks is still open on this node.
         boolean isLostLock = isDamaged
                 && trees.entry(written.id()) == null
                 && LockFiles.isOne(item.diskName().name(), item.content());
@@ -418,6 +506,15 @@ public final class Reconciler {
         }
     }
 
+    /// Merges the path of a file that exists in all three trees, and returns the new base.
+    ///
+    /// If the disk and the catalog have the same path, that path becomes the base. If the path on disk differs
+    /// from the base, a user has renamed the file, and the move is proposed. When two nodes move one entry, the
+    /// later commit wins, which does not affect the content.
+    ///
+    /// Otherwise another node has moved the entry, and the file is renamed on disk. The rename waits until the
+    /// target directory exists, until the scan is complete, and until every local change of the file is
+    /// committed, because the proposal of a local change refers to the current path.
     private IndexRecord comparePath(IndexRecord base, Item item, Entry entry) {
         DiskName target = trees.target(entry);
         if (item.diskName().equals(target)) {
@@ -434,19 +531,25 @@ public final class Reconciler {
         return base;
     }
 
-    /// Whether the item needs its new content first, would leave its name to a link that has to wait, or was moved
-    /// together with a directory that has to. The new name must never show a part of a file that was renamed
-    /// when it was complete.
+    /// Returns whether a committed move has to wait before it is applied to the folder. There are three reasons:
+    ///
+    /// - The file needs its new content first. If a program renamed a complete file, the new name must never show
+    ///   an older or partial version. The move does not wait for the content if the file is open for writing
+    ///   here.
+    /// - A symlink is to take the old name of the file, and that symlink is waiting for the files at its target.
+    /// - The same commit replaces a directory, and that replacement is waiting (see [#noteAwaitedExchange]).
     private boolean isMoveAwaited(IndexRecord base, Item item, Entry entry) {
         Entry next = trees.entryAt(item.diskName());
-        // In a directory that is merged into another one, the catalog has the entry itself under that name.
+        // If the file's directory is being merged into another directory, `next` can be the entry itself.
         boolean isNameAwaited = next != null && !next.id().equals(entry.id()) && arrivals.isAwaited(next);
         return (!base.content().equals(entry.content()) && !open.test(entry.id()))
                 || isNameAwaited
                 || awaitedCommits.contains(entry.changed().logIndex());
     }
 
-    /// Two directories change places once both have the files that were committed before.
+    /// If a directory is to take the name of another directory, delays all moves of that commit until both
+    /// directories contain the files that were committed earlier. Programs therefore never see a partial
+    /// directory under the name.
     private void noteAwaitedExchange(Inode file) {
         IndexRecord record = trees.index().record(file);
         Entry entry = record == null || !record.content().isDirectory() ? null : trees.entry(record.id());
@@ -463,6 +566,14 @@ public final class Reconciler {
         }
     }
 
+    /// Merges the content of a file that exists in all three trees, and returns the new base.
+    ///
+    /// If the disk and the catalog have the same content, the catalog's revision becomes the base. If the disk
+    /// has the content of the base, only the catalog has changed, and [#compareAttributes] plans to replace the
+    /// file.
+    ///
+    /// Otherwise a user has edited the file. The edit is proposed, and the file is left as it is. If the catalog
+    /// has a newer revision than the base, the catalog keeps the edit as a conflict copy.
     private IndexRecord compareContent(IndexRecord base, Item item, Entry entry) {
         if (item.content().equals(entry.content())) {
             return compareAttributes(base.holding(entry.content(), entry.revision()), item, entry);
@@ -474,7 +585,13 @@ public final class Reconciler {
         return base;
     }
 
-    /// Compares mode, time, owner and group separately. New content brings its attributes along.
+    /// Merges the attributes of a file whose content no user has changed, and returns the new base. Mode, mtime,
+    /// owner and group are merged separately, so that two nodes can change different attributes at the same time.
+    ///
+    /// If a user has changed an attribute to a value that the catalog lacks, that change is proposed first,
+    /// because updating the file would overwrite it. Otherwise, if the content or an attribute differs from the
+    /// catalog, the difference comes from another node, and the file is updated. A symlink gets a new target only
+    /// when the files at that target have arrived. If nothing differs, the state of the file becomes the base.
     private IndexRecord compareAttributes(IndexRecord base, Item item, Entry entry) {
         Attributes before = base.attributes();
         Attributes now = item.attributes();
@@ -491,7 +608,11 @@ public final class Reconciler {
         return base;
     }
 
-    /// A version that was read while its writer had the file open is whole if the writer closes it unchanged.
+    /// Records whether a program has the file open for writing, and returns the new base.
+    ///
+    /// A revision that was read while a program had the file open is marked as unfinished in the catalog. If the
+    /// program closes the file without further changes, that revision was complete, and this method proposes to
+    /// remove the mark.
     private IndexRecord compareWriter(IndexRecord agreed, Item item, Entry entry) {
         if (item.isOpen() == agreed.writer().isOpen()) {
             return agreed;

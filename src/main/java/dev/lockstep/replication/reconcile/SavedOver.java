@@ -9,9 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Many programs save by writing a new file and renaming it over the old one: the new file takes over the entry. If it
-/// had one of its own, the two files exchange their entries, so that other nodes see an edit.
+/// Detects atomic saves. Many programs save a file by writing a new file and renaming it over the old file.
+///
+/// By inode, such a save looks like one deleted file and one new file. This class transfers the index record of
+/// the old file to the new inode instead. The next plan then sees an edit that is based on the old revision, so
+/// other nodes never find the name missing, and a concurrent edit on another node is detected as a conflict.
+///
+/// If the new file already had an entry of its own, because it was replicated under its temporary name, the two
+/// files exchange their entries.
 record SavedOver(Trees trees) {
+    /// Returns a [Step.Rebase] for each of the files that has replaced a recorded file. Waits until the scan has
+    /// seen all renames, because the old file may only have been moved.
     List<Step> steps(Set<Inode> files) {
         List<Step> replaced = new ArrayList<>();
         for (Inode file : trees.disk().areRenamesKnown() || trees.disk().isOverfull() ? files : Set.<Inode>of()) {
@@ -31,7 +39,9 @@ record SavedOver(Trees trees) {
         return replaced;
     }
 
-    /// Whether the file has no entry, or was renamed over another one and left its own name free.
+    /// Returns whether the item may take over the entry of `before`. That is the case if the item has no index
+    /// record, or if a user renamed it over `before` and no other file has taken its old name. A log rotation is
+    /// not a save.
     private boolean isNewOrSavedOver(IndexRecord before, Item item) {
         IndexRecord own = trees.index().record(item.inode());
         Entry agreed = trees.entryAt(item.diskName());
@@ -45,7 +55,8 @@ record SavedOver(Trees trees) {
                         && agreed.id().equals(before.id()));
     }
 
-    /// Includes a file that an editor renamed to a new name, as a backup: the edited file keeps the entry.
+    /// Returns whether the recorded file has given up its entry. This includes a file that an editor has renamed
+    /// to a new backup name: the entry then belongs to the edited file, and the backup becomes a new file.
     private boolean isFileGone(IndexRecord record) {
         Item item = trees.disk().item(record.inode());
         return item == null
@@ -57,7 +68,8 @@ record SavedOver(Trees trees) {
                         && trees.entryAt(item.diskName()) == null);
     }
 
-    /// A new file need not wait until all others are read, which may take long.
+    /// Returns whether the scan knows enough to decide about the item. A new file does not have to wait until all
+    /// other files are read, which may take a long time.
     private boolean isCertain(Item item) {
         return trees.disk().isComplete()
                 || ((item.content() instanceof Content.File || trees.disk().isOverfull())

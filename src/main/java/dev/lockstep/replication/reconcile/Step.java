@@ -9,70 +9,73 @@ import dev.lockstep.disk.index.Inode;
 import java.util.List;
 import java.util.Optional;
 
-/// One action of a plan. A step on the folder names the items that it expects: if one has changed, the step does
-/// nothing, and the folder is scanned and planned again.
+/// One action of a plan. A step that changes the folder contains the items that it expects to find. If one of
+/// those items has changed since the scan, the step does nothing, and the path is scanned and planned again.
 public sealed interface Step {
-    // --- the index alone ---
+    // --- steps that change only the folder index ---
 
-    /// Write the record on which folder and catalog agree.
+    /// Writes a new base to the folder index: a state on which the folder and the catalog agree.
     ///
-    /// @param instead the inode whose record it replaces, usually its own
+    /// @param instead the inode whose record is replaced; usually the inode of `record` itself
     record Rebase(IndexRecord record, Inode instead) implements Step {}
 
-    /// Remove the record: the file is no entry, or is gone.
+    /// Removes a record from the folder index, because the file is missing or no longer belongs to an entry.
     record Forget(Inode inode) implements Step {}
 
-    // --- the catalog ---
+    // --- steps that change the catalog ---
 
-    /// Propose changes that users made, in one entry of the log.
+    /// Proposes changes that users have made, so that they are committed together in one log entry.
     ///
-    /// @param changes at least one, in order; more than [dev.lockstep.base.model.Proposal#GROUP_MAX] become several
-    ///     proposals
+    /// @param changes at least one change, in order. A list that is longer than `Proposal.GROUP_MAX` is split
+    ///     into several proposals.
     record Propose(List<ProposedChange> changes) implements Step {}
 
-    /// @param agreed the index records once the change is decided: a [Change.Put] adds the entry and revision of
-    ///     its outcome, a [Change.Delete] removes them. They are stored before the change is sent, so that a
-    ///     crash loses no decision
+    /// A change, together with its effect on the folder index.
+    ///
+    /// @param agreed the index records that apply once the change is decided. For a [Change.Put], they get the
+    ///     entry and the revision from the outcome. For a [Change.Delete], they are removed. The records are
+    ///     stored before the change is sent, so that the outcome can still be recorded after a crash.
     record ProposedChange(Change change, List<IndexRecord> agreed) {}
 
-    // --- the folder ---
+    // --- steps that change the folder ---
 
     sealed interface OnItem extends Step {
         Item item();
     }
 
-    /// Create a file, symlink or directory under a free name.
+    /// Creates a file, symlink or directory under a free name.
     record Create(Entry entry, DiskName to) implements Step {}
 
-    /// Replace a file by another revision, or append to it. Replacing and [Remove] wait while a program
-    /// has the file open for writing.
+    /// Replaces a file with another revision, or appends to the file. A replacement, like a [Remove], waits while
+    /// a program has the file open for writing.
     ///
-    /// @param isGrown whether the file grew in place to that revision on its own node
+    /// @param isGrown whether the new revision was created by appending to the file on its original node
     record Replace(Item item, Entry by, boolean isGrown) implements OnItem {}
 
-    /// Record how far this node had appended to a file when it was interrupted.
+    /// Records how many bytes this node had appended to a file before the append was interrupted.
     ///
-    /// @param current the entry; empty if it is deleted
+    /// @param current the entry in the catalog; empty if the entry was deleted
     record Resume(Item item, Optional<Entry> current) implements OnItem {}
 
-    /// Rename to a free name.
+    /// Renames a file or directory to a free name.
     record Move(Item item, DiskName to) implements OnItem {}
 
-    /// Exchange two names atomically. If the other file is to be removed next, this waits while a program has it
-    /// open for writing.
+    /// Exchanges the names of two files atomically. If the other file is deleted in the catalog, the exchange
+    /// waits while a program has that file open for writing.
     record Exchange(Item item, Item other, boolean isOtherDeleted) implements OnItem {}
 
-    /// Rename to [DiskName#aside] until the right name is free.
+    /// Renames a file to a temporary name (see [DiskName#aside]) until its final name is free.
     record SetAside(Item item, Inode directory) implements OnItem {}
 
     record SetAttributes(Item item, Attributes to) implements OnItem {}
 
-    /// Move a file to the history; remove an empty directory.
+    /// Moves a file from the folder to the history, or removes an empty directory.
     record Remove(Item item) implements OnItem {}
 
-    /// Remove a directory with everything in it: by one rename if that pays and is safe, else step by step.
+    /// Removes a directory with everything in it. The tree is taken out of the folder by a single rename if that
+    /// is worthwhile and safe, and file by file otherwise.
     ///
-    /// @param steps each directory after its entries
+    /// @param steps the individual removals; each directory comes after its children
     record RemoveTree(List<Remove> steps) implements Step {
         public Item top() {
             return steps.getLast().item();

@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
-/// Catalog, folder index and disk, and the queries that a plan needs.
+/// Combines the three trees of a merge (catalog, folder index and disk), and answers the queries of one plan.
 ///
-/// @param entries   cache of the catalog's entries
-/// @param undecided files with a proposal under way: nothing is planned for them
-/// @param paths     cache of [#above], by directory
+/// @param entries a cache of the catalog's entries
+/// @param undecided the files that have a pending proposal; a plan has no steps for them
+/// @param paths a cache of the results of [#above], by directory
 record Trees(
         Catalog.View catalog,
         Map<EntryId, Optional<Entry>> entries,
@@ -38,7 +38,8 @@ record Trees(
                 .orElse(null);
     }
 
-    /// The entry's name on this disk; null while its directory is missing.
+    /// Returns the name that the entry should have on this disk, or null if the folder lacks the entry's
+    /// directory.
     @Nullable
     DiskName target(Entry entry) {
         if (entry.parent().equals(EntryId.ROOT)) {
@@ -48,7 +49,7 @@ record Trees(
         return parent == null || disk.item(parent.inode()) == null ? null : new DiskName(parent.inode(), entry.name());
     }
 
-    /// The entry that has this name in the catalog.
+    /// Returns the entry that has this name in the catalog, or null if there is none.
     @Nullable
     Entry entryAt(DiskName diskName) {
         IndexRecord directory = index.record(diskName.directory());
@@ -58,7 +59,8 @@ record Trees(
         return directory == null ? null : catalog.child(directory.id(), diskName.name());
     }
 
-    /// Whether the first version in the log wins, without a conflict copy.
+    /// Returns whether the item is a generated file. If two nodes write such a file at the same time, the first
+    /// version in the log wins, and no conflict copy is created.
     boolean isGenerated(Item item, EntryPath path) {
         return generated.contains(
                 path.path(),
@@ -66,7 +68,7 @@ record Trees(
                 name -> disk.at(new DiskName(item.diskName().directory(), name)) != null);
     }
 
-    /// Whether the entry's file has only grown in place since the recorded revision.
+    /// Returns whether programs have only appended to the entry's file since the recorded revision.
     boolean isGrown(IndexRecord base, Entry entry) {
         return base.content() instanceof Content.File from
                 && entry.content() instanceof Content.File to
@@ -74,7 +76,7 @@ record Trees(
                 && catalog.provenance(entry).continues(base.revision());
     }
 
-    /// Whether the catalog has the file under the next name of a rotation.
+    /// Returns whether the catalog has renamed the file as part of a log rotation, such as from `log` to `log.1`.
     boolean isRotated(Item item) {
         IndexRecord record = index.record(item.inode());
         Entry entry = record == null ? null : entry(record.id());
@@ -84,12 +86,14 @@ record Trees(
                 && Rotation.is(item.diskName().name(), entry.name());
     }
 
+    /// Returns whether the item is the main file (not a spare) of an entry that still exists in the catalog.
     boolean isAlive(Item item) {
         IndexRecord record = index.record(item.inode());
         return record != null && !record.isSpare() && entry(record.id()) != null;
     }
 
-    /// Whether no rename by a user waits to be proposed or decided.
+    /// Returns whether the item is at its recorded name and has no pending proposal, which means that no local
+    /// rename is waiting to be committed.
     boolean isPlaceAgreed(Item item) {
         IndexRecord record = index.record(item.inode());
         return record != null
@@ -97,8 +101,8 @@ record Trees(
                 && resumed(record, item).diskName().equals(item.diskName());
     }
 
-    /// Whether no change by a user waits to be proposed or decided. Until then the file must not move: the
-    /// proposal names its path.
+    /// Returns whether the item equals its base and has no pending proposal. A file with a local change must not
+    /// be moved until the change is committed, because the proposal refers to the file's path.
     boolean isUntouched(Item item) {
         IndexRecord record = index.record(item.inode());
         return record != null
@@ -112,11 +116,12 @@ record Trees(
         return record.resumed(item.diskName(), item.attributes());
     }
 
-    // --- directories above ---
+    // --- ancestor directories ---
 
-    /// The directories above a name, innermost first, up to the folder itself. The list ends early if a directory
-    /// was not scanned yet, or if two seem to contain each other because one of them was renamed between their
-    /// scans.
+    /// Returns the directories above a name, from its parent up to the root of the folder.
+    ///
+    /// The list ends before the root if a directory has not been scanned yet. It also ends early if two
+    /// directories seem to contain each other, which happens if one of them was renamed during the scan.
     SequencedSet<Inode> above(DiskName diskName) {
         SequencedSet<Inode> known = paths.get(diskName.directory());
         if (known != null) {
@@ -134,12 +139,12 @@ record Trees(
         return above(diskName).getLast().equals(Inode.ROOT);
     }
 
-    /// Whether a proposal is under way that needs the directory.
+    /// Returns whether a file below the directory has a pending proposal.
     boolean isAboveUndecided(Inode directory) {
         return undecided.names().stream().anyMatch(name -> above(name).contains(directory));
     }
 
-    /// Whether a directory above has a proposal under way.
+    /// Returns whether a directory above the name has a pending proposal.
     boolean isBelowUndecided(DiskName diskName) {
         for (Inode directory : above(diskName)) {
             if (undecided.contains(directory)) {
@@ -153,7 +158,8 @@ record Trees(
         return above(diskName).contains(directory.inode());
     }
 
-    /// The path in the catalog's form: directories are named by entry, so that a move of one does not matter.
+    /// Returns the path in the form that proposals use. That form identifies directories by their entry ids, so
+    /// the path stays valid if another node moves one of the directories.
     EntryPath entryPath(DiskName diskName) {
         List<EntryPath.Ancestor> ancestors = new ArrayList<>();
         for (Inode directory : above(diskName)) {

@@ -6,13 +6,16 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/// The hints that barriers wait for. Their files are read even if programs are still writing them. Owned by the control
-/// loop.
+/// Tracks the hints that barriers (such as `lockstep sync`) are waiting for. The files of those hints are read
+/// even if programs are still writing them. Only the control loop uses this class.
 final class AwaitedHints {
-    /// The sequence number of the last awaited hint in each subtree.
+    /// For each subtree, the sequence number of the last hint that a barrier is waiting for.
     private final Map<Subtree, Long> last = new HashMap<>();
 
-    /// @param oldest the oldest hint in a subtree that is not handled yet; a subtree without awaited ones is forgotten
+    /// Records that a barrier waits for all hints in the subtree up to `sequence`, and forgets the subtrees whose
+    /// awaited hints have all been handled.
+    ///
+    /// @param oldest returns the sequence number of the oldest unhandled hint in a subtree
     void add(Subtree subtree, long sequence, ToLongFunction<Subtree> oldest) {
         last.remove(subtree);
         last.entrySet().removeIf(one -> oldest.applyAsLong(one.getKey()) > one.getValue());

@@ -20,28 +20,32 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Backoff for files that change faster than they can be read, such as the image of a running virtual machine. Owned
-/// by the control loop.
+/// Applies a backoff to files that change faster than they can be read, such as the disk image of a running
+/// virtual machine. Only the control loop uses this class.
 ///
-/// An attempt begins when a changed file is compared. It is lost if the file changes again before that version is
-/// proposed, that is, while it is read or copied to the other nodes. A file that keeps losing attempts is listed. It is
-/// then read only after a pause, when it has stopped changing, or once for each barrier. A barrier passes the file if
-/// an attempt that began after the barrier is lost. The file stays listed until a newer version is committed, so the
-/// caller of the barrier finds it in the list.
+/// An *attempt* begins when a changed file is scanned. The attempt is *lost* if the file changes again before
+/// that version is proposed, that is, while the file is being read or copied to the other nodes.
+///
+/// A file that loses several attempts in a row is *listed* as a problem. A listed file is read again only after a
+/// pause, when it has stopped changing, or once for each barrier. A barrier stops waiting for the file if an
+/// attempt that began after the barrier is lost. The file stays listed until a newer version is committed, so
+/// that the caller of the barrier can report it.
 public final class ChangingFiles {
     public static final String REASON = "changes faster than it can be read";
 
     private static final long SECOND_NANOS = 1_000_000_000L;
 
-    /// A file is listed after so many lost attempts in a row, if they span this time.
+    /// A file is listed as a problem after this many failed read attempts in a row, if they span
+    /// `LOSING_NANOS_MIN`.
     private static final int LOST_MIN = 3;
 
     private static final long LOSING_NANOS_MIN = 5 * SECOND_NANOS;
 
-    /// A version that was valid for so long was not proposed for another reason, such as a missing majority.
+    /// If a version stayed unchanged for this long and was still not proposed, the cause is not the file's rate
+    /// of change, but something else, such as a missing quorum.
     private static final long VALID_NANOS = 10 * SECOND_NANOS;
 
-    /// The pause after a lost attempt, as a multiple of its duration.
+    /// The pause after a failed read attempt, as a multiple of the duration of that attempt.
     private static final int PAUSE_FACTOR = 9;
 
     private static final long PAUSE_NANOS_MIN = 30 * SECOND_NANOS;
@@ -49,10 +53,10 @@ public final class ChangingFiles {
     private static final long QUIET_NANOS_MIN = 2 * SECOND_NANOS;
     private static final long POLL_NANOS = SECOND_NANOS;
 
-    /// Beyond this, the file with the oldest attempt is forgotten.
+    /// The maximum number of files whose attempts are tracked. If there are more, the oldest file is forgotten.
     private static final int TRIED_MAX = 4096;
 
-    /// Further files are not listed, so barriers wait for them.
+    /// The maximum number of listed files. Further files get no backoff, and barriers keep waiting for them.
     private static final int LISTED_MAX = 1000;
 
     private final ObservedFolder folder;
@@ -63,21 +67,21 @@ public final class ChangingFiles {
     private static final class Attempts {
         private final Inode inode;
 
-        /// The content of that proposal.
+        /// The content that the file had when it was last proposed or placed.
         private final Optional<Content> base;
 
         private final long firstNanos;
         private int lost;
 
-        /// The latest attempt, unless it is known to be lost.
+        /// The latest attempt, or null if that attempt is known to have failed.
         private @Nullable Attempt current;
 
-        /// The sequence number of the last lost attempt of a listed file.
+        /// The sequence number of the last failed attempt since the file was listed.
         private long lostSequence;
 
         private long pauseEndNanos;
 
-        /// The pause ends early when the file has been unchanged for so long.
+        /// The pause ends early when the file has been unchanged for this long.
         private long quietNanos = QUIET_NANOS_MIN;
 
         private Stamp seen;
@@ -92,20 +96,23 @@ public final class ChangingFiles {
         }
     }
 
-    /// @param sequence  higher than that of every earlier hint and barrier
-    /// @param readNanos when the read succeeded; empty until then
+    /// One attempt to read and propose a file.
+    ///
+    /// @param sequence a number that is higher than the sequence number of every earlier hint and barrier
+    /// @param readNanos the time at which the read succeeded; empty until then
     private record Attempt(long sequence, long begunNanos, Optional<Long> readNanos) {}
 
     ChangingFiles(ObservedFolder folder) {
         this.folder = folder;
     }
 
-    // --- around a comparison ---
+    // --- before and after a scan of a path ---
 
-    /// Call this before a path is compared. Finds out whether the last attempt was lost.
+    /// Checks whether the file has changed since the last attempt to read it. Call this before the path is
+    /// scanned.
     ///
-    /// @param sequence of the oldest hint for the path
-    /// @return the sequence number that the path has from now on
+    /// @param sequence the sequence number of the oldest hint for the path
+    /// @return the sequence number to use for the path from now on
     long review(RelativePath path, long sequence, long nowNanos) {
         Attempts file = find(path);
         if (file == null) {
@@ -155,7 +162,7 @@ public final class ChangingFiles {
         return true;
     }
 
-    /// @return nanoseconds for which the path is not to be compared, unless a barrier waits for it
+    /// Returns the nanoseconds for which the path should not be scanned, unless a barrier is waiting for it.
     long restNanos(RelativePath path, long nowNanos) {
         Attempts file = listed.get(path);
         return file == null || file.current != null || nowNanos - file.seenNanos >= file.quietNanos
@@ -163,12 +170,14 @@ public final class ChangingFiles {
                 : Math.clamp(file.pauseEndNanos - nowNanos, 0, POLL_NANOS);
     }
 
-    /// Call this after each comparison.
+    /// Records the result of scanning a path. Call this after each scan of a path.
     ///
-    /// @param item     the observation of the path; null if no file is there, or if it cannot be read
-    /// @param sequence gives a number that is higher than that of every earlier hint and barrier
+    /// @param item the observed file; null if the path does not exist or cannot be read
+    /// @param sequence supplies a number that is higher than the sequence number of every earlier hint and
+    ///     barrier
     void compared(RelativePath path, @Nullable Item item, ScanResult result, LongSupplier sequence, long nowNanos) {
-        // Small files travel with their proposal, and appends do not invalidate a read.
+        // Small and growing files need no backoff. A small file is sent inside its proposal, and an append does
+        // not invalidate the bytes that were already read.
         if (item == null
                 || !(item.content() instanceof Content.File)
                 || item.stamp().sizeBytes() <= SmallContents.EACH_BYTES_MAX
@@ -195,7 +204,7 @@ public final class ChangingFiles {
 
     // --- for barriers and the status ---
 
-    /// Whether a barrier with this sequence number need not wait for the file.
+    /// Returns whether a barrier with this sequence number can stop waiting for the file.
     public boolean isPassable(Inode inode, long sequence) {
         return !listed.isEmpty()
                 && !folder.undecided().contains(inode)
@@ -207,7 +216,7 @@ public final class ChangingFiles {
         return listed.containsKey(path);
     }
 
-    /// The listed files, in the order of their paths.
+    /// Returns the files that change faster than they can be read, sorted by path.
     public List<Problem> all() {
         listed.values().removeIf(this::isOver);
         return listed.keySet().stream().map(path -> new Problem(path, REASON)).toList();
@@ -225,14 +234,15 @@ public final class ChangingFiles {
         listed.remove(path);
     }
 
-    /// Whether a newer version is committed, or the file has no change any more.
+    /// Returns whether the backoff can end, because a newer version is committed or the file no longer has a
+    /// change.
     private boolean isOver(Attempts file) {
         return !folder.undecided().contains(file.inode)
                 && !(folder.observation().isDiffering(file.inode)
                         && latest(file.inode).equals(file.base));
     }
 
-    /// The last content that was proposed or placed.
+    /// Returns the content that the file had when it was last proposed or placed.
     private Optional<Content> latest(Inode inode) {
         return folder.undecided()
                 .content(inode)
@@ -243,7 +253,7 @@ public final class ChangingFiles {
         try {
             return folder.root().stat(path);
         } catch (IOException unreadable) {
-            // The comparison reports it.
+            // The scan of the path reports the error.
             return null;
         }
     }

@@ -29,15 +29,19 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Records the order in which programs completed their changes, and holds none back itself. A file or symlink is
-/// complete when it is closed, linked or renamed. It is first in the [ScanQueue], and once it is compared it is a
-/// [ClosedFile] until its commit. [NameEvents] has the positions of all other changes.
+/// Records the order in which programs completed their changes. This class does not delay any change itself.
+/// [OrderRules] does that, based on the positions ([Completion]) that are recorded here.
 ///
-/// A read may be ahead of the events: it finds a version whose hint is still in the kernel, behind those of other
-/// files. So the position of a version is certain only after the watch was drained once more. Owned by the control
-/// loop.
+/// A file or symlink is complete when it is closed, linked or renamed. It first waits in the [ScanQueue]. After
+/// it has been scanned, it is tracked as a [ClosedFile] until it is committed. [NameEvents] records the positions
+/// of all other changes.
+///
+/// A read can be ahead of the events: it may find a version whose event is still in the kernel's queue, behind
+/// the events of other files. The position of a version is therefore certain only after the watch has been
+/// drained once more. Only the control loop uses this class.
 public final class CloseOrder {
-    /// The lengths of the queue at which new directories are listed before its files are compared.
+    /// While the length of the scan queue is between these two limits, new directories are listed before the
+    /// queued files are scanned.
     private static final int LISTED_AHEAD_MIN = 64;
 
     private static final int LISTED_AHEAD_MAX = 4096;
@@ -55,24 +59,29 @@ public final class CloseOrder {
     private final Set<ClosedFile> uncertain = new LinkedHashSet<>();
     private final Set<RelativePath> hurried = new LinkedHashSet<>();
 
-    /// See [Completion#timeNanos].
+    /// The time for the position of the next event: the latest ctime that was seen for an event. See
+    /// [Completion#timeNanos].
     private long eventTimeNanos = Long.MIN_VALUE;
 
     private long listedTimeNanos = Long.MIN_VALUE;
 
-    /// The latest position of a file that was compared in its turn.
+    /// The latest position of any file that was scanned in queue order.
     private Completion reached = Completion.EARLIEST;
 
     private final ScanProgress progress = new ScanProgress();
     private final NameEvents names;
 
-    /// The positions of the renames of recorded files, until their new paths are compared.
+    /// The positions of the renames of replicated files, by new path. A position is kept until that path is
+    /// scanned.
     private final Map<RelativePath, Renamed> renamed = new HashMap<>();
 
-    /// The last drain that [#drainSoon] has promised, until it has ended; otherwise 0.
+    /// The number of the last drain that [#drainSoon] has promised, or 0 if that drain has finished.
     private long promisedDrain;
 
-    /// @param first the position of a version at the new path that was not compared; otherwise `last`
+    /// The position of a rename.
+    ///
+    /// @param first the position of an earlier, unproposed version at the new path; equal to `last` if there is
+    ///     none
     private record Renamed(Completion first, Completion last) {}
 
     public CloseOrder(ObservedFolder folder, LongSupplier clock, EventDrains drains) {
@@ -85,7 +94,7 @@ public final class CloseOrder {
         this.names = new NameEvents(folder, clock, drains);
     }
 
-    /// Other paths to compare.
+    /// Returns the paths that are waiting for a scan but are not closed files.
     DirtyPaths dirty() {
         return dirty;
     }
@@ -106,12 +115,12 @@ public final class CloseOrder {
         return names;
     }
 
-    // --- from the hints to the comparison ---
+    // --- from a hint to the scan of its path ---
 
-    /// An event says that a program has closed a file, or has linked or renamed it to the path.
+    /// Queues a file after an event has reported that a program closed it, or linked or renamed it to this path.
     void closed(RelativePath path, long sequence, Cause cause) {
         if (queue.size() == 0 && closed.isEmpty() && names.isEmpty() && !walk.isUnderWay()) {
-            // The clock of the files may have been set back.
+            // Nothing is pending, so reset the times, in case the system clock has been set back.
             eventTimeNanos = Long.MIN_VALUE;
             listedTimeNanos = Long.MIN_VALUE;
             reached = Completion.EARLIEST;
@@ -142,7 +151,8 @@ public final class CloseOrder {
                                 before.cause()));
     }
 
-    /// A listing may be ahead of the event for the same version.
+    /// Returns the earlier of two positions of one path. The event is preferred to a listing, because the listing
+    /// may have found the same version before its event arrived.
     private static Completion earliest(Completion before, Completion event) {
         return before.isListed() ? event : before.min(event);
     }
@@ -152,7 +162,8 @@ public final class CloseOrder {
         return Completion.ofEvent(eventTimeNanos, sequence);
     }
 
-    /// Only the change time can compare an event with the files that a listing finds.
+    /// Advances the event time to the ctime of the path while listings are relevant. An event can be ordered
+    /// relative to listed files only by its ctime.
     private void advanceTime(RelativePath path) {
         Stamp stamp = isListing() ? stat(path) : null;
         eventTimeNanos = stamp == null || stamp.kind() == Kind.DIRECTORY
@@ -160,7 +171,8 @@ public final class CloseOrder {
                 : Math.max(eventTimeNanos, stamp.ctimeNanos());
     }
 
-    /// Whether listings may find, or have found, files that are later than the last event.
+    /// Returns whether a directory listing may find, or has already found, files that are newer than the last
+    /// event.
     private boolean isListing() {
         return walk.isUnderWay() || eventTimeNanos < listedTimeNanos;
     }
@@ -176,9 +188,11 @@ public final class CloseOrder {
                 file.isNamed());
     }
 
-    /// An event says that the path has a file, symlink or directory from another path in the folder.
+    /// Handles an event that reports the rename of a file, symlink or directory to this path from within the
+    /// folder.
     ///
-    /// @return whether it is queued. Otherwise it may be an entry, and its new path has to be compared at once
+    /// @return true if the path was queued as a new file. Otherwise the path may belong to a replicated entry,
+    ///     and the caller has to scan it immediately.
     boolean renamedTo(RelativePath path, long sequence) {
         Stamp stamp = stat(path);
         if (stamp != null
@@ -199,9 +213,12 @@ public final class CloseOrder {
         return false;
     }
 
-    /// Whether a name that was just created is a symlink, or was given to a complete file by link(2). Neither has a
-    /// close event. A file that is still empty is not probed: its program may be in the middle of opening it.
-    /// One that is gone already counts as complete, because later changes may have depended on it.
+    /// Returns whether a name that was just created is already complete. That is true for a symlink and for a
+    /// name that link(2) gave to a complete file, because neither will get a close event.
+    ///
+    /// A file that is still empty is not probed for writers, because its program may be in the middle of opening
+    /// it. A file that has already been deleted counts as complete, because later changes may have depended on
+    /// it.
     boolean isCompleteWhenCreated(RelativePath path) {
         Stamp stamp = stat(path);
         if (stamp == null || stamp.kind() != Kind.FILE) {
@@ -221,12 +238,13 @@ public final class CloseOrder {
         try {
             return root.stat(path);
         } catch (IOException unreadable) {
-            // The comparison reports it.
+            // The scan of the path reports the error.
             return null;
         }
     }
 
-    /// A program has written to the path. If a version was read just before, it may have these bytes already.
+    /// Handles an event that reports a write to the path. A version that was read just before may already include
+    /// the written bytes, so its position moves to just before this event.
     void written(RelativePath path, long sequence) {
         ClosedFile file = closed.get(path);
         if (file != null && uncertain.contains(file)) {
@@ -236,8 +254,7 @@ public final class CloseOrder {
         }
     }
 
-    /// A listing has found a file that differs from the index.
-
+    /// Queues a file that a directory listing has found to differ from the folder index.
     void listed(Walk.Visit visit, Completion closing) {
         if (!covers(visit.path(), visit.sequence(), visit.cause())) {
             listedTimeNanos = Math.max(listedTimeNanos, closing.timeNanos());
@@ -247,25 +264,25 @@ public final class CloseOrder {
         }
     }
 
-    /// The scan of a folder that was not watched for a time has begun, or has found a file. Later files wait for it
-    /// while it keeps finding more.
+    /// Records that a scan after an unwatched period has begun or has found another changed file. Newer files
+    /// wait for that scan as long as it keeps finding changed files.
     void expectFiles() {
         progress.expectFiles(clock.getAsLong());
     }
 
-    /// A scan begins that may find deletions without an event.
+    /// Records the start of a scan that may find deletions for which there was no event.
     void scanBegins(long sequence) {
         names.scanBegins(Completion.ofEvent(eventTimeNanos, sequence));
     }
 
-    /// An event says that the mode, the owner or the times of the path have changed.
+    /// Handles an event that reports a change of the mode, the owner or the timestamps of the path.
     void attributesChanged(RelativePath path, long sequence) {
         if (!dirty.mayBeOpen(path) && queue.get(path) == null && !closed.containsKey(path)) {
             names.attributesChanged(path, Completion.ofEvent(eventTimeNanos, sequence));
         }
     }
 
-    /// Whether the path is queued. Its comparison then serves this hint, too.
+    /// Returns whether the path is already in the scan queue. If so, merges this hint into the queued file.
     boolean covers(RelativePath path, long sequence, Cause cause) {
         Queued file = queue.get(path);
         if (file != null && (sequence < file.sequence() || (cause == Cause.WRITTEN && file.cause() != cause))) {
@@ -274,8 +291,8 @@ public final class CloseOrder {
         return file != null;
     }
 
-    /// An event says that the file has left the path, or that a directory has taken it. The path is compared without
-    /// waiting for its turn.
+    /// Handles an event that reports that the file at this path was deleted, renamed or replaced by a directory.
+    /// A queued file at the path is then scanned immediately instead of in queue order.
     void left(RelativePath path, long sequence) {
         Completion position = Completion.ofEvent(eventTimeNanos, sequence);
         names.named(path, firstUnproposed(path, position), position);
@@ -290,14 +307,16 @@ public final class CloseOrder {
         renamed.remove(path);
     }
 
-    /// Like [#left], for a rename within the folder. Both paths get one position.
+    /// Like [#left], but for a rename within the folder. The old and the new path get the same position.
     void movedTo(RelativePath from, RelativePath to, long sequence) {
         advanceTime(to);
         left(from, sequence);
     }
 
-    /// Like [#left], for a file that was renamed to an unknown path. That may be in a new directory, where a listing
-    /// finds it at the time of the rename. The rename has set the same time on the old directory.
+    /// Like [#left], but for a file that was renamed to an unknown path.
+    ///
+    /// The file may now be in a new directory that is not watched yet, where a listing finds it with the ctime of
+    /// the rename. The rename has set the same ctime on the old directory, so the event is extended to that time.
     void movedOut(RelativePath path, long sequence) {
         left(path, sequence);
         if (isListing() && names.orderedAbove(path).isPresent()) {
@@ -310,7 +329,7 @@ public final class CloseOrder {
         }
     }
 
-    /// The position of the earliest version at the path that is not proposed; `otherwise` if there is none.
+    /// Returns the position of the earliest unproposed version at the path, or `otherwise` if there is none.
     private Completion firstUnproposed(RelativePath path, Completion otherwise) {
         Queued file = queue.get(path);
         Renamed rename = renamed.get(path);
@@ -320,14 +339,16 @@ public final class CloseOrder {
         return read != null && !read.hasLeft && isUnproposed(read) ? first.min(read.first) : first;
     }
 
-    /// Has a queued file compared ahead of its turn, because its observation is outdated or others wait for it.
+    /// Moves a queued file to the front, because its observed state is outdated or other changes are waiting for
+    /// it.
     public void hurry(RelativePath path) {
         if (queue.get(path) != null) {
             hurried.add(path);
         }
     }
 
-    /// Whether an ordered directory waits until the path is read.
+    /// Returns whether the path is a closed file in an ordered directory, where later changes wait until it is
+    /// read.
     boolean isAwaitedInOrder(RelativePath path) {
         return closed.containsKey(path) && names.orderedAbove(path).isPresent();
     }
@@ -336,7 +357,7 @@ public final class CloseOrder {
         return !hurried.isEmpty();
     }
 
-    /// The queued files among those of [#hurry].
+    /// Returns the files that were passed to [#hurry] and are still queued, and forgets them.
     List<Queued> takeHurried() {
         List<Queued> files =
                 hurried.stream().map(queue::get).filter(Objects::nonNull).toList();
@@ -344,9 +365,10 @@ public final class CloseOrder {
         return files;
     }
 
-    /// The earliest files that may be compared now.
+    /// Returns the earliest queued files that may be scanned now.
     ///
-    /// @param isCrowded whether to take only those that a listing has found late: the compared files wait for them
+    /// @param isCrowded whether many scanned files are already waiting. If so, returns only files that a listing
+    ///     has found late, because the scanned files are waiting for those.
     List<Queued> next(int limit, boolean isCrowded) {
         return queue.all().stream()
                 .takeWhile(file -> !isCrowded || file.closing().isBefore(reached))
@@ -355,8 +377,8 @@ public final class CloseOrder {
                 .toList();
     }
 
-    /// Like [#next], for files that are compared now. During a bulk copy new directories are listed first, because
-    /// the compared files would only wait for that.
+    /// Like [#next], but also records that the returned files are being scanned. During a bulk copy, returns no
+    /// files until the new directories are listed, because the scanned files would only wait for those listings.
     List<Queued> takeNext(int limit, boolean isCrowded) {
         if (queue.size() >= LISTED_AHEAD_MIN
                 && queue.size() < LISTED_AHEAD_MAX
@@ -370,8 +392,9 @@ public final class CloseOrder {
         return files;
     }
 
-    /// A small version that waits for its turn is kept until then. Otherwise a file that is saved again and again would
-    /// always be the last one.
+    /// Returns whether a queued file may be scanned now. If an earlier small version of the file is still waiting
+    /// to be proposed, that version is kept for up to 2 s. Otherwise a file that is saved repeatedly would always
+    /// move to the end of the order.
     boolean mayCompare(Queued next) {
         ClosedFile file = closed.get(next.path());
         return file == null
@@ -385,7 +408,8 @@ public final class CloseOrder {
                 || isStillOnDisk(file);
     }
 
-    /// Whether the queued event is about the version that was read, because a listing was ahead of it.
+    /// Returns whether the version that was read is still on disk. The queued event then refers to that same
+    /// version, which a listing found before the event arrived.
     private boolean isStillOnDisk(ClosedFile file) {
         if (!file.isOverwritten) {
             Stamp now = stat(file.path);
@@ -395,9 +419,10 @@ public final class CloseOrder {
         return !file.isOverwritten;
     }
 
-    /// Call this before a queued file is compared.
+    /// Takes a file out of the scan queue. Call this before the file is scanned.
     ///
-    /// @param isAhead whether it is taken before its turn, because few files wait in its directory
+    /// @param isAhead whether the file is scanned ahead of the queue order, because few files are waiting in its
+    ///     directory
     void take(Queued next, boolean isAhead) {
         queue.remove(next.path());
         ClosedFile file = follow(next.path(), next.first(), next.closing(), next.sinceNanos());
@@ -406,8 +431,9 @@ public final class CloseOrder {
         file.queuedNanos = next.cause() == Cause.WRITTEN ? clock.getAsLong() : next.sinceNanos();
     }
 
-    /// Enters the next version at a path. It substitutes for an earlier one that was not proposed. A listing may find
-    /// the same version again while it is read, which must not move it forward.
+    /// Starts to track the next version at a path. If the previous version was never proposed, the new version
+    /// substitutes for it. The position never moves to an earlier point, even if a listing finds the same version
+    /// again while it is being read.
     private ClosedFile follow(RelativePath path, Completion first, Completion closing, long sinceNanos) {
         ClosedFile before = closed.remove(path);
         uncertain.remove(before);
@@ -416,14 +442,14 @@ public final class CloseOrder {
                 : new ClosedFile(path, first, closing, sinceNanos);
         file.item = before == null ? null : before.item;
         closed.put(path, file);
-        doubt(file);
+        markUncertain(file);
         return file;
     }
 
-    /// Call this after each comparison.
+    /// Records the result of scanning a path. Call this after each scan of a path.
     ///
-    /// @param item  the observation of the path; null if no file is there, or if it cannot be read
-    /// @param visit the hint that has caused the comparison
+    /// @param visit the hint that caused the scan
+    /// @param item the observed file; null if the path does not exist or cannot be read
     void compared(Walk.Visit visit, @Nullable Item item, long lastSequence) {
         RelativePath path = visit.path();
         names.compared(path, item);
@@ -433,7 +459,8 @@ public final class CloseOrder {
             file = follow(path, rename.first(), rename.last(), clock.getAsLong());
             file.isNamed = true;
         } else if (rename != null) {
-            // The file has left again, and that event is still to come.
+            // The renamed file has already been deleted or renamed again, and the event for that has not arrived
+            // yet.
             names.skipped(new ClosedFile(path, rename.first(), rename.last(), clock.getAsLong()));
         } else if (file == null
                 && item != null
@@ -453,11 +480,12 @@ public final class CloseOrder {
         }
         file.item = item;
         if (before == null || !before.stamp().isUnchangedSince(item.stamp())) {
-            doubt(file);
+            markUncertain(file);
         }
     }
 
-    /// A symlink counts as later than the files of its tick.
+    /// Returns the position of a changed file that had no close or rename event. A listed symlink counts as later
+    /// than the files that have the same ctime.
     private Completion withoutEvent(Walk.Visit visit, Item item, long lastSequence) {
         if (visit.cause() != Cause.LISTED && visit.cause() != Cause.SCAN) {
             return Completion.ofEvent(Math.max(eventTimeNanos, listedTimeNanos), lastSequence)
@@ -469,9 +497,10 @@ public final class CloseOrder {
                 .foundBy(visit.sequence());
     }
 
-    /// The file is no longer among the closed ones.
+    /// Cleans up after a file was removed from `closed`, and records its version as skipped if it was never
+    /// proposed.
     ///
-    /// @param now its observation
+    /// @param now the current observation of the file; null if the file is missing
     private void drop(ClosedFile file, @Nullable Item now) {
         uncertain.remove(file);
         boolean isGoneOrOpen = now == null || !now.isRead() || now.isOpen();
@@ -480,16 +509,17 @@ public final class CloseOrder {
         }
     }
 
-    private void doubt(ClosedFile file) {
+    private void markUncertain(ClosedFile file) {
         file.seenNanos = clock.getAsLong();
         file.drain = drains.next();
         file.horizon = Long.MAX_VALUE;
         uncertain.add(file);
     }
 
-    /// Has the watch drained, so that the events of everything that is observed now are taken.
+    /// Requests a drain of the watch, so that the events of all changes that have been observed so far are
+    /// handled.
     ///
-    /// @return the number to ask [#isDrained] with
+    /// @return the number of that drain, to pass to [#isDrained]
     public long drainSoon() {
         promisedDrain = drains.next();
         long promised = promisedDrain;
@@ -501,20 +531,22 @@ public final class CloseOrder {
         return drain <= drains.lastTaken();
     }
 
-    /// Drains the watch if a position is uncertain.
+    /// Requests a drain of the watch if the position of any change is uncertain.
     void drain() {
         if (!uncertain.isEmpty() || names.isAnyUncertain() || !isDrained(promisedDrain)) {
             drains.request();
         }
     }
 
-    /// Whether a drain is needed that nothing else will request or report.
+    /// Returns whether a drain is needed and none is in progress, so that the control loop must not go to sleep.
     boolean isDrainDue() {
         return (names.isAnyUncertain() || !isDrained(promisedDrain)) && !drains.isUnderWay();
     }
 
-    /// @param sequence of the last hint that was taken
-    /// @return whether a position has become certain
+    /// Marks the positions as certain whose drain has finished.
+    ///
+    /// @param sequence the sequence number of the last hint that was handled
+    /// @return whether any position has become certain
     boolean confirm(long sequence) {
         long ended = drains.lastTaken();
         boolean isKept = promisedDrain != 0 && promisedDrain <= ended;
@@ -527,11 +559,12 @@ public final class CloseOrder {
         return isKept || isAnyEvent || isAnyFile;
     }
 
-    // --- from the comparison to the commit ---
+    // --- from the scan to the commit ---
 
-    /// The files and symlinks that are still to be proposed.
+    /// Returns the completed files and symlinks that still have to be proposed.
     ///
-    /// @param resting files that were in no plan since the last call: only a scan changes them
+    /// @param resting the files that were left out of all plans since the last call, so that only a scan can have
+    ///     changed their state
     public List<ClosedFile> waiting(Set<Inode> resting) {
         List<ClosedFile> waiting = new ArrayList<>();
         closed.values().removeIf(file -> {
@@ -548,7 +581,8 @@ public final class CloseOrder {
         return waiting;
     }
 
-    /// A proposal has not taken effect. If the file has a newer version by now, that one substitutes for it.
+    /// Records that a proposal did not take effect. If the file has a newer version by now, the newer version
+    /// substitutes for the proposed one.
     void withdrawn(RelativePath path, Content content) {
         ClosedFile file = closed.get(path);
         if (file != null && file.item != null && !file.item.content().equals(content)) {
@@ -556,7 +590,8 @@ public final class CloseOrder {
         }
     }
 
-    /// @return whether the file is still waiting, or its proposal is
+    /// Updates a closed file from the current observation, and returns whether it still has an uncommitted
+    /// change.
     private boolean refresh(ClosedFile file) {
         Item item = file.item == null ? null : observation.item(file.item.inode());
         if (item == null || !isToPropose(file.path, item, file.isNamed)) {
@@ -575,7 +610,7 @@ public final class CloseOrder {
         return true;
     }
 
-    /// Whether the file's version was neither proposed nor found to be the recorded one.
+    /// Returns whether the file's version has not been proposed and also differs from its index record.
     private boolean isUnproposed(ClosedFile file) {
         Item item = file.item;
         IndexRecord known =
@@ -583,7 +618,8 @@ public final class CloseOrder {
         return item == null || known == null || !isAs(item, known);
     }
 
-    /// A file that is open for writing is in no order, unless it has just got its name.
+    /// Returns whether the item is a completed change that needs a position in the order. A file that is open for
+    /// writing is not complete, unless it has just got its name from a rename or link(2).
     private boolean isToPropose(RelativePath path, Item item, boolean isNamed) {
         if (item.content().isDirectory() || !observation.isDiffering(item.inode())) {
             return false;

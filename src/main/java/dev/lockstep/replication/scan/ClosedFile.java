@@ -7,40 +7,40 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// A file or symlink that a program has completed and the scan has compared, until that version is committed. Owned by
-/// the control loop.
+/// A version of a file or symlink that a program has completed and the scan has seen. It is tracked until it is
+/// committed. Only the control loop uses this class.
 public final class ClosedFile {
     final RelativePath path;
     final long sinceNanos;
     Completion first;
     Completion closing;
 
-    /// Null until the path is compared.
+    /// The observed file; null until the path has been scanned.
     @Nullable
     Item item;
 
     long seenNanos;
     long queuedNanos;
 
-    /// The first drain of the watch that was requested after the file was read.
+    /// The number of the first drain of the watch that was requested after the file was read.
     long drain;
 
-    /// No file of a later hint was closed before this one; [Long#MAX_VALUE] until that drain has ended.
+    /// The value of [#horizon()]; [Long#MAX_VALUE] until the drain has finished.
     long horizon = Long.MAX_VALUE;
 
-    /// See [ScanQueue.Queued].
+    /// Whether the file got its name from a rename or link(2), and therefore counts as closed.
     boolean isNamed;
 
     boolean isNew;
     boolean isBesideBulkCopy;
 
-    /// Whether an event has said that the file was deleted or renamed.
+    /// Whether an event has reported that the file was deleted or renamed.
     boolean hasLeft;
 
-    /// Whether the path was seen to have another version.
+    /// Whether the path is known to contain a newer version than the one that was read.
     boolean isOverwritten;
 
-    /// Whether the proposal of this version is under way.
+    /// Whether this version has a pending proposal.
     boolean isProposed;
 
     ClosedFile(RelativePath path, Completion first, Completion closing, long sinceNanos) {
@@ -51,7 +51,8 @@ public final class ClosedFile {
         this.queuedNanos = sinceNanos;
     }
 
-    /// A file that was renamed while it waited is there twice. The later version substitutes for the earlier one.
+    /// Merges two objects for the same inode, which exist if the file was renamed while it was waiting. The later
+    /// version substitutes for the earlier version.
     public static ClosedFile ofBothNames(ClosedFile one, ClosedFile other) {
         ClosedFile later = one.closing.isBefore(other.closing) ? other : one;
         later.first = one.first.min(other.first);
@@ -62,32 +63,34 @@ public final class ClosedFile {
         return path;
     }
 
-    /// As observed at the last call of [CloseOrder#waiting].
+    /// Returns the file as it was observed at the last call of [CloseOrder#waiting].
     public Item item() {
         return Objects.requireNonNull(item);
     }
 
-    /// The position of the earliest version that is not proposed yet.
+    /// Returns the position of the earliest version that has not been proposed yet.
     public Completion first() {
         return first;
     }
 
-    /// The position of the version that was read.
+    /// Returns the position of the version that was read.
     public Completion closing() {
         return closing;
     }
 
-    /// No change of a later hint was completed before this one; empty while such hints may still be in the kernel.
+    /// Returns the highest sequence number of a hint whose change may have been completed before this file.
+    /// Returns empty while the events of such changes may still be in the kernel's queue.
     public OptionalLong horizon() {
         return horizon == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(horizon);
     }
 
-    /// The time of the first hint about a version that is not proposed yet.
+    /// Returns the time of the first hint about a version that has not been proposed yet.
     public long sinceNanos() {
         return sinceNanos;
     }
 
-    /// When the stage `read` of the file ended; without one, [#sinceNanos].
+    /// Returns the time at which the latency stage `read` ended for this file, or [#sinceNanos] if it had no such
+    /// stage.
     public long queuedNanos() {
         return queuedNanos;
     }
@@ -96,12 +99,13 @@ public final class ClosedFile {
         return seenNanos;
     }
 
-    /// Whether the index has neither the file nor its name.
+    /// Returns whether the folder index has neither this inode nor another file under its name.
     public boolean isNew() {
         return isNew;
     }
 
-    /// Whether it was compared ahead of its turn, because few files wait in its directory.
+    /// Returns whether the file was scanned ahead of the queue order, because few files were waiting in its
+    /// directory.
     public boolean isBesideBulkCopy() {
         return isBesideBulkCopy;
     }

@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/// Follows the rename of a replicated directory without a walk through it. The index knows files by their directory's
-/// inode, so nothing below has changed. Only comparisons that the rename may have overtaken are repeated: see
-/// [RecentPaths]. Owned by the control loop.
+/// Handles the rename of a replicated directory without scanning its whole tree. The folder index refers to a
+/// file by the inode of its directory, so the records below a renamed directory remain valid. Only the scans that
+/// may have raced with the rename are repeated: see [RecentPaths]. Only the control loop uses this class.
 final class DirectoryRenames {
     private static final long DRAIN_EVERY_NANOS = 250_000_000;
 
@@ -27,11 +27,11 @@ final class DirectoryRenames {
     private final LargeReads largeReads;
     private final LongSupplier clock;
     private final RecentPaths recent = new RecentPaths();
-    /// All events from before this time are handled.
+    /// All events from before this time have been handled.
     private long handledNanos;
 
     private long requestedNanos;
-    /// The number of the drain that was requested then; 0 once it has ended.
+    /// The number of the drain that was requested at `requestedNanos`; 0 once that drain has finished.
     private long drain;
 
     DirectoryRenames(ObservedFolder folder, CloseOrder order, LargeReads largeReads, LongSupplier clock) {
@@ -43,19 +43,21 @@ final class DirectoryRenames {
         this.requestedNanos = handledNanos;
     }
 
-    /// Call this for each path that is compared.
+    /// Remembers that a path was scanned. Call this for each scanned path.
     void compared(RelativePath path) {
         recent.add(new RecentPaths.Look(path.parent(), false), clock.getAsLong());
     }
 
-    /// Call this when a visit begins, and when its listing has ended.
+    /// Remembers that a directory was listed. Call this when a visit begins, and again when its listing has
+    /// finished.
     void visited(Walk.Visit visit) {
         if (visit.levels() > 0) {
             recent.add(new RecentPaths.Look(visit.path(), visit.levels() == Walk.ALL_LEVELS), clock.getAsLong());
         }
     }
 
-    /// Finds out which of the recent comparisons no rename has overtaken.
+    /// Drains the watch from time to time, and forgets the recent scans that can no longer have raced with a
+    /// rename.
     void step() {
         if (restNanos() == 0) {
             requestedNanos = clock.getAsLong();
@@ -71,14 +73,15 @@ final class DirectoryRenames {
         recent.forgetBefore(handledNanos, clock.getAsLong());
     }
 
-    /// Nanoseconds until the next drain, [Long#MAX_VALUE] if none is needed.
+    /// Returns the nanoseconds until the next drain is due, or [Long#MAX_VALUE] if none is needed.
     long restNanos() {
         return drain == 0 && recent.isAnySince(handledNanos)
                 ? Math.max(0, requestedNanos + DRAIN_EVERY_NANOS - clock.getAsLong())
                 : Long.MAX_VALUE;
     }
 
-    /// The directories to list after a rename; empty if everything below the new name has to be compared.
+    /// Returns the directories that have to be listed again after a rename. Returns an empty optional if
+    /// everything below the new name has to be scanned.
     Optional<List<RecentPaths.Look>> toRepeat(RelativePath from, RelativePath to) {
         int pending = order.dirty().size()
                 + order.queue().size()
@@ -102,8 +105,9 @@ final class DirectoryRenames {
         return recent.afterRename(from, to);
     }
 
-    /// Whether the directory under the new name is observed under the old one, or was renamed by this node. One that
-    /// was found missing in between may have lost the observations of its files.
+    /// Returns whether the directory at the new path is one that was last observed at the old path, or one that
+    /// this node has renamed itself. A directory that was found missing in between does not count, because the
+    /// observed state of its files may have been discarded.
     private boolean isKnownDirectory(RelativePath from, RelativePath to) {
         Observation observation = folder.observation();
         Inode renamed = observation.recordedAt(from);

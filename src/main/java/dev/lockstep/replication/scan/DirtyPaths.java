@@ -10,32 +10,33 @@ import java.util.PriorityQueue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Debounces hints: the paths that may differ from the folder index, and when to compare them. Times are nanoseconds
-/// of a monotonic clock. Owned by the control loop.
+/// Debounces hints. Stores the paths that may differ from the folder index, and the time at which each path is
+/// due for a scan. All times are nanoseconds of a monotonic clock. Only the control loop uses this class.
 ///
-/// Every path keeps the sequence number of its first hint; barriers wait for these numbers.
+/// Each path keeps the sequence number of its first unhandled hint, because barriers wait for those numbers.
 public final class DirtyPaths {
-    /// Beyond this, hints stay in their queue.
+    /// Backpressure limit: while this many paths are waiting, further hints stay in the [Hints] queue.
     static final int PATHS_MAX = 20_000;
 
     public static final long SETTLE_NANOS = 200_000_000;
     public static final long SETTLE_LONGEST_NANOS = 2_000_000_000;
-    /// An upload over a bad line may pause for some seconds.
+    /// How long a new file that is still open must be idle before it is replicated. An upload over an unreliable
+    /// link may pause for several seconds.
     public static final long UNFINISHED_NANOS = 20_000_000_000L;
-    /// A new file that is never closed, such as a log, is replicated after this time.
+    /// A new file that is never closed, such as a log file, is replicated after this time.
     public static final long UNFINISHED_LONGEST_NANOS = 60_000_000_000L;
 
-    /// How programs used the file at a path, according to events.
+    /// How programs have used the file at a path, according to the events.
     enum Use {
-        /// No write is known.
+        /// No write to the file is known.
         NONE,
-        /// Created, perhaps as another name of a complete file.
+        /// The name was created. It may be a new hard link to a complete file.
         CREATED,
-        /// Written to and not closed.
+        /// The file was written to and has not been closed yet.
         OPEN,
-        /// Open, and new to the cluster.
+        /// The file is open for writing and has never been replicated.
         UNFINISHED,
-        /// Written to and closed.
+        /// The file was written to and then closed.
         CLOSED;
 
         boolean mayBeOpen() {
@@ -51,15 +52,17 @@ public final class DirtyPaths {
         }
     }
 
-    /// @param sequence of the first hint that is not handled yet
+    /// A path that is waiting for its scan.
+    ///
+    /// @param sequence the sequence number of the first unhandled hint for the path
     record DirtyPath(RelativePath path, long sequence, long firstNanos, long dueNanos, Use use) {}
 
     private final Map<RelativePath, DirtyPath> byPath = new HashMap<>();
     private final PriorityQueue<DirtyPath> byDue =
             new PriorityQueue<>((a, b) -> Long.signum(a.dueNanos() - b.dueNanos()));
 
-    /// Makes a path due at once. But a file that may still be open for writing keeps its time, unless `use` says
-    /// that the program has finished.
+    /// Makes a path due immediately. A file that may still be open for writing keeps its due time instead, unless
+    /// `use` reports something new about the file.
     void now(RelativePath path, long sequence, long nowNanos, Use use) {
         DirtyPath before = byPath.get(path);
         if (before != null
@@ -71,8 +74,8 @@ public final class DirtyPaths {
         }
     }
 
-    /// Makes a path due after the settle time without further hints, but not later than the longest settle time
-    /// after the first.
+    /// Makes a path due once it has had no hint for [#SETTLE_NANOS], but no later than [#SETTLE_LONGEST_NANOS]
+    /// after its first hint.
     void whenSettled(RelativePath path, long sequence, long nowNanos, Use use) {
         DirtyPath before = byPath.get(path);
         long firstNanos = before == null ? nowNanos : before.firstNanos();
@@ -82,23 +85,23 @@ public final class DirtyPaths {
         } else if (before == null || before.use() != Use.UNFINISHED) {
             schedule(path, sequence, firstNanos, settledNanos, use);
         } else if (sequence < before.sequence()) {
-            // A read for an older hint has failed. A barrier may wait for that hint, so it is compared again soon.
+            // The read for an older hint has failed. A barrier may be waiting for that hint, so retry soon.
             schedule(path, sequence, firstNanos, settledNanos, Use.OPEN);
         } else {
             whenFinished(before, nowNanos);
         }
     }
 
-    /// Makes a file due when it is closed, or after [#UNFINISHED_NANOS] without further writes, but not later
-    /// than [#UNFINISHED_LONGEST_NANOS] after the first hint.
+    /// Makes a file due when it is closed or has not been written to for [#UNFINISHED_NANOS], but no later than
+    /// [#UNFINISHED_LONGEST_NANOS] after its first hint.
     void whenFinished(DirtyPath file, long nowNanos) {
-        // Rounded, so that not every single write is queued.
+        // The time is rounded, so that not every write adds an element to the priority queue.
         long stepNanos = nowNanos - Math.floorMod(nowNanos, SETTLE_LONGEST_NANOS);
         long dueNanos = Math.min(stepNanos + UNFINISHED_NANOS, file.firstNanos() + UNFINISHED_LONGEST_NANOS);
         schedule(file.path(), file.sequence(), file.firstNanos(), dueNanos, Use.UNFINISHED);
     }
 
-    /// Makes a path due after a delay, unless it has a time already.
+    /// Makes a path due after a delay, unless the path already has a due time.
     void later(RelativePath path, long sequence, long nowNanos, long delayNanos, Use use) {
         DirtyPath before = byPath.get(path);
         if (before != null) {
@@ -108,9 +111,10 @@ public final class DirtyPaths {
         }
     }
 
-    /// Keeps the lower sequence number: a barrier that waits for the older hint must not pass.
+    /// Sets the due time of a path. The path keeps its lowest sequence number, so that a barrier keeps waiting
+    /// for the older hint.
     ///
-    /// @param use [Use#NONE] if nothing new is known
+    /// @param use [Use#NONE] if nothing new is known about the file
     private void schedule(RelativePath path, long sequence, long firstNanos, long dueNanos, Use use) {
         DirtyPath before = byPath.get(path);
         long first = before == null ? sequence : Math.min(before.sequence(), sequence);
@@ -132,7 +136,7 @@ public final class DirtyPaths {
         return byPath.containsKey(path);
     }
 
-    /// Whether a program may still be writing to the file.
+    /// Returns whether a program may still be writing to the file.
     boolean mayBeOpen(RelativePath path) {
         DirtyPath dirty = byPath.get(path);
         return dirty != null && dirty.use().mayBeOpen();
@@ -144,7 +148,7 @@ public final class DirtyPaths {
         }
     }
 
-    /// Removes up to `limit` due paths.
+    /// Removes and returns up to `limit` paths that are due.
     List<DirtyPath> take(long nowNanos, int limit) {
         List<DirtyPath> due = new ArrayList<>();
         while (due.size() < limit && !byDue.isEmpty() && byDue.peek().dueNanos() - nowNanos <= 0) {
@@ -156,7 +160,7 @@ public final class DirtyPaths {
         return due;
     }
 
-    /// Nanoseconds until the next path is due, [Long#MAX_VALUE] if none is.
+    /// Returns the nanoseconds until the next path is due, or [Long#MAX_VALUE] if no path is waiting.
     long untilDue(long nowNanos) {
         while (!byDue.isEmpty() && !byDue.peek().equals(byPath.get(byDue.peek().path()))) {
             byDue.poll();

@@ -4,30 +4,33 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/// Finds out when the control loop has taken all hints about changes before a moment. Drains are numbered from 1, and
-/// one is under way at a time. Owned by the control loop.
+/// Determines when the control loop has received the hints for all changes before a point in time. Each such
+/// check is called a drain. Drains are numbered from 1, and only one is in progress at a time. Only the control
+/// loop uses this class.
 public final class EventDrains {
     private final Hints hints;
     private final Supplier<CompletableFuture<Void>> drain;
     private final Executor loop;
     private long requested;
     private long taken;
-    /// The drain is over once so many hints are taken; [Long#MAX_VALUE] until the watch has answered.
+    /// The current drain has finished once this many hints have been taken from the queue. The value is
+    /// [Long#MAX_VALUE] until the watch has flushed its events.
     private long hintsToTake;
 
-    /// @param drain completes once `hints` has the events of all changes before the call
+    /// @param drain flushes the watch; its future completes when `hints` contains the hints for all earlier
+    ///     changes
     public EventDrains(Hints hints, Supplier<CompletableFuture<Void>> drain, Executor loop) {
         this.hints = hints;
         this.drain = drain;
         this.loop = loop;
     }
 
-    /// The number of the first drain that covers the present moment.
+    /// Returns the number of the next drain, which is the first drain that covers all changes made so far.
     long next() {
         return requested + 1;
     }
 
-    /// Does nothing while a drain is under way.
+    /// Starts a drain, unless a drain is already in progress.
     void request() {
         if (taken < requested) {
             return;
@@ -49,7 +52,7 @@ public final class EventDrains {
         return lastTaken() < requested;
     }
 
-    /// The number of the last drain whose hints are all taken.
+    /// Returns the number of the last drain whose hints have all been taken from the queue.
     long lastTaken() {
         taken = hints.taken() >= hintsToTake ? requested : taken;
         return taken;

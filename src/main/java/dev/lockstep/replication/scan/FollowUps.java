@@ -10,7 +10,8 @@ import dev.lockstep.replication.scan.compare.ScanResult;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
 import org.jspecify.annotations.Nullable;
 
-/// Decides after a comparison whether the path is compared again, and whether it is listed as a problem.
+/// Decides, from the result of scanning a path, whether the path is scanned again and whether it is reported as a
+/// problem.
 final class FollowUps {
     private static final long UNSETTLED_RETRY_NANOS = 20_000_000;
     private static final long UNREADABLE_RETRY_NANOS = 5_000_000_000L;
@@ -35,7 +36,9 @@ final class FollowUps {
         return changing;
     }
 
-    /// @param large the read that preceded the comparison, if the file is large
+    /// Handles the result of scanning one path.
+    ///
+    /// @param large the background read that preceded the scan; null if there was none
     void take(Walk.Visit visit, ScanResult result, LargeReads.@Nullable Finished large, long nowNanos) {
         RelativePath path = visit.path();
         long sequence = visit.sequence();
@@ -66,19 +69,19 @@ final class FollowUps {
                 switch (cause) {
                     case EVENT, MOVED, WRITTEN ->
                         dirty.later(path, sequence, nowNanos, UNSETTLED_RETRY_NANOS, Use.CLOSED);
-                    // Further writes have their own events.
+                    // Further writes to the file will cause events of their own.
                     case LISTED -> dirty.later(path, sequence, nowNanos, DirtyPaths.SETTLE_NANOS, Use.NONE);
                     case SCAN -> dirty.later(path, sequence, nowNanos, DirtyPaths.SETTLE_LONGEST_NANOS, Use.NONE);
                 }
             }
-            case ScanResult.Large _ -> throw new IllegalArgumentException("not read yet: " + path);
+            case ScanResult.Large _ -> throw new IllegalArgumentException("the file is not read yet: " + path);
             case ScanResult.Unsupported(String reason) -> listings.unsupported().put(path, reason);
             case ScanResult.Unreadable(String _) when root.disks().reason(path) != null -> {
-                // The disk is away. When it is back, the whole folder is scanned.
+                // The disk is not mounted. The whole folder is scanned when it is mounted again.
             }
             case ScanResult.Unreadable(String reason) -> {
                 listings.unreadable().put(path, reason);
-                // With very many of them, the next scan of the folder tries again.
+                // If very many paths are waiting already, leave the retry to the next full scan.
                 if (dirty.size() < DirtyPaths.PATHS_MAX / 2) {
                     dirty.later(path, sequence, nowNanos, UNREADABLE_RETRY_NANOS, Use.NONE);
                 }

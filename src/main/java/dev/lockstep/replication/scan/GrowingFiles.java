@@ -12,23 +12,27 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when a file is read again that programs or this node append to. Only a read of the whole file proves that
-/// its old bytes are unchanged, so these reads may take a tenth of the time. Owned by the control loop.
+/// Rate-limits the reads of files that programs or this node keep appending to. Only reading the whole file
+/// proves that its old bytes are unchanged, so each such file may be read for at most about 10 % of the time.
+/// Only the control loop uses this class.
 final class GrowingFiles {
     private static final int REST = 9;
     private static final long REST_NANOS_MAX = 60_000_000_000L;
     private static final int READ_NANOS_PER_BYTE = 2;
-    /// A new read replaces the last one, which could then never be proposed. So it waits for that, at most so long.
+    /// How long a new read waits for the previous version to be committed. A new read replaces the previous
+    /// version, so without this wait a file that grows continuously might never be proposed.
     private static final long DECISION_NANOS_MAX = 5_000_000_000L;
     private static final long POLL_NANOS = 50_000_000;
-    /// Others are read at once.
+    /// The maximum number of tracked files. Other files are read without a pause.
     private static final int FILES_MAX = 4096;
 
     private final FolderRoot root;
     private final Observation observation;
     private final SequencedMap<RelativePath, Rest> resting = new LinkedHashMap<>();
 
-    /// @param isAppended whether this node has appended to the file, and has yet to verify it
+    /// The pause before the next read of a file.
+    ///
+    /// @param isAppended whether this node has appended to the file and has not verified the result yet
     private record Rest(Inode inode, long untilNanos, boolean isAppended) {}
 
     GrowingFiles(FolderRoot root, Observation observation) {
@@ -40,7 +44,8 @@ final class GrowingFiles {
         put(path, new Rest(inode, nowNanos + Math.min(REST * tookNanos, REST_NANOS_MAX), false));
     }
 
-    /// Further appends do not prolong the rest.
+    /// Schedules the verification of a file that this node has appended to. Further appends do not extend the
+    /// pause.
     void onAppended(RelativePath path, Inode inode, long sizeBytes, long nowNanos) {
         Rest rest = resting.get(path);
         if (rest == null || !rest.isAppended()) {
@@ -57,8 +62,10 @@ final class GrowingFiles {
         }
     }
 
-    /// @param isAwaited whether a barrier waits for the file
-    /// @return nanoseconds for which the path is not to be compared; 0 also if the file has not merely grown
+    /// Returns the nanoseconds for which the path should not be scanned. Returns 0 if the file has changed in any
+    /// other way than by growing.
+    ///
+    /// @param isAwaited whether a barrier is waiting for the file
     long restNanos(RelativePath path, boolean isAwaited, long nowNanos) {
         Rest rest = resting.get(path);
         if (rest == null) {

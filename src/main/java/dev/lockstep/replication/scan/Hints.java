@@ -8,27 +8,28 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/// The queue of hints from the watch to the control loop. Separate from the queue of commits, so that a million
-/// new files do not delay commits. Thread-safe.
+/// The queue that passes hints from the watch to the control loop. It is separate from the queue of commits, so
+/// that a million new files do not delay commits. Thread-safe.
 ///
-/// A full queue gets a hint for the whole folder, and drops further ones until that is taken. Only files that are saved
-/// beside the flood are still queued: the scan would reach them minutes later.
+/// When the queue is full, one hint for the whole folder is added, and further hints are dropped until the
+/// control loop has taken that hint. Files that are saved outside the directories of the burst are still queued,
+/// because the full scan might take minutes to reach them.
 public final class Hints {
     static final int KEPT_MAX = 20_000;
 
-    /// Files that are closed in one directory without any elsewhere in between. More of them are a part of the flood.
+    /// If more than this many files in a row are closed in the same directory, they count as part of a burst.
     private static final int RUN_MAX = 32;
 
     private final Queue<Hint> waiting = new ArrayDeque<>();
 
-    /// The hint in the queue that replaces the dropped ones.
+    /// The queued hint for the whole folder that replaces the dropped hints; null if no hints are being dropped.
     private @Nullable Hint everything;
 
     private RelativePath runDirectory = RelativePath.ROOT;
     private int run;
     private long taken;
 
-    /// @return whether the queue was empty
+    /// Adds a hint, and returns whether the queue was empty before.
     public synchronized boolean add(Hint hint) {
         if (everything == null && waiting.size() < KEPT_MAX) {
             waiting.add(hint);
@@ -39,13 +40,13 @@ public final class Hints {
             waiting.add(everything);
             run = 0;
         }
-        if (countBesideFlood(hint) && waiting.size() < 2 * KEPT_MAX) {
+        if (countOutsideBurst(hint) && waiting.size() < 2 * KEPT_MAX) {
             waiting.add(hint);
         }
         return false;
     }
 
-    private boolean countBesideFlood(Hint hint) {
+    private boolean countOutsideBurst(Hint hint) {
         if (!(hint instanceof Hint.Dirty(RelativePath path, Hint.Cause cause)) || cause != Hint.Cause.CLOSED) {
             return false;
         }
@@ -54,7 +55,7 @@ public final class Hints {
         return run <= RUN_MAX;
     }
 
-    /// Removes up to `limit` hints, the oldest first.
+    /// Removes and returns up to `limit` hints, oldest first.
     public synchronized List<Hint> take(int limit) {
         List<Hint> some = new ArrayList<>();
         while (some.size() < limit && !waiting.isEmpty()) {
@@ -65,7 +66,7 @@ public final class Hints {
         return some;
     }
 
-    /// The number of hints that were ever queued.
+    /// Returns the total number of hints that have been queued so far.
     synchronized long added() {
         return taken + waiting.size();
     }
@@ -74,7 +75,7 @@ public final class Hints {
         return taken;
     }
 
-    /// Whether hints were dropped.
+    /// Returns whether the queue has overflowed and is dropping hints.
     synchronized boolean isFull() {
         return everything != null;
     }

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Lists the directories that the [Walk] reaches, and hands it their names. Owned by the control loop.
+/// Lists the directories that the [Walk] reaches, and passes the names in them back to the walk. Only the control
+/// loop uses this class.
 final class Listings {
     private static final int AT_ONCE = Walk.LISTED_MAX / 2;
 
@@ -30,11 +31,14 @@ final class Listings {
 
     private record Reached(Walk.Visit visit, Inode inode) {}
 
+    /// The result of listing one directory.
+    ///
     /// @param listing empty if the directory cannot be read
     private record Listed(Reached directory, Optional<ListedNames> listing) {}
 
-    /// @param listed takes each directory that a scan lists without a hint; called by any thread
-    /// @param entered takes each visit of a directory after its listing
+    /// @param listed is called, on any thread, for each directory that is listed by a scan that no event has
+    ///     caused
+    /// @param entered is called with the visit of each directory after the directory has been listed
     Listings(
             DirectoryLister lister,
             Walk walk,
@@ -56,7 +60,8 @@ final class Listings {
         return unreadable;
     }
 
-    /// Lists a directory at once after an event, and together with others in a scan.
+    /// Lists a directory. After an event this happens immediately. During a full scan, directories are listed in
+    /// batches.
     void add(Walk.Visit visit, Inode directory) {
         walk.list(visit);
         toList.add(new Reached(visit, directory));
@@ -65,7 +70,7 @@ final class Listings {
         }
     }
 
-    /// Lists the directories that wait for others.
+    /// Lists the directories of an incomplete batch.
     void flush() {
         if (!toList.isEmpty()) {
             listAll(Cause.SCAN);
@@ -77,7 +82,7 @@ final class Listings {
 
         toList.clear();
         if (cause == Cause.SCAN) {
-            // A scan finds few changes in many files, so it lists them outside the loop.
+            // A full scan checks many files and finds few changes, so it runs outside the control loop.
             background.run(
                     () -> {
                         directories.forEach(one -> listed.accept(one.visit().path()));
@@ -89,7 +94,7 @@ final class Listings {
         }
     }
 
-    /// Only a large directory is listed outside the loop.
+    /// Lists a directory in the control loop, or in a worker thread if the directory is large.
     private void listAtOnce(Reached directory) {
         try {
             enter(list(List.of(directory), true));
@@ -98,7 +103,7 @@ final class Listings {
         }
     }
 
-    /// Any thread.
+    /// Lists the directories. Can be called on any thread.
     private List<Listed> list(List<Reached> directories, boolean isInLoop) {
         return directories.stream()
                 .map(one -> new Listed(one, list(one.visit().path(), one.inode(), isInLoop)))
@@ -129,6 +134,7 @@ final class Listings {
                         .orElseGet(() -> new PendingNames(lister.observation().bounds())));
         listing.flatMap(ListedNames::unnameable)
                 .ifPresent(
-                        name -> unsupported.put(path, "holds a name that cannot be replicated: " + Escaped.of(name)));
+                        name -> unsupported.put(
+                                path, "contains a name that cannot be replicated: " + Escaped.of(name)));
     }
 }

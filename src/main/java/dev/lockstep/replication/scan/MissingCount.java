@@ -15,9 +15,9 @@ import java.util.Deque;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the entries that a scan has found missing without an explanation, with everything that was below them. A
-/// whole folder can be missing, so the count takes several steps. Owned by the control loop.
-
+/// Counts the entries that a scan has found missing without a matching event, including everything that was below
+/// them. The whole folder may be missing, so the work is split into several steps. Only the control loop uses
+/// this class.
 final class MissingCount {
     private final FolderRoot root;
     private final FolderIndex index;
@@ -25,9 +25,10 @@ final class MissingCount {
     private final SpillingSet<Inode> missed;
     private final SpillingSet<Inode> explained;
     private final Cursor<Inode> toCount;
-    /// The directories whose children are being visited, the innermost first.
+    /// The directories whose children are being visited, innermost first.
     private final Deque<Level> open = new ArrayDeque<>();
-    /// Null once all missing files are examined, or if `missed` is complete from the start.
+    /// The missing files that still have to be examined. Null once all are examined, or if `missed` was complete
+    /// from the start.
     private @Nullable Cursor<Inode> toExamine;
     /// The missing file that is being examined.
     private @Nullable Inode examined;
@@ -35,13 +36,15 @@ final class MissingCount {
     private long count;
     private boolean isDone;
 
-    /// @param path null while the children are counted
+    /// A directory whose children are being visited.
+    ///
+    /// @param path the path of the directory while its children are examined; null while they are counted
     private record Level(
             Cursor<IndexRecord> children, @Nullable RelativePath path) {}
 
-    /// @param missed       the files to count; loses those that are back
-    /// @param explained    the files that need no examination; gains the examined ones
-    /// @param wasUnwatched whether all missing files have to be examined, because their events may be lost
+    /// @param missed the files to count; files that have reappeared are removed from this set
+    /// @param explained the files that do not have to be examined; each examined file is added to this set
+    /// @param wasUnwatched whether all missing files have to be examined, because their events may have been lost
     MissingCount(ObservedFolder folder, SpillingSet<Inode> missed, SpillingSet<Inode> explained, boolean wasUnwatched) {
         this.root = folder.root();
         this.index = folder.index();
@@ -52,7 +55,7 @@ final class MissingCount {
         this.toExamine = wasUnwatched ? observation.missing() : null;
     }
 
-    /// @return the count once it is complete
+    /// Does the next part of the work. Returns the count when it is complete, and empty until then.
     OptionalLong step() {
         for (int i = 0; i < observation.bounds().filesMax() / 2 && !isDone; i++) {
             if (!open.isEmpty()) {
@@ -103,9 +106,9 @@ final class MissingCount {
         }
     }
 
-    /// A file counts if its name is free. If another file has taken the name of a directory, the same holds for the
-    /// files that were in it: it may have been replaced by an empty one. This reads the disk, because new files may
-    /// not be observed yet.
+    /// Counts a file as missing if nothing exists at its path. If the path of a missing directory exists, its old
+    /// children are examined in the same way, because the directory may have been replaced by an empty one. This
+    /// method checks the disk, because new files may not have been scanned yet.
     private void examine(IndexRecord record, RelativePath path) {
         if (!exists(path)) {
             missed.add(record.inode());

@@ -11,10 +11,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Judges files that a scan does not find. They may have been moved, or deleted by somebody, with events that are still
-/// on their way; only the others count for the [DeletionGuard]. Owned by the control loop.
+/// Classifies the files that a scan does not find. A user may have moved or deleted such a file, and the event
+/// may still be in the kernel's queue. Only files that disappeared without an event are reported to the
+/// [DeletionGuard]. Only the control loop uses this class.
 final class MissingFiles {
-    /// Waits no longer for events: in some folders files go missing all the time.
+    /// The maximum time to wait for outstanding events. The limit is needed because in some folders files
+    /// disappear continuously.
     private static final long AWAITING_NANOS_MAX = 100_000_000;
 
     private final ObservedFolder folder;
@@ -26,27 +28,28 @@ final class MissingFiles {
     private final Consumer<Runnable> drain;
     private final Consumer<Hint> take;
 
-    /// Recorded files that a scan of the folder found missing without an event.
+    /// The replicated files that a full scan has found missing without an event.
     private final SpillingSet<Inode> missed;
-    /// While [#wasUnwatched], the missing files that had an event or were judged before. All others count, whichever
-    /// comparison has found them missing: it may have come before the scan.
+    /// While [#wasUnwatched] is true, the missing files that had an event or were classified earlier. All other
+    /// missing files count, even if they were found missing before the full scan reached them.
     private final SpillingSet<Inode> explained;
-    /// Null unless the missing files are being counted after a scan.
+    /// The count that is in progress after a scan; null at all other times.
     private @Nullable MissingCount counting;
 
     private boolean isFolderScanned;
-    /// Whether events are outstanding.
+    /// Whether a drain of the watch is in progress.
     private boolean isAwaiting;
     private boolean wasAwaiting;
     /// The last time at which no events were outstanding.
     private long quietNanos;
-    /// Whether the folder was not watched for a time, as before the start, and was not scanned completely since.
+    /// Whether the folder was unwatched for some time, for example before the node started, and has not been
+    /// scanned completely since.
     private boolean wasUnwatched = true;
-    /// Whether the folder is scanned because events were lost.
+    /// Whether the current full scan was started because events were lost.
     private boolean areEventsLost;
 
-    /// @param drain runs a task in the loop once `hints` has the events of all changes before the call
-    /// @param take  handles these hints
+    /// @param drain runs a task in the control loop once `hints` contains the hints for all earlier changes
+    /// @param take handles one of those hints
     MissingFiles(
             ObservedFolder folder,
             Hints hints,
@@ -81,7 +84,7 @@ final class MissingFiles {
         areEventsLost = true;
     }
 
-    /// Updates the reason of the halt.
+    /// Handles the loss of the folder itself, by making the deletion guard update its reason for halting.
     void folderGone() {
         boolean _ = guard.checkForDeletion();
     }
@@ -91,12 +94,12 @@ final class MissingFiles {
         counting = null;
     }
 
-    /// A scan has not found a file that had no event.
+    /// Records that a scan did not find a file, although the file had no event.
     void missed(Inode file) {
         missed.add(file);
     }
 
-    /// An event explains why a file is missing.
+    /// Records a deletion event, which explains why the file at the path is missing.
     void deleted(RelativePath path) {
         Inode file = wasUnwatched || !missed.isEmpty() ? observation.recordedAt(path) : null;
         if (file != null) {
@@ -107,8 +110,8 @@ final class MissingFiles {
         }
     }
 
-    /// Requests the outstanding events if a file is missing, because it may have been moved. Also requests them after
-    /// a scan, which may be ahead of the events of a large deletion.
+    /// Drains the watch if a file is missing, because an outstanding event may show that the file was moved. Also
+    /// drains the watch after a full scan, because the scan may be ahead of the events of a large deletion.
     void step() {
         count();
         boolean isScanned = isFolderScanned && !walk.isUnderWay() && !isCounting();
@@ -121,7 +124,7 @@ final class MissingFiles {
         areEventsLost &= walk.isUnderWay() || isFolderScanned;
     }
 
-    /// Whether no event is expected any more that would explain a missing file.
+    /// Returns whether no further event is expected that could explain a missing file.
     boolean areEventsHandled() {
         return !isFolderScanned && (!isAwaiting || clock.getAsLong() - quietNanos > AWAITING_NANOS_MAX);
     }
@@ -130,14 +133,15 @@ final class MissingFiles {
         hints.take(Integer.MAX_VALUE).forEach(take);
         isAwaiting = false;
         if (isScanned) {
-            judge();
+            startCounting();
         }
     }
 
-    private void judge() {
+    private void startCounting() {
         boolean isAnyLost = areEventsLost || hints.isFull();
         if (isAnyLost && !wasUnwatched && guard.missing() == 0) {
-            // The files were deleted while the folder was watched, but the events were lost.
+            // The files were deleted while the folder was being watched. Only their events were lost, so they do
+            // not count as suspicious.
             missed.clear();
         }
         counting = new MissingCount(folder, missed, explained, wasUnwatched);

@@ -21,16 +21,21 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The positions of the changes that are not a closed file: deletions, renames, new directories and new attributes.
-/// In an ordered directory each is kept as an [Event] until it is committed. Elsewhere only deletions need a position,
-/// and a bounded list of recent paths gives that, or a later one. Owned by the control loop.
+/// Records the positions of all changes other than closed files: deletions, renames, new directories and
+/// attribute changes.
+///
+/// In an ordered directory, each such change is kept as an [Event] until it is committed. Elsewhere only
+/// deletions need a position. A bounded list of recent paths supplies either the exact position or a later one.
+/// Only the control loop uses this class.
 public final class NameEvents {
     private static final int RECENT_MAX = 8192;
 
-    /// Further changes in ordered directories count as made while the folder was not watched.
+    /// The maximum number of events. Further changes in ordered directories are treated as if they had been made
+    /// while the folder was not watched.
     private static final int EVENTS_MAX = 100_000;
 
-    /// A repository that this node has placed has no events, so layouts are checked again after this time.
+    /// How long the detected ordered directories are cached. The cache has to expire, because a repository that
+    /// this node writes to the folder causes no hints.
     private static final long LAYOUTS_VALID_NANOS = 1_000_000_000;
 
     private final OrderedDirectories<Inode> directories;
@@ -39,16 +44,17 @@ public final class NameEvents {
     private final SequencedMap<RelativePath, Completion> recent = new LinkedHashMap<>();
     private final Map<RelativePath, Deque<Event>> byDirectory = new LinkedHashMap<>();
 
-    /// The events of skipped versions whose end is not known yet.
+    /// The events of skipped versions whose end position is not known yet, by path.
     private final Map<RelativePath, Event> openEnded = new HashMap<>();
 
-    /// No path that [#recent] lacks had an event after this.
+    /// An upper bound for the position of the last event of any path that is not in [#recent].
     private Completion forgotten = Completion.EARLIEST;
 
     private int events;
     private long layoutsNanos;
 
-    /// One change of a name in an ordered directory, or a version there that was gone before it was proposed.
+    /// A change of a name or of attributes in an ordered directory, or a version in such a directory that
+    /// disappeared before it was proposed.
     public static final class Event {
         private final RelativePath path;
         private final Completion first;
@@ -56,7 +62,7 @@ public final class NameEvents {
         private final boolean isOfVersion;
         private Completion last;
 
-        /// The drain after which `last` is certain; 0 if it is.
+        /// The number of the drain after which `last` is certain; 0 if `last` is already certain.
         private long drain;
 
         private Event(RelativePath path, Completion first, Completion last, long sinceNanos, boolean isOfVersion) {
@@ -83,7 +89,8 @@ public final class NameEvents {
             return sinceNanos;
         }
 
-        /// Whether a closed version was skipped. The next version at the path substitutes for it, even if that is open.
+        /// Returns whether this event stands for a closed version that was skipped. The next version at the path
+        /// substitutes for the skipped version, even if a program still has the next version open.
         public boolean isOfVersion() {
             return isOfVersion;
         }
@@ -100,7 +107,8 @@ public final class NameEvents {
         this.layoutsNanos = clock.getAsLong();
     }
 
-    /// Includes missing files: their deletions still have to be ordered.
+    /// The observed folder as a tree of names. It includes missing files, because their deletions still have to
+    /// be ordered.
     private record ObservedNames(ObservedFolder folder) implements OrderedDirectories.Names<Inode> {
         @Override
         public Inode root() {
@@ -126,7 +134,8 @@ public final class NameEvents {
         return directories.above(path);
     }
 
-    /// Call this after each comparison.
+    /// Invalidates the cached ordered directories if the path can affect them. Call this after each scan of a
+    /// path.
     void compared(RelativePath path, @Nullable Item item) {
         if (OrderedDirectories.isMarker(path.name())
                 || (item != null && item.content().isDirectory() && directories.knows(path))) {
@@ -136,9 +145,9 @@ public final class NameEvents {
 
     // --- events ---
 
-    /// The path was deleted, renamed, or given to another file or directory.
+    /// Records that the path was deleted, renamed, or taken over by another file or directory.
     ///
-    /// @param first the position of a version there that was not proposed; otherwise `position`
+    /// @param first the position of an unproposed version at the path; equal to `position` if there is none
     void named(RelativePath path, Completion first, Completion position) {
         recent.putLast(path, position);
         if (recent.size() > RECENT_MAX) {
@@ -152,7 +161,8 @@ public final class NameEvents {
         add(new Event(path, first, position, clock.getAsLong(), false));
     }
 
-    /// The file had left the path at `first`, and may have got its new position as late as `last`.
+    /// Records a rename whose exact position is unknown. The file left the path at `first`, and a listing may
+    /// give its new path a position as late as `last`.
     void underWay(RelativePath path, Completion first, Completion last) {
         add(new Event(path, first, last, clock.getAsLong(), false));
     }
@@ -161,8 +171,8 @@ public final class NameEvents {
         add(new Event(path, position, position, clock.getAsLong(), false));
     }
 
-    /// A closed version was gone, or open again, before it was proposed. The event that says why may still be in the
-    /// kernel.
+    /// Records that a closed version was deleted, renamed or reopened before it was proposed. The event that
+    /// reports this may still be in the kernel's queue.
     void skipped(ClosedFile file) {
         Event event = new Event(file.path, file.first, file.closing, file.sinceNanos, true);
         if (!openEnded.containsKey(file.path) && add(event)) {
@@ -181,7 +191,7 @@ public final class NameEvents {
         return directory.isPresent();
     }
 
-    /// A scan begins that may find changes without an event.
+    /// Records the start of a scan that may find changes for which there was no event.
     void scanBegins(Completion position) {
         forgotten = position;
     }
@@ -190,8 +200,10 @@ public final class NameEvents {
         return !openEnded.isEmpty();
     }
 
-    /// @param now the position of the last hint that was taken
-    /// @return whether an event has become certain
+    /// Fixes the end positions of the skipped versions whose drain has finished.
+    ///
+    /// @param now the position of the last hint that was handled
+    /// @return whether the position of any event has become certain
     boolean confirm(long endedDrain, Completion now) {
         return openEnded.values().removeIf(event -> {
             if (event.drain <= endedDrain) {
@@ -202,9 +214,9 @@ public final class NameEvents {
         });
     }
 
-    // --- questions ---
+    // --- queries ---
 
-    /// The position of the deletion of a path, or a later one.
+    /// Returns the position at which the path was deleted, or a later position if the exact one is not known.
     public Completion deletion(RelativePath path) {
         Completion latest = forgotten;
         for (RelativePath at = path; !at.isRoot(); at = at.parent()) {
@@ -213,7 +225,8 @@ public final class NameEvents {
         return latest;
     }
 
-    /// The position of the last deletion or rename at the path itself, if that is recent.
+    /// Returns the position of the last deletion or rename of exactly this path, or [Completion#EARLIEST] if
+    /// there was no recent one.
     public Completion lastNamed(RelativePath path) {
         return recent.getOrDefault(path, Completion.EARLIEST);
     }
@@ -222,7 +235,7 @@ public final class NameEvents {
         return other.sequence() > one.sequence() ? other : one;
     }
 
-    /// The events by their ordered directory, the oldest first.
+    /// Returns the events of each ordered directory, oldest first.
     public Map<RelativePath, ? extends Collection<Event>> byDirectory() {
         return Collections.unmodifiableMap(byDirectory);
     }
@@ -231,7 +244,7 @@ public final class NameEvents {
         return events == 0;
     }
 
-    /// Forgets events that no change waits for any more.
+    /// Removes events that no change is waiting for any more.
     public void remove(RelativePath directory, Set<Event> finished) {
         Deque<Event> all = byDirectory.getOrDefault(directory, new ArrayDeque<>());
         int before = all.size();

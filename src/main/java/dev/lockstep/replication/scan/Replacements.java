@@ -6,11 +6,14 @@ import dev.lockstep.replication.scan.observed.Observation;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Directories that were moved away a moment ago. Updates of plug-ins move the new directory to the same name next.
-/// Renames and deletions wait for that, and for the files in the new one, so that other nodes exchange two complete
-/// directories in one step. Owned by the control loop.
+/// Detects that a directory is being replaced by two renames. For example, a plug-in update moves the old
+/// directory away and then moves the new directory to the same name.
+///
+/// After a directory is moved away, renames and deletions wait for the second rename and for the files in the new
+/// directory. Other nodes can then exchange two complete directories in one step. Only the control loop uses this
+/// class.
 final class Replacements {
-    /// Longer than a shell takes from one `mv` to the next.
+    /// How long to wait for the second rename. This is longer than a shell needs between two `mv` commands.
     private static final long SUCCESSOR_NANOS = 50_000_000;
     private static final long FILES_NANOS_MAX = 3_000_000_000L;
 
@@ -22,7 +25,7 @@ final class Replacements {
         this.observation = observation;
     }
 
-    /// Further renames do not prolong the wait.
+    /// Starts the wait if the path was a replicated directory. Further renames do not extend the wait.
     void movedAway(RelativePath path, long nowNanos) {
         Inode inode = observation.recordedAt(path);
         if (inode != null && observation.isRecordedDirectory(inode)) {
@@ -39,7 +42,8 @@ final class Replacements {
         return !moved.isEmpty();
     }
 
-    /// Nanoseconds until the wait may end by itself, [Long#MAX_VALUE] if there is none.
+    /// Returns the nanoseconds until the wait may end without an event, or [Long#MAX_VALUE] if nothing is
+    /// waiting.
     long restNanos(long nowNanos) {
         return moved.isEmpty() ? Long.MAX_VALUE : SUCCESSOR_NANOS - (nowNanos - sinceNanos) % SUCCESSOR_NANOS;
     }

@@ -3,20 +3,22 @@ package dev.lockstep.replication.scan;
 import dev.lockstep.replication.order.OrderRules;
 import java.util.OptionalLong;
 
-/// Follows how long the scan has been busy, and why. Owned by the control loop.
+/// Tracks how long the scan has been busy, and why. Only the control loop uses this class.
 final class ScanProgress {
-    /// Until then a scan is likely to find more of the files that were saved while the folder was not watched.
+    /// Until this time, the scan is expected to find more files that were saved while the folder was not watched.
     private OptionalLong findingUntilNanos = OptionalLong.empty();
 
     private OptionalLong walkingSinceNanos = OptionalLong.empty();
     private OptionalLong busySinceNanos = OptionalLong.empty();
 
-    /// The scan of a folder that was not watched for a time has begun, or has found a file.
+    /// Records that a scan after an unwatched period has begun or has found another changed file.
     void expectFiles(long nowNanos) {
         findingUntilNanos = OptionalLong.of(nowNanos + OrderRules.PATIENCE_NANOS);
     }
 
-    /// @param files the number of those that wait to be read or proposed
+    /// Returns the current state of the scan.
+    ///
+    /// @param files the number of files that are waiting to be read or proposed
     UnscannedFiles.Progress update(Walk walk, int files, long nowNanos) {
         boolean isWalking = walk.isUnderWay();
         findingUntilNanos = isWalking ? findingUntilNanos : OptionalLong.empty();

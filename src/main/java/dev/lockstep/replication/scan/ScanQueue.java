@@ -18,13 +18,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Closed files that wait for their comparison, in the order of their [Completion] and by directory. Owned by the
-/// control loop.
+/// The closed files that are waiting to be scanned, sorted by their [Completion] and indexed by directory. Only
+/// the control loop uses this class.
 final class ScanQueue {
-    /// Beyond this, hints stay in their queue and the walk pauses.
+    /// Backpressure limit: while this many files are queued, further hints stay in the [Hints] queue, and the
+    /// walk pauses.
     static final int FILES_MAX = 40_000;
 
-    /// A directory with no more waiting files is no part of a flood.
+    /// A directory with at most this many queued files does not count as part of a bulk copy.
     private static final int FEW = 32;
 
     private static final int SEARCHED_MAX = 4096;
@@ -33,16 +34,18 @@ final class ScanQueue {
     private final NavigableSet<Queued> inOrder = new TreeSet<>();
     private final Map<RelativePath, Branch> branches = new HashMap<>();
 
-    /// The files that were closed more than once.
+    /// The queued files that were closed more than once.
     private final Map<RelativePath, Queued> repeated = new HashMap<>();
 
     private int scanned;
 
-    /// @param first      the position of the earliest version that is not read yet
-    /// @param closing    the position of the last one
-    /// @param sequence   of the first hint that is not handled yet
+    /// A closed file that is waiting to be scanned.
+    ///
+    /// @param first the position of the earliest version that has not been read
+    /// @param closing the position of the latest version
+    /// @param sequence the sequence number of the first unhandled hint for the path
     /// @param sinceNanos the time of that hint
-    /// @param isNamed    whether the file got its name by a rename or by link(2), and so counts as closed
+    /// @param isNamed whether the file got its name from a rename or link(2), and therefore counts as closed
     record Queued(
             RelativePath path,
             Completion first,
@@ -59,11 +62,11 @@ final class ScanQueue {
         }
     }
 
-    /// A directory with waiting files in it or below it.
+    /// A directory that has queued files in it or below it.
     private static final class Branch {
         private final NavigableSet<Queued> own = new TreeSet<>();
         private final Set<Branch> children = new LinkedHashSet<>();
-        /// At any depth.
+        /// The number of queued files in this directory and in all its subdirectories.
         private int files;
     }
 
@@ -72,7 +75,7 @@ final class ScanQueue {
         return byPath.get(path);
     }
 
-    /// Replaces an earlier closing of the path.
+    /// Adds a file to the queue, and replaces any earlier element for the same path.
     void put(Queued file) {
         remove(file.path());
         byPath.put(file.path(), file);
@@ -117,7 +120,7 @@ final class ScanQueue {
         return file;
     }
 
-    /// The earliest first.
+    /// Returns all queued files, earliest first.
     Collection<Queued> all() {
         return inOrder;
     }
@@ -126,12 +129,13 @@ final class ScanQueue {
         return byPath.size();
     }
 
-    /// Whether a file waits that had no event.
+    /// Returns whether any queued file was found by a scan that no event has caused.
     boolean hasScanned() {
         return scanned > 0;
     }
 
-    /// The earliest closing in a directory or below it.
+    /// Returns the earliest position of any queued file in or below the directory, or [Completion#NEVER] if there
+    /// is none.
     Completion first(RelativePath directory) {
         Branch top = branches.get(directory);
         if (top == null || directory.isRoot()) {
@@ -148,7 +152,7 @@ final class ScanQueue {
         return first;
     }
 
-    /// The files at or below a path that were closed more than once.
+    /// Returns the queued files at or below the path that were closed more than once.
     List<Queued> repeated(RelativePath top) {
         return repeated.isEmpty()
                 ? List.of()
@@ -157,8 +161,8 @@ final class ScanQueue {
                         .toList();
     }
 
-    /// Files in directories where few are waiting, such as a letter that is saved while a tree is copied elsewhere.
-    /// Those that branch off nearest to the root come first.
+    /// Returns files from directories in which few files are queued, such as a document that is saved while a
+    /// tree is copied elsewhere. Directories closer to the root come first.
     List<Queued> besideFlood(int limit) {
         List<Queued> found = new ArrayList<>();
         Deque<Branch> open = new ArrayDeque<>();

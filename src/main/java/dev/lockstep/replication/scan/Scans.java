@@ -30,23 +30,29 @@ import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Change detection: decides which paths are compared with the disk, and when. Owned by the control loop.
+/// Detects changes: decides which paths are compared with the folder index, and when. Only the control loop uses
+/// this class.
 ///
-/// An inotify event is only a [Hint]. A closed file is compared in its turn ([CloseOrder]). An open one is debounced
-/// by [DirtyPaths]: 200 ms of quiet, at most 2 s; a new one until it is closed, quiet for 20 s, or 60 s old. Then
-/// [FolderScanner] compares its stamp with the index, and reads it unless `StampProof` trusts the stamp.
+/// An inotify event is only a [Hint]. Closed files are scanned in the order in which they were closed (see
+/// [CloseOrder]). Open files are debounced by [DirtyPaths]. An existing file is scanned after 200 ms without a
+/// write, and at the latest after 2 s. A new file is scanned when it is closed, after 20 s without a write, or at
+/// the latest after 60 s. [FolderScanner] then compares the stat data with the index, and reads the file unless
+/// `StampProof` shows that it is unchanged.
 ///
-/// Lost events delay a change but do not lose it. The whole folder is scanned at the start, when the kernel's queue
-/// or [Hints] overflow, and by `Rescans` after a pause of 50 times the last scan, between 1 and 10 minutes; without
-/// inotify, every 10 s. Every path keeps the sequence number of its first hint; barriers wait for these numbers.
+/// A lost event delays a change, but never loses it. The whole folder is scanned when the node starts, and when
+/// the kernel's queue or [Hints] overflows. `Rescans` also scans it periodically, after a pause of 50 times the
+/// duration of the last scan, but between 1 and 10 minutes. Without inotify, the folder is scanned every 10 s.
+///
+/// Each path keeps the sequence number of its first unhandled hint, because barriers wait for those numbers.
 public final class Scans {
     private static final int AT_ONCE = 256;
-    /// Limits the walk through a large folder in one step, so that edits need not wait for it.
+    /// The maximum time that one step spends walking the folder, so that a full scan does not delay edits.
     private static final long STEP_NANOS_MAX = 20_000_000;
 
     private static final int HINTS_AT_ONCE = 2048;
     private static final int VISITS_AT_ONCE = 2048;
-    /// While files wait for their turn, so many that are beside the flood are compared ahead, at this interval.
+    /// During a bulk copy, this many files from other directories are scanned ahead of the queue order, once
+    /// every `AHEAD_EVERY_NANOS`.
     private static final int AHEAD_AT_ONCE = 32;
 
     private static final long AHEAD_EVERY_NANOS = 50_000_000;
@@ -66,7 +72,7 @@ public final class Scans {
 
     private final CloseOrder order;
     private final DirtyPaths dirty;
-    /// Files that programs have begun to write to since the last step.
+    /// The files that programs have started to write to since the last step.
     private final Set<RelativePath> begun = new HashSet<>();
 
     private final LargeReads largeReads;
@@ -82,22 +88,23 @@ public final class Scans {
     private long lastSequence;
     private long aheadNanos;
 
-    /// How much room the stages after the scan have.
+    /// Backpressure: how much more work the stages after the scan can accept.
     public enum Capacity {
-        /// For all paths.
+        /// There is no limit, and all paths are scanned.
         PLENTY,
-        /// Not for more closed files in their order.
+        /// Many scanned files are waiting, so the scan takes no further closed files in queue order.
         CROWDED,
-        /// Only for files beside a flood.
+        /// Only files outside the directories of a bulk copy are scanned.
         SCARCE,
         NONE
     }
 
-    /// The events that scans take and give.
+    /// The connections of the scan to the watch and to the latency measurements.
     ///
-    /// @param drain runs a task in the loop once `hints` has the events of all changes before the call
-    /// @param listed takes each directory that a scan lists without a hint; called by any thread
-    /// @param read takes each written path after its comparison, with the time of its first hint
+    /// @param drain runs a task in the control loop once `hints` contains the hints for all earlier changes
+    /// @param listed is called, on any thread, for each directory that is listed by a scan that no event has
+    ///     caused
+    /// @param read is called after a written file has been scanned, with its path and the time of its first hint
     public record Events(
             Hints hints, Consumer<Runnable> drain, Consumer<RelativePath> listed, ObjLongConsumer<RelativePath> read) {}
 
@@ -157,7 +164,7 @@ public final class Scans {
                 renames.toRepeat(from, to).ifPresentOrElse(looks -> followDirectory(to, looks), () -> movedTo(to));
             }
             case Hint.EverythingDirty(String reason) -> {
-                log.atWarn().addKeyValue("reason", reason).log("events were lost; rescanning the folder");
+                log.atWarn().addKeyValue("reason", reason).log("inotify events were lost; rescanning the folder");
                 eventsLost();
             }
             case Hint.Unwatched() -> {
@@ -172,8 +179,9 @@ public final class Scans {
         }
     }
 
-    /// Whether a hint has to be dropped, because too many paths wait already. Barriers and missing files take hints
-    /// without waiting for room. Saved files are dropped last: the scan would reach them minutes later.
+    /// Returns whether a hint has to be dropped because too many paths are waiting already. This can happen
+    /// because barriers and the check for missing files take hints regardless of backpressure. Saved files are
+    /// dropped last, because the full scan might take minutes to reach them.
     private boolean isTooMuch(Hint hint) {
         return switch (hint) {
             case Hint.Dirty(RelativePath _, Hint.Cause cause)
@@ -184,7 +192,8 @@ public final class Scans {
         };
     }
 
-    /// The directory is compared at once, so that it is never missing in between.
+    /// Handles the rename of a replicated directory. The new path is scanned immediately, so that the directory
+    /// is never observed as missing.
     private void followDirectory(RelativePath to, List<RecentPaths.Look> looks) {
         order.left(to, lastSequence);
         scanner.begin();
@@ -204,7 +213,7 @@ public final class Scans {
             return;
         }
         if (dirty.mayBeOpen(path)) {
-            // Another file had the name until now.
+            // The open file that had this name has been replaced, so do not wait for it to be closed.
             now(path, Use.CLOSED);
         }
         subtree(path);
@@ -265,41 +274,44 @@ public final class Scans {
         now(path, Use.NONE);
     }
 
-    /// The proposal of a content at the path has not taken effect.
+    /// Scans a path again after the proposal of its content did not take effect.
     public void withdrawn(RelativePath path, Content content) {
         order.withdrawn(path, content);
         now(path);
     }
 
-    /// Compares a file once more after its proposal was decided, if its stamp was racy or it was open: writes through a
-    /// memory mapping have no event.
+    /// Schedules another scan of a file whose proposal was decided. This is needed if the file was open or its
+    /// stat data was too recent to be trusted, because writes through a memory mapping cause no event.
     public void later(RelativePath path) {
         dirty.later(path, ++lastSequence, clock.getAsLong(), DirtyPaths.SETTLE_NANOS, Use.NONE);
     }
 
-    /// This node has appended to a file. Its events have a large one read again, but not at once.
+    /// Records that this node has appended to a file. The events of the append cause the file to be read again,
+    /// and for a large file that read is delayed.
     public void appended(RelativePath path, IndexRecord file) {
         if (file.stamp().sizeBytes() > SmallContents.EACH_BYTES_MAX) {
             growing.onAppended(path, file.inode(), file.stamp().sizeBytes(), clock.getAsLong());
         }
     }
 
-    /// This node has made a directory, and the watch reports every entry that it gets: its own event needs no walk.
+    /// Records that this node has created a directory and has watched it since it was empty. The creation event
+    /// of that directory then does not have to trigger a listing.
     public void made(RelativePath directory) {
         walk.made(directory);
     }
 
-    /// Compares a path and everything below it.
+    /// Schedules a scan of a path and of everything below it.
     public void subtree(RelativePath path) {
         walk.add(new Walk.Visit(path, ++lastSequence, Cause.EVENT));
     }
 
-    /// Like [#subtree], for a path that differed from its observation: programs may still be writing there.
+    /// Like [#subtree], but for a path that changed without an event, so that programs may still be writing to
+    /// it.
     public void unexpected(RelativePath path) {
         walk.add(new Walk.Visit(path, ++lastSequence, Cause.SCAN));
     }
 
-    /// Scans the whole folder, for changes without a hint.
+    /// Schedules a scan of the whole folder, to find changes that caused no hint.
     public void folder() {
         missing.folderScanBegins();
         expectFiles();
@@ -313,7 +325,8 @@ public final class Scans {
         }
     }
 
-    /// Makes the paths with a hint due, even of files that are still being written, because a barrier waits for them.
+    /// Makes all hinted paths in the subtree due immediately, because a barrier is waiting for them. This
+    /// includes files that are still being written.
     public void allNow(Subtree subtree) {
         events.hints().take(Integer.MAX_VALUE).forEach(this::take);
         awaited.add(subtree, lastSequence, this::oldestSequence);
@@ -322,21 +335,21 @@ public final class Scans {
 
     // --- comparing ---
 
-    /// Takes hints, and compares some paths.
+    /// Handles a batch of hints, and scans some of the paths that are due.
     ///
-    /// @return whether a plan may find more to do
-    public boolean step(Capacity room) {
+    /// @return whether a new plan may find more work
+    public boolean step(Capacity capacity) {
         scanner.begin();
         takeHints();
         begun.stream().filter(dirty::mayBeOpen).forEach(path -> isUnfinished(path, Use.OPEN));
         begun.clear();
         boolean isAny = compareClosed(order.takeHurried(), false);
-        if (room.compareTo(Capacity.CROWDED) <= 0) {
+        if (capacity.compareTo(Capacity.CROWDED) <= 0) {
             isAny |= compareDue();
             isAny |= walk();
-            isAny |= compareClosed(order.takeNext(AT_ONCE, room == Capacity.CROWDED), false);
+            isAny |= compareClosed(order.takeNext(AT_ONCE, capacity == Capacity.CROWDED), false);
         }
-        if (room != Capacity.NONE && order.queue().size() > 0 && clock.getAsLong() - aheadNanos >= 0) {
+        if (capacity != Capacity.NONE && order.queue().size() > 0 && clock.getAsLong() - aheadNanos >= 0) {
             aheadNanos = clock.getAsLong() + AHEAD_EVERY_NANOS;
             isAny |= compareClosed(
                     order.queue().besideFlood(AHEAD_AT_ONCE).stream()
@@ -350,20 +363,20 @@ public final class Scans {
                 && missing.areEventsHandled()
                 && !walk.isUnderWay()
                 && dirty.untilDue(clock.getAsLong()) > 0
-                && hasRoomForFiles();
+                && canQueueFiles();
         isAny |= observation.setKnown(
                 areRenamesKnown, areRenamesKnown && order.queue().size() == 0);
         return confirmOrder() || isAny;
     }
 
-    private boolean hasRoomForFiles() {
+    private boolean canQueueFiles() {
         return order.queue().size() < ScanQueue.FILES_MAX;
     }
 
     private void takeHints() {
-        List<Hint> hints = hasRoomForHints() ? events.hints().take(HINTS_AT_ONCE) : List.of();
+        List<Hint> hints = canTakeHints() ? events.hints().take(HINTS_AT_ONCE) : List.of();
         for (int i = 0; i < hints.size(); i++) {
-            // A file that is written to right after its creation need not be probed: it was not linked.
+            // A file that is written to right after its creation is not a new hard link, so it needs no probe.
             boolean isRedundant = hints.get(i) instanceof Hint.Dirty(RelativePath _, Hint.Cause cause)
                     && cause == Hint.Cause.CREATED
                     && i + 1 < hints.size()
@@ -374,11 +387,12 @@ public final class Scans {
         }
     }
 
-    private boolean hasRoomForHints() {
-        return dirty.size() + walk.size() < DirtyPaths.PATHS_MAX && hasRoomForFiles();
+    private boolean canTakeHints() {
+        return dirty.size() + walk.size() < DirtyPaths.PATHS_MAX && canQueueFiles();
     }
 
-    /// A second drain follows at once: files that were read during the first one need it.
+    /// Confirms the positions whose drain has finished, and immediately starts another drain for the files that
+    /// were read during the previous one.
     private boolean confirmOrder() {
         boolean isAny = order.confirm(lastSequence);
         order.drain();
@@ -412,7 +426,7 @@ public final class Scans {
         while (compared < AT_ONCE
                 && visits < VISITS_AT_ONCE
                 && walk.hasNext()
-                && hasRoomForFiles()
+                && canQueueFiles()
                 && clock.getAsLong() - untilNanos < 0) {
             Walk.Visit visit = walk.next();
             visits++;
@@ -440,16 +454,16 @@ public final class Scans {
         return !files.isEmpty();
     }
 
-    /// A directory may have taken the path of a file while that waited for its turn. Walks have left the path out
-    /// since.
+    /// Walks the path if it is a directory. A directory may have replaced a file while the file was queued, and
+    /// walks skip queued paths.
     private void walkIfDirectory(RelativePath path, long sequence) {
         if (!path.isRoot() && scanner.directoryAt(path) != null) {
             walk.add(new Walk.Visit(path, sequence, Cause.EVENT));
         }
     }
 
-    /// Whether a program may still be writing to a new file. Also enters the file into the observation, so that
-    /// its name is taken.
+    /// Returns whether a program may still be writing to a new file. Also adds the file to the observation, so
+    /// that its name counts as taken.
     private boolean isUnfinished(RelativePath path, Use use) {
         return (use == Use.CREATED || use == Use.OPEN)
                 && !path.isRoot()
@@ -481,12 +495,12 @@ public final class Scans {
             return;
         }
         if (dirty.mayBeOpen(path)) {
-            // Waits until the file is closed, unless a barrier waits for it.
+            // The file is scanned when it is closed, or immediately if a barrier is waiting for it.
             dirty.now(path, sequence, clock.getAsLong(), awaited.contains(path, sequence) ? Use.CLOSED : Use.NONE);
             return;
         }
         if (path.depth() == 1 && FolderRules.FILES.contains(path.name()) && rules.read()) {
-            // Files that were ignored may be replicated now.
+            // The ignore rules have changed, so files that were ignored before may have to be replicated.
             subtree(RelativePath.ROOT);
         }
         long nowNanos = clock.getAsLong();
@@ -533,9 +547,9 @@ public final class Scans {
         });
     }
 
-    /// Compares a path.
+    /// Scans a path immediately.
     ///
-    /// @return whether the path has no change that is still to be proposed or decided
+    /// @return true if the path has no change that still has to be proposed or decided
     public boolean compareWithRecord(RelativePath path) {
         scanner.begin();
         ScanQueue.Queued file = order.queue().get(path);
@@ -547,7 +561,7 @@ public final class Scans {
         return !dirty.contains(path) && !largeReads.paths().contains(path) && scanner.isAsRecorded(path);
     }
 
-    /// Whether an ignored file is at the path.
+    /// Returns whether an ignored file exists at the path.
     public boolean isLeftOut(RelativePath path) {
         scanner.begin();
         return scanner.isLeftOut(path);
@@ -555,19 +569,19 @@ public final class Scans {
 
     // --- status ---
 
-    /// @return nanoseconds until the next comparison is due, [Long#MAX_VALUE] if there is none
-    public long restNanos(Capacity room) {
+    /// Returns the nanoseconds until the next scan of a path is due, or [Long#MAX_VALUE] if no path is waiting.
+    public long restNanos(Capacity capacity) {
         long nowNanos = clock.getAsLong();
-        boolean isScanning = room.compareTo(Capacity.CROWDED) <= 0;
+        boolean isScanning = capacity.compareTo(Capacity.CROWDED) <= 0;
         if (missing.isCounting()
                 || order.isAnyHurried()
                 || order.isDrainDue()
-                || (events.hints().size() > 0 && hasRoomForHints())
-                || (isScanning && walk.hasNext() && hasRoomForFiles())
-                || (isScanning && !order.next(1, room == Capacity.CROWDED).isEmpty())) {
+                || (events.hints().size() > 0 && canTakeHints())
+                || (isScanning && walk.hasNext() && canQueueFiles())
+                || (isScanning && !order.next(1, capacity == Capacity.CROWDED).isEmpty())) {
             return 0;
         }
-        long aheadInNanos = room == Capacity.NONE || order.queue().size() == 0
+        long aheadInNanos = capacity == Capacity.NONE || order.queue().size() == 0
                 ? Long.MAX_VALUE
                 : Math.max(0, aheadNanos - nowNanos);
         long restNanos = Math.min(aheadInNanos, renames.restNanos());
@@ -576,19 +590,19 @@ public final class Scans {
                 : restNanos;
     }
 
-    /// Whether a hint for the path waits for its comparison.
+    /// Returns whether the path has a hint and has not been scanned yet.
     public boolean isPending(RelativePath path) {
         return dirty.contains(path)
                 || order.queue().get(path) != null
                 || largeReads.paths().contains(path);
     }
 
-    /// Whether a program has written to the path, and has not closed it.
+    /// Returns whether a program has written to the file and has not closed it yet.
     public boolean mayBeOpen(RelativePath path) {
         return dirty.mayBeOpen(path);
     }
 
-    /// See [Replacements].
+    /// Returns whether a directory was just moved away and may be about to be replaced. See [Replacements].
     public boolean isReplacementAwaited() {
         return replacements.isAnyAwaited(clock.getAsLong());
     }
@@ -597,7 +611,8 @@ public final class Scans {
         return walk.isUnderWay() || order.queue().hasScanned() || missing.isCounting();
     }
 
-    /// Whether unread directories probably have changes. Those of a regular scan usually have none.
+    /// Returns whether the directories that are still to be scanned probably contain changes. That is the case
+    /// after an event or an unwatched period, but not during a periodic scan.
     public boolean isFindingMore() {
         return walk.isUnderWay() && (missing.wasUnwatched() || walk.isAfterEvent());
     }
@@ -606,7 +621,8 @@ public final class Scans {
         return lastSequence;
     }
 
-    /// The oldest hint that is not handled yet, [Long#MAX_VALUE] if there is none.
+    /// Returns the sequence number of the oldest unhandled hint in the subtree, or [Long#MAX_VALUE] if there is
+    /// none.
     public long oldestSequence(Subtree subtree) {
         long queued = order.queue().all().stream()
                 .filter(file -> subtree.contains(file.path()))

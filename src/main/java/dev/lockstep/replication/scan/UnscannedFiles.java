@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out whether files were completed before a change, and are not compared yet. Valid until the next comparison.
+/// Determines whether any file that was completed before a change has not been scanned yet. An instance caches
+/// its answers, so it is valid only until the next path is scanned.
 public final class UnscannedFiles {
-    /// So many waiting files are a bulk copy.
+    /// The number of waiting files that counts as a bulk copy.
     static final int BULK_FILES_MIN = 1024;
 
     private final ScanQueue queue;
@@ -26,10 +27,10 @@ public final class UnscannedFiles {
 
     /// The state of the scan.
     ///
-    /// @param isBlind    whether a scan after a time without a watch is under way
-    /// @param isFinding  whether that scan has found a file a moment ago
-    /// @param isWalkLong whether new directories have been listed for longer than a file would wait for them
-    /// @param isBulkCopy whether that is so, or very many files have been waiting for as long
+    /// @param isBlind whether a scan after an unwatched period is in progress
+    /// @param isFinding whether that scan has started or found a changed file within the last 2 s
+    /// @param isWalkLong whether the listing of new directories has been in progress for at least 2 s
+    /// @param isBulkCopy whether `isWalkLong` is true, or very many files have been waiting for at least 2 s
     record Progress(boolean isBlind, boolean isFinding, boolean isWalkLong, boolean isBulkCopy) {}
 
     UnscannedFiles(ScanQueue queue, Walk walk, Progress progress, long nowNanos) {
@@ -39,12 +40,14 @@ public final class UnscannedFiles {
         this.nowNanos = nowNanos;
     }
 
-    /// Whether many files have been waiting for so long that a later one would pass them in the end anyway.
+    /// Returns whether a bulk copy is in progress: so many files have been waiting for so long that a later file
+    /// would overtake them in the end anyway.
     public boolean isBulkCopy() {
         return progress.isBulkCopy();
     }
 
-    /// In a directory or below it.
+    /// Returns whether an unscanned file in or below the directory was, or may have been, completed before the
+    /// change.
     ///
     /// @param horizon see [ClosedFile#horizon]
     public boolean isAnyBefore(Completion change, long horizon, RelativePath directory) {
@@ -55,7 +58,7 @@ public final class UnscannedFiles {
                         unlisted.computeIfAbsent(directory, _ -> walk.oldestSequence(directory, progress.isFinding())));
     }
 
-    /// Like [#isAnyBefore] in the whole folder, but without the files of the bulk copy.
+    /// Like [#isAnyBefore] for the whole folder, but ignores the files that belong to the bulk copy.
     public boolean isAnyBesideBulkCopyBefore(Completion change, long horizon) {
         if (firstBesideBulkCopy == null) {
             firstBesideBulkCopy = queue.besideFlood(BULK_FILES_MIN).stream()
@@ -73,11 +76,13 @@ public final class UnscannedFiles {
                                         RelativePath.ROOT, root -> walk.oldestSequence(root, progress.isFinding()))));
     }
 
-    /// Like [#isAnyBefore], for a change that waits without a limit. It also counts a file at `top` itself, a file that
-    /// was closed before the change and again after it, and everything that a scan may still find. A periodic scan
-    /// counts only if it has found the change itself.
+    /// A stricter form of [#isAnyBefore], for a change that waits without a time limit.
     ///
-    /// @param own the path of the change: its own later versions do not count
+    /// This method also counts a file at `top` itself, a file that was closed both before and after the change,
+    /// and any file that a scan in progress may still find. A periodic scan counts only if the change itself was
+    /// found by a listing.
+    ///
+    /// @param own the path of the change, whose own later versions do not count
     public boolean mayAnyPrecede(RelativePath own, Completion change, long horizon, RelativePath top) {
         ScanQueue.Queued file = top.equals(own) ? null : queue.get(top);
         return (file != null && file.first().isBefore(change))
@@ -93,7 +98,8 @@ public final class UnscannedFiles {
                                 : unlisted.computeIfAbsent(top, _ -> walk.oldestSequence(top, false)));
     }
 
-    /// A full queue pauses the walk, which must not hold up the files that it has queued.
+    /// Returns whether the walk may still find a file that precedes the change. A full queue pauses the walk, so
+    /// listed files must not wait for the walk when the queue is filling up.
     private boolean isUnlisted(Completion change, long horizon, long walkSequence) {
         return (!change.isListed() || queue.size() < ScanQueue.FILES_MAX / 2)
                 && walkSequence != Long.MAX_VALUE

@@ -15,15 +15,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Visits all paths of subtrees, a directory before its children. Owned by the control loop.
+/// Traverses subtrees of the folder, visiting each directory before its children. Only the control loop uses this
+/// class.
 final class Walk {
     static final int LISTED_MAX = 128;
     static final int ALL_LEVELS = Integer.MAX_VALUE;
     private static final int MADE_MAX = 4096;
 
-    /// @param sequence of the hint that caused the visit
-    /// @param closing  of a regular file that can wait for its turn; null for other paths
-    /// @param levels   how far it goes below the path: 0 for the path alone, 1 for its children, or [#ALL_LEVELS]
+    /// A path to scan.
+    ///
+    /// @param sequence the sequence number of the hint that caused the visit
+    /// @param closing the position of a regular file that can be queued in the [ScanQueue]; null for other paths
+    /// @param levels the depth of the visit: 0 for only the path, 1 for its children too, or [#ALL_LEVELS]
     record Visit(
             RelativePath path,
             long sequence,
@@ -36,7 +39,7 @@ final class Walk {
     }
 
     private record Level(Visit directory, PendingNames children) {
-        /// Whether a path is left that is `top`, below it or above it.
+        /// Returns whether an unvisited child is `top`, is below `top`, or is a directory above `top`.
         boolean reaches(RelativePath top) {
             RelativePath path = directory.path();
             return path.startsWith(top)
@@ -44,7 +47,7 @@ final class Walk {
                     : top.startsWith(path) && children.hasDirectory(top.names().get(path.depth()));
         }
 
-        /// Whether `top`, or a path above it, is left and was not listed as a directory.
+        /// Returns whether an unvisited child is `top` or a path above `top`, and was not listed as a directory.
         boolean reachesAsFile(RelativePath top) {
             RelativePath path = directory.path();
             if (top.depth() <= path.depth() || !top.startsWith(path)) {
@@ -56,14 +59,14 @@ final class Walk {
 
     private final Set<RelativePath> made = new HashSet<>();
     private final Deque<Visit> subtrees = new ArrayDeque<>();
-    /// The causes of the visits of the whole folder among them.
+    /// The causes for which `subtrees` already contains a visit of the whole folder.
     private final Set<Cause> queuedWhole = EnumSet.noneOf(Cause.class);
 
     private final Deque<Level> open = new ArrayDeque<>();
-    /// Directories that are being listed.
+    /// The directories that are currently being listed.
     private final List<Visit> listed = new ArrayList<>();
 
-    /// This node has made a directory, and it was watched while it was empty.
+    /// Records that this node has created a directory and has watched it since it was empty.
     void made(RelativePath directory) {
         if (made.size() == MADE_MAX) {
             made.clear();
@@ -71,17 +74,19 @@ final class Walk {
         made.add(directory);
     }
 
-    /// Whether the event of a new directory at the path is the one of [#made]. Any other event there ends that, too.
+    /// Returns whether the path was passed to [#made], and forgets the path. Call this for the creation event of
+    /// a directory, and when the path is deleted or renamed.
     boolean takeMade(RelativePath path) {
         return made.remove(path);
     }
 
-    /// Events were lost.
+    /// Forgets all directories that were passed to [#made]. Call this when events were lost.
     void forgetMade() {
         made.clear();
     }
 
-    /// Queues a path and the paths below it. A visit of the whole folder that has not begun serves later hints, too.
+    /// Queues a visit of a path and of the paths below it. A visit of the whole folder is not queued twice,
+    /// because a visit that has not started yet also covers later hints.
     void add(Visit subtree) {
         boolean isWhole = subtree.path().isRoot() && subtree.levels() == ALL_LEVELS;
         if (!isWhole || queuedWhole.add(subtree.cause())) {
@@ -89,17 +94,17 @@ final class Walk {
         }
     }
 
-    /// The number of paths that are queued, being listed or open.
+    /// Returns the number of subtrees and directories that are queued, being listed or partly visited.
     int size() {
         return subtrees.size() + listed.size() + open.size();
     }
 
-    /// A directory is being listed; call [#enter] afterwards.
+    /// Records that a directory is being listed. Call [#enter] when the listing has finished.
     void list(Visit directory) {
         listed.add(directory);
     }
 
-    /// Visits the children of a directory next.
+    /// Makes the children of a listed directory the next paths to visit.
     void enter(Visit directory, PendingNames children) {
         listed.remove(directory);
         open.addFirst(new Level(directory, children));
@@ -109,7 +114,7 @@ final class Walk {
         return !listed.isEmpty() || hasNext();
     }
 
-    /// Whether an event caused one of the visits that are left.
+    /// Returns whether any of the remaining visits was caused by an event.
     boolean isAfterEvent() {
         return Stream.concat(subtrees.stream(), open.stream().map(Level::directory))
                 .anyMatch(visit -> visit.cause() != Cause.SCAN);
@@ -122,7 +127,7 @@ final class Walk {
         return listed.size() < LISTED_MAX && (!open.isEmpty() || !subtrees.isEmpty());
     }
 
-    /// Call this only if [#hasNext()].
+    /// Returns the next path to visit. Call this only if [#hasNext()] has returned true.
     Visit next() {
         if (open.isEmpty()) {
             Visit top = subtrees.removeFirst();
@@ -141,7 +146,8 @@ final class Walk {
                 directory.levels() == ALL_LEVELS ? ALL_LEVELS : 0);
     }
 
-    /// The oldest hint whose visits may still reach the subtree; [Long#MAX_VALUE] if there is none.
+    /// Returns the sequence number of the oldest hint whose visits may still reach the subtree, or
+    /// [Long#MAX_VALUE] if there is none.
     long oldestSequence(Subtree subtree) {
         return open.stream()
                 .filter(level -> level.reachesAsFile(subtree.top()))
@@ -149,10 +155,10 @@ final class Walk {
                 .reduce(oldestSequence(subtree.top(), true), Math::min);
     }
 
-    /// The oldest hint whose visits may still find a file in a directory or below it; [Long#MAX_VALUE] if there is
-    /// none.
+    /// Returns the sequence number of the oldest hint whose visits may still find a file in or below a directory,
+    /// or [Long#MAX_VALUE] if there is none.
     ///
-    /// @param areScansCounted whether visits without an event count
+    /// @param areScansCounted whether to include visits that no event has caused
     long oldestSequence(RelativePath top, boolean areScansCounted) {
         Stream<Visit> whole = Stream.concat(subtrees.stream(), listed.stream())
                 .filter(visit -> visit.path().startsWith(top) || top.startsWith(visit.path()));

@@ -1,5 +1,9 @@
-/// Finds changes in a folder. In: hints from the watch. Out: the folder as observed. [Scans] decides which paths to
-/// compare and when, `FolderScanner` compares them. Never writes to the folder.
+/// Finds the changes in a folder. In: hints from the watch. Out: the observed state of the folder, and the order
+/// in which programs completed their changes. [Scans] decides which paths are compared with the folder index and
+/// when, and `FolderScanner` compares them. This package never writes to the folder.
+///
+/// Hints are numbered in sequence. A *barrier*, such as `lockstep sync`, waits until all hints up to a sequence
+/// number have been handled. To *drain* the watch means to flush the events that are still in the kernel's queue.
 ///
 /// May use `folder`, `folder.metadata`, `index`, `order`, `reconcile`, `scan.compare`, `scan.observed` and
 /// `watch`.

@@ -28,23 +28,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Receives the batches of [BatchSender], and makes the contents of each durable together. A content that another
-/// transfer is receiving, that is placed already, or of which most may be in an older revision here, is refused. If
-/// the sender still needs this node, it calls, and the call joins that transfer or copies from the folder.
+/// Receives the batches that [BatchSender] sends, and makes all contents of a batch durable together.
 /// Thread-safe.
+///
+/// The receiver refuses a content if another transfer is already receiving it, if it is already in the folder, or
+/// if the folder has an older revision that may contain most of its bytes. If the sender still needs this node
+/// for its quorum, it falls back to a call. That call joins the other transfer or reuses the bytes in the folder.
 final class BatchReceiver {
     private static final int LIST_BYTES_MAX = 1 << 20;
-    /// Batches at a time; bounds the open files.
+    /// The maximum number of batches that are received at the same time, which limits the number of open files.
     private static final int BATCHES_MAX = 8;
     private static final long PERMIT_WAIT_MILLIS = 1_000;
-    private static final long SIGN_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long KEEP_ALIVE_NANOS = Duration.ofMillis(500).toNanos();
     private static final Logger log = LoggerFactory.getLogger(BatchReceiver.class);
 
     private final ContentStore store;
     private final Map<Digest, CompletableFuture<Void>> underWay;
     private final Semaphore permits = new Semaphore(BATCHES_MAX);
 
-    /// @param underWay the contents that this node is receiving; whoever adds one receives it
+    /// @param underWay the contents that this node is currently receiving. Whoever adds a content to this map is
+    ///     responsible for receiving it.
     BatchReceiver(ContentStore store, Map<Digest, CompletableFuture<Void>> underWay) {
         this.store = store;
         this.underWay = underWay;
@@ -52,7 +55,7 @@ final class BatchReceiver {
 
     /// Receives batches until the peer closes the stream.
     ///
-    /// @throws IOException when the peer closes the stream, or sends something else
+    /// @throws IOException when the peer closes the stream or sends invalid data
     void serve(Stream stream) throws IOException {
         try (Arena memory = Arena.ofConfined()) {
             ByteBuffer buffer = memory.allocate(BatchSender.BUFFER_BYTES).asByteBuffer();
@@ -61,13 +64,13 @@ final class BatchReceiver {
                 stream.read(size.clear());
                 int listBytes = size.flip().getInt();
                 if (listBytes <= 0 || listBytes > LIST_BYTES_MAX) {
-                    throw new IOException("the list of a batch is out of bounds");
+                    throw new IOException("the content list of a batch has an invalid size");
                 }
                 ByteBuffer list = ByteBuffer.allocate(listBytes);
                 stream.read(list);
                 List<Incoming> batch = batch(Bytes.wrap(list.array()));
                 if (!acquirePermit()) {
-                    throw new IOException("too many batches at a time");
+                    throw new IOException("too many batches are being received at the same time");
                 }
                 try (var _ = store.stay()) {
                     receive(stream, batch, buffer);
@@ -83,7 +86,7 @@ final class BatchReceiver {
             return permits.tryAcquire(PERMIT_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            throw new IOException("stopping", stopping);
+            throw new IOException("the node is stopping", stopping);
         }
     }
 
@@ -95,16 +98,16 @@ final class BatchReceiver {
                 batch.add(new Incoming(Transfer.content(one), Transfer.path(one), attributes(one)));
             }
         } catch (IllegalArgumentException malformed) {
-            throw new IOException("not a batch", malformed);
+            throw new IOException("the content list of a batch is malformed", malformed);
         }
         if (batch.size() > BatchSender.CONTENTS_MAX
                 || batch.stream().anyMatch(one -> one.content.sizeBytes() > Transfer.LARGE_BYTES)) {
-            throw new IOException("a batch out of bounds");
+            throw new IOException("a batch has too many contents, or a content that is too large");
         }
         return batch;
     }
 
-    /// Older builds send none.
+    /// Returns the attributes of the file, or empty if the sender runs an older version that does not send them.
     private static Optional<Attributes> attributes(Wire.Stage stage) {
         return stage.hasAttributes()
                 ? Optional.of(new Attributes(
@@ -117,7 +120,7 @@ final class BatchReceiver {
             Inflow inflow = new Inflow(stream, buffer);
             for (Incoming one : batch) {
                 one.begin();
-                inflow.sign();
+                inflow.keepAlive();
             }
             answer(stream, batch, one -> one.isLacking);
             inflow.begin(batch.stream()
@@ -158,15 +161,15 @@ final class BatchReceiver {
     }
 
     private static void logRefusal(IOException cause) {
-        log.atDebug().addKeyValue("cause", cause.toString()).log("content of a batch not stored");
+        log.atDebug().addKeyValue("cause", cause.toString()).log("could not store a content from a batch");
     }
 
-    /// The bytes of a batch. One read takes those of several contents.
+    /// A buffered reader for the bytes of a batch. One read from the stream can contain several contents.
     private static final class Inflow {
         private final Stream stream;
         private final ByteBuffer buffer;
         private long leftBytes;
-        private long signedNanos = System.nanoTime();
+        private long keptAliveNanos = System.nanoTime();
 
         private Inflow(Stream stream, ByteBuffer buffer) {
             this.stream = stream;
@@ -177,20 +180,20 @@ final class BatchReceiver {
             leftBytes = bytes;
         }
 
-        /// Lets the sender know from time to time that this node is working.
-        private void sign() throws IOException {
-            if (System.nanoTime() - signedNanos > SIGN_NANOS) {
+        /// Sends a keep-alive byte from time to time, so that the sender knows that this node is still working.
+        private void keepAlive() throws IOException {
+            if (System.nanoTime() - keptAliveNanos > KEEP_ALIVE_NANOS) {
                 stream.write(ByteBuffer.wrap(new byte[] {BatchSender.WORKING}));
-                signedNanos = System.nanoTime();
+                keptAliveNanos = System.nanoTime();
             }
         }
 
-        /// @return at least one byte, valid until the next call
+        /// Returns the next bytes of the batch, at least one. The returned buffer is valid until the next call.
         private ByteBuffer next(long bytesMax) throws IOException {
             if (!buffer.hasRemaining()) {
                 stream.read(buffer.clear().limit((int) Math.min(buffer.capacity(), leftBytes)));
                 leftBytes -= buffer.flip().remaining();
-                sign();
+                keepAlive();
             }
             int length = (int) Math.min(buffer.remaining(), bytesMax);
             ByteBuffer range = buffer.slice(buffer.position(), length);
@@ -211,7 +214,7 @@ final class BatchReceiver {
         private final Optional<Attributes> attributes;
         private final CompletableFuture<Void> done = new CompletableFuture<>();
         private @Nullable Receiver receiver;
-        /// Whether the sender is to send the content.
+        /// Whether this node asks the sender for the bytes of the content.
         private boolean isLacking;
         private boolean isWhole;
         private boolean isDurable;
@@ -252,7 +255,7 @@ final class BatchReceiver {
             }
         }
 
-        /// Reads all bytes of the content, also if this node cannot store them.
+        /// Reads all bytes of the content from the stream, even if this node cannot store them.
         private void receive(Inflow inflow) throws IOException {
             boolean isStored = true;
             for (long left = content.sizeBytes(); left > 0; ) {

@@ -28,33 +28,36 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends contents to peers, many of them together. The sender lists the contents of a batch, the receiver
-/// answers which of them it lacks ([BatchReceiver]), the sender sends their bytes one after the other, and the
-/// receiver answers which contents of the list are durable. The batches for one peer use few lasting streams.
-/// Thread-safe.
+/// Sends many contents to a peer in one batch. Thread-safe.
+///
+/// The sender lists the contents of a batch, and the [BatchReceiver] answers which of them it lacks. The sender
+/// then sends the bytes of those contents back to back, and the receiver answers which contents are durable. All
+/// batches for one peer share at most two long-lived streams.
 final class BatchSender implements AutoCloseable {
-    /// A stream for batches begins with this byte, other streams with a digest.
+    /// The first byte of a stream for batches. Other streams start with a digest instead.
     static final byte MARK = 2;
-    /// Length of a digest, which the receiver reads first.
+    /// The length of the header that starts with `MARK`. It equals the length of a digest, which the receiver
+    /// reads first.
     static final int MARK_BYTES = 33;
 
     static final int CONTENTS_MAX = 128;
-    /// Answers of the receiver about a content.
+    /// `NO` and `YES` are the receiver's answers about one content.
     static final byte NO = 0;
     static final byte YES = 1;
-    /// Comes any number of times before the answers, so that the sender knows that the receiver is working.
+    /// A keep-alive byte. The receiver can send it any number of times before its answers.
     static final byte WORKING = 2;
 
     static final int BUFFER_BYTES = 256 << 10;
-    /// A batch is complete when it has so many bytes.
+    /// No further content is added to a batch once it has this many bytes.
     private static final long BYTES_MIN = 16L << 20;
-    /// For one peer: while one batch waits for the peer's disk, the other one is being sent.
+    /// The maximum number of streams to one peer. While one batch waits for the peer's disk, a second batch can
+    /// be sent.
     private static final int STREAMS_MAX = 2;
     private static final int WAITING_MAX = 4096;
-    /// Shorter than the time after which the receiver closes an unused stream.
+    /// The idle time after which the sender closes a stream. It is shorter than the receiver's idle timeout.
     private static final long UNUSED_NANOS = Duration.ofSeconds(20).toNanos();
     static final Duration SILENCE_MAX = Duration.ofSeconds(3);
-    /// How long a silent peer, or one that takes no batches, is offered none.
+    /// How long no batches are sent to a peer that did not respond or does not support batches.
     private static final long AVOIDED_NANOS = Duration.ofSeconds(10).toNanos();
     private static final Duration CLOSING_MAX = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(BatchSender.class);
@@ -67,8 +70,8 @@ final class BatchSender implements AutoCloseable {
     private final Set<Sender> running = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
-    /// @param link       opens streams to peers that take batches only
-    /// @param silenceMax a peer that takes nothing and answers nothing for so long is silent
+    /// @param link opens a stream to a peer; must fail if the peer does not support batches
+    /// @param silenceMax the time after which a peer that neither reads nor answers counts as unresponsive
     BatchSender(PeerStreamLink link, ContentStore store, Duration silenceMax) {
         this.silenceNanos = silenceMax.toNanos();
         this.link = link;
@@ -77,18 +80,20 @@ final class BatchSender implements AutoCloseable {
 
     enum Arrival {
         DURABLE,
-        /// The content did not arrive in a batch; calls may transfer it, or report the reason.
+        /// The content was not stored through a batch. A call can still transfer it, or report the reason.
         REFUSED,
-        /// Nobody knows whether the content arrived.
+        /// The peer did not respond, so it is unknown whether the content arrived.
         SILENT
     }
 
     private record Shipment(Content.File content, Optional<RelativePath> path, CompletableFuture<Arrival> arrival) {}
 
-    /// @param path of the file in the folder, if known
+    /// Queues a content for the next batch to the peer.
+    ///
+    /// @param path the path of the file in the folder, if known
     CompletableFuture<Arrival> send(NodeId peer, Content.File content, Optional<RelativePath> path) {
         if (store.inFolder().isGrown(content.digest())) {
-            // A call transfers only the new end.
+            // The file has only grown, and a call transfers only the appended bytes.
             return CompletableFuture.completedFuture(Arrival.REFUSED);
         }
         Shipment item = new Shipment(content, path, new CompletableFuture<>());
@@ -97,7 +102,7 @@ final class BatchSender implements AutoCloseable {
         return item.arrival();
     }
 
-    /// The contents that wait for one peer. Guarded by itself.
+    /// The queue of contents for one peer. The fields are guarded by the lock of this object.
     private final class Peer {
         private final NodeId id;
         private final Deque<Shipment> waiting = new ArrayDeque<>();
@@ -110,7 +115,7 @@ final class BatchSender implements AutoCloseable {
             this.id = id;
         }
 
-        /// @return why the content cannot be sent in a batch now; empty if it will be
+        /// Queues a content and returns empty, or returns the reason why it cannot be sent in a batch now.
         private synchronized Optional<Arrival> add(Shipment item) {
             if (isClosed || refusedUntilNanos - System.nanoTime() > 0) {
                 return Optional.of(refusal);
@@ -128,9 +133,8 @@ final class BatchSender implements AutoCloseable {
             return Optional.empty();
         }
 
-        /// Waits for contents.
-        ///
-        /// @return none if the sender is to end
+        /// Waits for contents, and returns the next batch. An empty list means that the sender thread should
+        /// exit.
         private synchronized List<Shipment> next() throws InterruptedException {
             long untilNanos = System.nanoTime() + UNUSED_NANOS;
             unused++;
@@ -161,12 +165,12 @@ final class BatchSender implements AutoCloseable {
         }
     }
 
-    /// How many batches did not arrive, so that their contents were offered by calls.
+    /// Returns the number of batches that failed, so that their contents had to be transferred by calls.
     long fallbacks() {
         return fallbacks.get();
     }
 
-    /// Sends one batch after the other over one stream.
+    /// A thread that sends batches one after another over one stream.
     private final class Sender {
         private final Peer peer;
         private final Thread thread;
@@ -176,7 +180,7 @@ final class BatchSender implements AutoCloseable {
 
         private Sender(Peer peer) {
             this.peer = peer;
-            // Not a virtual thread: reading files would keep other virtual threads from running.
+            // This is a platform thread, because reading files would block the carrier of a virtual thread.
             this.thread =
                     Thread.ofPlatform().daemon().name("batches-" + peer.id).start(this::run);
         }
@@ -207,7 +211,7 @@ final class BatchSender implements AutoCloseable {
                 log.atDebug()
                         .addKeyValue("peer", peer.id)
                         .addKeyValue("cause", broken.toString())
-                        .log("a batch did not arrive");
+                        .log("sending a batch of contents failed");
                 closeStream();
             } finally {
                 batchesEnded = number + 1;
@@ -291,18 +295,19 @@ final class BatchSender implements AutoCloseable {
 
         private void put(Stream to, ByteBuffer bytes, ByteBuffer buffer) throws IOException {
             while (bytes.hasRemaining()) {
-                int length = Math.min(bytes.remaining(), room(to, buffer));
+                int length = Math.min(bytes.remaining(), freeBytes(to, buffer));
                 buffer.put(bytes.slice(bytes.position(), length));
                 bytes.position(bytes.position() + length);
             }
         }
 
-        /// If the content cannot be read any more, other bytes are sent instead: the receiver refuses them.
+        /// Writes a content to the stream. If the content can no longer be read, writes the same number of other
+        /// bytes instead. The receiver rejects them, because their digest does not match.
         private void put(Stream to, Content.File content, ByteBuffer buffer) throws IOException {
             try (OpenContent open = openOrNull(content)) {
                 boolean isReadable = open != null && open.sizeBytes() == content.sizeBytes();
                 for (long at = 0; at < content.sizeBytes(); ) {
-                    int length = (int) Math.min(room(to, buffer), content.sizeBytes() - at);
+                    int length = (int) Math.min(freeBytes(to, buffer), content.sizeBytes() - at);
                     isReadable =
                             isReadable && open != null && tryRead(open, buffer.slice(buffer.position(), length), at);
                     buffer.position(buffer.position() + length);
@@ -328,7 +333,7 @@ final class BatchSender implements AutoCloseable {
             }
         }
 
-        private int room(Stream to, ByteBuffer buffer) throws IOException {
+        private int freeBytes(Stream to, ByteBuffer buffer) throws IOException {
             if (!buffer.hasRemaining()) {
                 flush(to, buffer);
             }
@@ -355,7 +360,7 @@ final class BatchSender implements AutoCloseable {
         running.forEach(Sender::closeStream);
         try {
             for (Sender sender : running) {
-                // It may still read a file of the folder, which is closed next.
+                // Wait for the thread, because it may still be reading from the folder, which is closed next.
                 sender.thread.join(CLOSING_MAX);
             }
         } catch (InterruptedException hurried) {

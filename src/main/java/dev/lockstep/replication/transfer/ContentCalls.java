@@ -24,13 +24,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
-/// Answers the calls of peers for contents. Thread-safe.
+/// Answers the requests of peers for file contents. Thread-safe.
 final class ContentCalls {
-    /// About how many bytes of a content one answer lists the chunks of.
+    /// The approximate number of bytes of a content that one list of chunks covers.
     private static final long CUT_BYTES = 64L << 20;
-    /// Lists of chunks that are kept, because several peers request the same ones at about the same time.
+    /// The number of cached chunk lists. Several peers usually request the same list at about the same time.
     private static final int CUTS_KEPT_MAX = 16;
-    /// Builds that take streams but no batches answer with no bytes.
+    /// The answer that announces support for batches. Older versions that support only streams send an empty
+    /// answer.
     private static final Bytes TAKES_BATCHES = Bytes.wrap(new byte[] {BatchSender.MARK});
 
     private static final Duration STAGE_WAIT = Duration.ofSeconds(2);
@@ -83,7 +84,7 @@ final class ContentCalls {
                 Thread.sleep(lines.sending().take(answer.size()));
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
-                throw new IOException("stopping", interrupted);
+                throw new IOException("the node is stopping", interrupted);
             }
         }
         return answer;
@@ -91,11 +92,11 @@ final class ContentCalls {
 
     private Bytes serveFetch(Wire.Fetch fetch) throws IOException {
         if (fetch.getOffset() < 0 || fetch.getLength() < 0 || fetch.getLength() > Transfer.RANGE_BYTES) {
-            throw new IOException("a fetch out of bounds");
+            throw new IOException("a fetch request has an invalid offset or length");
         }
         try (OpenContent content = store.openToCompare(new Digest(Messages.copy(fetch.getDigest())))) {
             if (content == null) {
-                throw new IOException("content is not here");
+                throw new IOException("the requested content is not on this node");
             }
             int length = (int) Math.min(fetch.getLength(), Math.max(0, content.sizeBytes() - fetch.getOffset()));
             ByteBuffer range = ByteBuffer.allocate(length);
@@ -115,7 +116,7 @@ final class ContentCalls {
         }
         try (OpenContent content = store.openToCompare(new Digest(Messages.copy(asked.getDigest())))) {
             if (content == null) {
-                throw new IOException("content is not here");
+                throw new IOException("the requested content is not on this node");
             }
             Wire.CutAnswer.Builder chunks = Wire.CutAnswer.newBuilder();
             List<Chunk> known =
@@ -126,7 +127,7 @@ final class ContentCalls {
             return answer.join();
         } finally {
             if (!answer.isDone()) {
-                answer.completeExceptionally(new IOException("the content could not be cut"));
+                answer.completeExceptionally(new IOException("the content could not be split into chunks"));
                 synchronized (cuts) {
                     cuts.remove(asked, answer);
                 }
@@ -137,7 +138,7 @@ final class ContentCalls {
     private Bytes serveData(Digest digest) throws IOException {
         try (OpenContent content = store.openToCompare(digest)) {
             if (content == null) {
-                throw new IOException("content is not here");
+                throw new IOException("the requested content is not on this node");
             }
             return Bytes.utf8(Long.toString(content.dataBytes()));
         }
@@ -150,7 +151,7 @@ final class ContentCalls {
 
     private Bytes answerEach(Wire.Has asked, Question question) throws IOException {
         if (asked.getDigestsCount() > Transfer.HAS_MAX) {
-            throw new IOException("too many contents asked for at once");
+            throw new IOException("the request lists too many contents");
         }
         Wire.HasAnswer.Builder answer = Wire.HasAnswer.newBuilder();
         try (var _ = store.stay()) {
@@ -162,7 +163,7 @@ final class ContentCalls {
     }
 
     private Bytes serveTogether(Wire.Has asked) throws IOException {
-        // The files of one request are mostly in one directory.
+        // Keep the current directory open, because most files of one request are in the same directory.
         try (var _ = store.stay()) {
             return readTogether(asked);
         }
@@ -205,7 +206,7 @@ final class ContentCalls {
                     Wire.StageAnswer.newBuilder().setRefusal(refusal).build());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new IOException("stopping", interrupted);
+            throw new IOException("the node is stopping", interrupted);
         }
     }
 

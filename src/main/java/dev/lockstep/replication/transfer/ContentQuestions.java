@@ -18,21 +18,22 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Asks several nodes at once a question about contents that each answers with yes or no. Calls block.
+/// Asks several nodes in parallel a yes-or-no question about each of a list of contents. All methods block.
 ///
-/// @param link also answers calls to this node itself, if it is among those asked
+/// @param link must also handle calls to this node itself, if this node is among the nodes that are asked
 record ContentQuestions(PeerLink link) {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /// The nodes that answer a question about nothing, as all builds do.
+    /// Returns the nodes that respond. The probe is a question about no contents, which every version supports.
     Set<NodeId> answering(Collection<NodeId> nodes) {
         Set<NodeId> answering = new TreeSet<>(nodes);
         answering.removeAll(ask(Transfer.HAS, List.of(), nodes, _ -> TIMEOUT, new HashMap<>()));
         return answering;
     }
 
-    /// @param contents any number; many are split over several calls
-    /// @return the nodes that have answered with yes, for each content
+    /// Asks the nodes, and returns for each content the nodes that have answered yes.
+    ///
+    /// @param contents any number of contents; a long list is split over several calls
     Holders ask(
             String method, Collection<Digest> contents, Collection<NodeId> nodes, Function<NodeId, Duration> timeout) {
         List<Digest> asked = contents.stream().distinct().toList();
@@ -51,7 +52,8 @@ record ContentQuestions(PeerLink link) {
         return new Holders(agreeing, unreached);
     }
 
-    /// @return the nodes that did not answer
+    /// Sends one call to each node, adds the positive answers to `agreeing`, and returns the nodes that did not
+    /// respond.
     private Set<NodeId> ask(
             String method,
             List<Digest> asked,

@@ -20,14 +20,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Finds contents on any node of the cluster. Calls block; use virtual threads.
+/// Finds a content on any node of the cluster. The methods block, so call them on virtual threads.
 public final class ContentSearch {
-    /// Readers may be off for weeks.
+    /// The timeout for a reader node. It is short because a reader may be offline for weeks.
     private static final Duration READER_TIMEOUT = Duration.ofSeconds(1);
 
     private static final int RECEIVING_MAX = 4;
-    /// A content that moves into or out of the folder is in no known place until the index has it. All nodes move
-    /// it at the same moment, just after the commit.
+    /// How long a failed search is retried. A content that is being moved into or out of the folder cannot be
+    /// found until the index has recorded the move. All nodes move it at about the same time, just after the
+    /// commit.
     private static final Duration MOVING = Duration.ofSeconds(1);
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
@@ -35,7 +36,8 @@ public final class ContentSearch {
     private final NodeId self;
     private final Supplier<List<NodeId>> voters;
     private final Supplier<List<NodeId>> others;
-    /// Asked in addition to the voters.
+    /// The nodes that have reverted a local change and may hold its content. They are asked in addition to the
+    /// voters.
     private final Set<NodeId> undoers;
 
     private final PeerLink link;
@@ -73,17 +75,20 @@ public final class ContentSearch {
         this.receiving = usual.receiving;
     }
 
-    /// A search for undone versions, which also asks the nodes that have undone them, as long as these are members.
+    /// Returns a search for reverted versions. It also asks the given nodes, which have reverted those versions,
+    /// if they are still members.
     public ContentSearch including(Set<NodeId> nodes) {
         return nodes.isEmpty() ? this : new ContentSearch(this, nodes);
     }
 
     /// The result of a search for a content.
     public sealed interface Found {
-        /// The receiver closes the content.
+        /// The content was found. The caller must close it.
         record Open(OpenContent content) implements Found {}
 
-        /// @param holders the nodes that reported the content but could not send it
+        /// No node could supply the content.
+        ///
+        /// @param holders the nodes that reported having the content but could not send it
         record Nowhere(Holders holders) implements Found {}
     }
 
@@ -94,9 +99,9 @@ public final class ContentSearch {
         return holders(contents, true);
     }
 
-    /// Like [#holders(Collection)].
+    /// Like [#holders(Collection)], but can skip this node.
     ///
-    /// @param mayBeHere false if this node has just been searched
+    /// @param mayBeHere false if the caller has just searched this node
     public Holders holders(Collection<Digest> contents, boolean mayBeHere) {
         Set<NodeId> asked = new TreeSet<>(voters.get());
         undoers.stream()
@@ -106,7 +111,8 @@ public final class ContentSearch {
         return questions().ask(Transfer.HAS, contents, asked, this::timeout);
     }
 
-    /// Asks all members which of the contents they are about to propose. Older builds count as unreached.
+    /// Asks all members which of the contents they are about to propose. A member with an older version that does
+    /// not support this question counts as unreachable.
     public Holders claimants(Collection<Digest> contents) {
         Set<NodeId> members = new TreeSet<>(others.get());
         members.add(self);
@@ -121,7 +127,7 @@ public final class ContentSearch {
         return voters.get().contains(node);
     }
 
-    /// Those of the nodes that answer now.
+    /// Returns the subset of the nodes that currently respond.
     public Set<NodeId> answering(Collection<NodeId> nodes) {
         return questions().answering(nodes);
     }
@@ -138,7 +144,8 @@ public final class ContentSearch {
         });
     }
 
-    /// A reader that does not answer leaves open only whether its own undone versions are gone.
+    /// Removes the readers from the unreachable nodes. An unreachable reader matters only for the versions that
+    /// it has reverted itself.
     public Holders withoutSilentReaders(Holders holders) {
         SortedSet<NodeId> unreached = new TreeSet<>(holders.unreached());
         unreached.retainAll(voters.get());
@@ -157,7 +164,7 @@ public final class ContentSearch {
         return open(content, () -> store.openToSend(content, path, verifies));
     }
 
-    /// Whether a node reports a content. This node does not read its own copy for that.
+    /// Returns whether any node reports having the content. This node does not read its own copy to verify it.
     public boolean isAnywhere(Content.File content) throws IOException {
         return store.stands(content.digest())
                 || !holders(List.of(content.digest())).of(content.digest()).isEmpty();
@@ -217,7 +224,7 @@ public final class ContentSearch {
         }
     }
 
-    /// Copies an undone version into this node's history, from where [Transfer] can pass it on.
+    /// Copies a reverted version into this node's history, so that [Transfer] can send it to other nodes.
     public void adopt(Content.File content) throws IOException {
         if (!undoers.isEmpty() && !store.has(content.digest())) {
             boolean _ =

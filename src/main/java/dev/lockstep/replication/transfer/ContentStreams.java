@@ -16,13 +16,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Transfers large contents over separate connections. The receiver sends the digest of the content, then an
-/// offset and a length for each range; the sender replies with the bytes, or closes the connection if it cannot.
-/// The receiver then fetches the remaining ranges by calls, which report the reason. Thread-safe.
+/// Transfers large contents over dedicated connections (streams). Thread-safe.
+///
+/// The receiver sends the digest of the content, and then an offset and a length for each range. The sender
+/// replies with the bytes, or closes the connection if it cannot read them. In that case the receiver fetches the
+/// remaining ranges by calls, which can report the reason for the failure.
 final class ContentStreams {
     private static final int DIGEST_BYTES = 33;
     private static final int REQUEST_BYTES = Long.BYTES + Integer.BYTES;
-    /// How long calls are used for a peer after a stream to it could not be opened.
+    /// After a stream to a peer could not be opened, only calls are used for that peer for this long.
     private static final long AVOIDED_NANOS = Duration.ofMinutes(1).toNanos();
     private static final Logger log = LoggerFactory.getLogger(ContentStreams.class);
 
@@ -40,7 +42,10 @@ final class ContentStreams {
         this.permits = permits;
     }
 
-    /// @param calls used if the stream cannot be opened or breaks; same peer, same content
+    /// Opens a stream for fetching ranges of a content from a peer.
+    ///
+    /// @param calls the fallback for the same peer and content, which is used if the stream cannot be opened or
+    ///     breaks
     RangeSource open(NodeId peer, Digest content, RangeSource calls) {
         Long avoidedSince = avoidedSinceNanos.get(peer);
         if (avoidedSince != null && System.nanoTime() - avoidedSince < AVOIDED_NANOS) {
@@ -58,7 +63,7 @@ final class ContentStreams {
         }
     }
 
-    /// How often calls were used because a stream could not be opened or broke.
+    /// Returns how often calls were used because a stream could not be opened or broke.
     long fallbacks() {
         return fallbacks.get();
     }
@@ -86,7 +91,7 @@ final class ContentStreams {
         try (OpenContent content = store.openToCompare(wanted);
                 Arena memory = Arena.ofConfined()) {
             if (content == null) {
-                throw new IOException("content is not here");
+                throw new IOException("the requested content is not on this node");
             }
             ByteBuffer range = memory.allocate(Transfer.RANGE_BYTES).asByteBuffer();
             ByteBuffer request = ByteBuffer.allocate(REQUEST_BYTES);
@@ -95,7 +100,7 @@ final class ContentStreams {
                 long offset = request.flip().getLong();
                 int length = request.getInt();
                 if (offset < 0 || length <= 0 || length > range.capacity() || offset > content.sizeBytes() - length) {
-                    throw new IOException("a part out of bounds");
+                    throw new IOException("a range request has an invalid offset or length");
                 }
                 content.read(range.clear().limit(length), offset);
                 stream.write(range.flip());
@@ -145,7 +150,7 @@ final class ContentStreams {
                     return bytes;
                 }
 
-                // A read cannot be limited, so the one before is judged.
+                // A read from a stream has no timeout of its own, so use the duration of the previous read.
                 @Override
                 public boolean arrivesWithin(Duration time) {
                     long lastNanos = tookNanos;

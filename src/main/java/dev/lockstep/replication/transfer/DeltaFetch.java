@@ -15,44 +15,49 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the chunks of a wanted content that a local file already contains, usually the previous revision. Used by
-/// one thread at a time.
+/// Delta transfer: finds the chunks of a wanted content that a local file already contains, so that they do not
+/// have to be fetched. The local file is usually the previous revision. Only one thread at a time may use an
+/// instance.
 final class DeltaFetch implements Pulls.Chunks, AutoCloseable {
-    /// In larger files only chunks at an unchanged offset are found, because the table of all chunks would take too
-    /// much memory.
+    /// The maximum size of a local file that is searched for moved chunks. In a larger file, only chunks at an
+    /// unchanged offset are found, because a table of all chunks would need too much memory.
     private static final long SEARCHED_BYTES_MAX = 32L << 30;
 
     private final OpenContent own;
     private final long sizeBytes;
     private final Wanted wanted;
     private final Deque<Chunk> ahead = new ArrayDeque<>();
-    /// Offset in the local file minus offset in the wanted content, at the last chunk that was found.
+    /// For the last chunk that was found, its offset in the local file minus its offset in the wanted content.
     private long shift;
-    /// Offsets of the chunks that were found unmoved, and not written yet.
+    /// The offsets of the chunks that were found at an unchanged offset and have not been written yet.
     private final Set<Long> unmoved = new HashSet<>();
 
-    /// Of the local file. Unmoved chunks are read from it, so that the digest covers the bytes that stay.
+    /// The receiver's copy of the local file. Unmoved chunks are read from this copy, so that the digest covers
+    /// exactly the bytes that are kept.
     private @Nullable OpenContent copy;
 
     private boolean isLost;
     private boolean isUsable = true;
-    private @Nullable Map<Chunk, Long> places;
+    private @Nullable Map<Chunk, Long> offsets;
 
     /// Lists the chunks of the wanted content.
     @FunctionalInterface
     interface Wanted {
-        /// @return at least one chunk, the first of which begins at `from`
+        /// Returns at least one chunk. The first chunk begins at the offset `from`.
         List<Chunk> chunks(long from) throws IOException;
     }
 
-    /// @param sizeBytes of the wanted content
+    /// @param own the local file
+    /// @param sizeBytes the size of the wanted content
     DeltaFetch(OpenContent own, long sizeBytes, Wanted wanted) {
         this.own = own;
         this.sizeBytes = sizeBytes;
         this.wanted = wanted;
     }
 
-    /// @param own the bytes of the chunk, null if the local file does not contain them
+    /// The result of searching for one chunk.
+    ///
+    /// @param own the bytes of the chunk, or null if the local file does not contain them
     record Found(int length, @Nullable Bytes own) {}
 
     static Found absent(long from, long sizeBytes) {
@@ -65,7 +70,7 @@ final class DeltaFetch implements Pulls.Chunks, AutoCloseable {
         try {
             return isUsable ? find(from) : absent(from, sizeBytes);
         } catch (IOException unusable) {
-            // The local file is being written, or the peer cannot list the chunks: fetch the rest.
+            // The local file is being written, or the peer cannot list the chunks. Fetch all remaining chunks.
             isUsable = false;
             return absent(from, sizeBytes);
         }
@@ -78,11 +83,12 @@ final class DeltaFetch implements Pulls.Chunks, AutoCloseable {
         Chunk chunk = ahead.removeFirst();
         Bytes bytes = read(chunk, from + shift, from);
         if (bytes == null && isLost) {
-            // Two chunks in a row do not match, so bytes were probably inserted or removed: search at all offsets.
-            Long place = places().get(chunk);
-            if (place != null) {
-                bytes = read(chunk, place, from);
-                shift = place - from;
+            // Two chunks in a row do not match, so bytes were probably inserted or removed. Search at all
+            // offsets.
+            Long offset = offsets().get(chunk);
+            if (offset != null) {
+                bytes = read(chunk, offset, from);
+                shift = offset - from;
             }
         }
         isLost = bytes == null;
@@ -92,8 +98,9 @@ final class DeltaFetch implements Pulls.Chunks, AutoCloseable {
         return new Found(chunk.length(), bytes);
     }
 
-    /// Passes the next chunk to the receiver. If one of the first chunks is unmoved, most others are, too: then the
-    /// receiver starts with a copy of the local file, and writes only the differences.
+    /// Passes the next chunk to the receiver. If one of the first chunks is at an unchanged offset, most other
+    /// chunks probably are too. The receiver then starts with a copy of the local file, and writes only the
+    /// differences.
     @Override
     public void write(ByteBuffer chunk, Receiver receiver) throws IOException {
         if (receiver.received() == 0 && !unmoved.isEmpty() && own.sizeBytes() <= 2 * sizeBytes) {
@@ -101,7 +108,7 @@ final class DeltaFetch implements Pulls.Chunks, AutoCloseable {
             try {
                 copy = receiver.beginWith(own);
             } catch (IOException changed) {
-                // Every chunk is written.
+                // The local file could not be copied, so every chunk has to be written.
             }
         }
         if (unmoved.remove(receiver.received()) && copy != null) {
@@ -121,16 +128,16 @@ final class DeltaFetch implements Pulls.Chunks, AutoCloseable {
         return chunk.is(bytes) ? bytes : null;
     }
 
-    private Map<Chunk, Long> places() throws IOException {
-        if (places == null) {
-            places = new HashMap<>();
+    private Map<Chunk, Long> offsets() throws IOException {
+        if (offsets == null) {
+            offsets = new HashMap<>();
             long at = 0;
             for (Chunk chunk : Chunk.cut(own, 0, own.sizeBytes() > SEARCHED_BYTES_MAX ? 0 : own.sizeBytes())) {
-                places.putIfAbsent(chunk, at);
+                offsets.putIfAbsent(chunk, at);
                 at += chunk.length();
             }
         }
-        return places;
+        return offsets;
     }
 
     @Override

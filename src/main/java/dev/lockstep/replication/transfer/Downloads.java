@@ -32,8 +32,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Fetches each content once at a time, from the first source that works, and only the bytes that this node lacks: it
-/// resumes a partial download, appends to a file that has grown, or makes a [DeltaFetch]. Thread-safe.
+/// Fetches contents from peers, trying one source after another. Concurrent requests for the same content share
+/// one download. Thread-safe.
+///
+/// Only the bytes that this node lacks are fetched. A download resumes a partial download, appends to a file that
+/// has grown, or uses a [DeltaFetch].
 final class Downloads {
     private final PeerLink link;
     private final PeerLines lines;
@@ -42,10 +45,11 @@ final class Downloads {
     private final Pulls pulls;
     private final Executor workers;
     private final Map<Digest, CompletableFuture<Void>> underWay;
-    /// The large or slow contents among those under way.
+    /// The progress of the downloads that are large or have already taken more than a second.
     private final Map<Digest, Receiving> receiving = new ConcurrentHashMap<>();
 
-    /// @param underWay shared with the [BatchReceiver], so that no content arrives in both ways at once
+    /// @param underWay the contents that are being received. This map is shared with the [BatchReceiver], so that
+    ///     a content is never received twice at the same time.
     Downloads(
             Transfer.Reach reach,
             ContentStore store,
@@ -62,7 +66,7 @@ final class Downloads {
         this.underWay = underWay;
     }
 
-    /// @return completes once the content is staged durably
+    /// Fetches a content, and returns a future that completes once the content is staged durably.
     CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> holders) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<Void> before = underWay.putIfAbsent(content.digest(), done);
@@ -119,7 +123,7 @@ final class Downloads {
             } catch (WriteRefused own) {
                 throw own;
             } catch (IOException nowhere) {
-                // A reader may have the last copy.
+                // No voter could send the content, but a reader may have the last copy.
                 NodeId reader = sources.readerWith(content).orElseThrow(() -> nowhere);
                 pullFromFirst(content, path, new ArrayDeque<>(List.of(reader)));
             }
@@ -127,29 +131,29 @@ final class Downloads {
             throw new UncheckedIOException(failure);
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            throw new UncheckedIOException(new IOException("stopping", stopping));
+            throw new UncheckedIOException(new IOException("the node is stopping", stopping));
         } finally {
             receiving.remove(content.digest());
         }
     }
 
-    /// Ends a pull, because another source is likely to be faster.
+    /// Aborts a download from one source, because another source is likely to be faster.
     private static final class Overtaken extends IOException {
         private final transient NodeId by;
 
         private Overtaken(NodeId by) {
-            super(by + " is faster");
+            super("switching to the faster source " + by);
             this.by = by;
         }
     }
 
     private void pullFromFirst(Content.File content, Optional<RelativePath> path, Deque<NodeId> order)
             throws IOException {
-        IOException last = new IOException("no peer to fetch from");
+        IOException last = new IOException("there is no peer to fetch the content from");
         Set<NodeId> left = new HashSet<>();
         while (!order.isEmpty()) {
             NodeId source = order.removeFirst();
-            // Each source is left once at most, so the last one is kept.
+            // Each source is abandoned at most once, so that the download cannot switch sources indefinitely.
             Pulls.Hedge hedge = left.contains(source) ? Pulls.Hedge.NONE : isLate -> review(source, content, isLate);
             try (Pulls.Permit _ = pulls.permit(content, source)) {
                 pullFrom(new Pull(source, content, path, hedge));
@@ -160,7 +164,8 @@ final class Downloads {
                 order.addFirst(source);
                 order.addFirst(slow.by);
             } catch (IOException failure) {
-                // A later source may know that the content has holes.
+                // Try the next source even if the disk seems too full, because that source may know that the
+                // content is sparse.
                 last = last instanceof WriteRefused ? last : failure;
             }
         }
@@ -181,10 +186,10 @@ final class Downloads {
     /// One attempt to get a content from one source.
     private record Pull(NodeId source, Content.File content, Optional<RelativePath> path, Pulls.Hedge hedge) {}
 
-    /// Fetches only the new end of a file that has grown.
+    /// Stages a file that has grown by fetching only its appended bytes, and returns whether that succeeded.
     private boolean stageGrown(Content.File content, RelativePath path, List<NodeId> peers) throws IOException {
         if (store.growing().has(content, path)) {
-            // The folder needs it whole: its file cannot be appended to.
+            // The appended bytes are already staged, so appending has failed, and the whole content is needed.
             return false;
         }
         return store.stageGrown(content, path)
@@ -210,7 +215,7 @@ final class Downloads {
                 return;
             }
         } catch (Receiver.OtherContent damaged) {
-            // The first bytes were wrong, and are removed: fetch the whole content.
+            // The partial download was corrupt and has been removed. Fetch the whole content.
         }
         OpenContent before =
                 path.isPresent() && content.sizeBytes() >= Transfer.REUSED_BYTES_MIN ? before(path.get()) : null;
@@ -219,13 +224,14 @@ final class Downloads {
                 stageFrom(pull, own);
                 return;
             } catch (Receiver.OtherContent sameSums) {
-                // Two different chunks had the same checksum: fetch the whole content.
+                // Two different chunks had the same checksum. Fetch the whole content.
             }
         }
         stageFrom(pull, chunksOf(content));
     }
 
-    /// Asks a peer how much room a content needs. Older builds do not say.
+    /// Asks a peer how much disk space a content needs, which is less than its size if the file is sparse. If the
+    /// peer does not answer or runs an older version, the full size is assumed.
     Reservations.DataSize dataSize(Content.File content, NodeId source) {
         return () -> {
             try {
@@ -284,17 +290,18 @@ final class Downloads {
         for (int i = 0; i < answer.getLengthsCount(); i++) {
             int length = answer.getLengths(i);
             if (length <= 0 || length > Chunk.LENGTH_MAX) {
-                throw new IOException("a part out of bounds from " + source);
+                throw new IOException(source + " sent a chunk list with an invalid length");
             }
             chunks.add(new Chunk(length, answer.getSums(i)));
         }
         if (chunks.isEmpty()) {
-            throw new IOException("no parts from " + source);
+            throw new IOException(source + " sent an empty chunk list");
         }
         return chunks;
     }
 
-    /// Copies a content that this node already has, such as an older revision or the original of a copied file.
+    /// Stages a content by copying it locally, if this node already has it, for example as an older revision or
+    /// as the original of a copied file.
     private boolean stageOwn(Content.File content) throws WriteRefused {
         try {
             if (!store.has(content.digest())) {

@@ -14,10 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The calls that fetch bytes from one far peer. Each starts when the window of the line has room, those for smaller
-/// contents first, so that a document does not wait for a video. Thread-safe.
+/// Schedules the calls that fetch bytes from one peer over a high-latency link. A call starts when the congestion
+/// window allows it. Calls for smaller contents start first, so that a document does not wait for a video.
+/// Thread-safe.
 final class FetchQueue {
-    /// Contents at a time. Bounds the open files; the window bounds the memory.
+    /// The maximum number of contents that are fetched at the same time. This limits the open files, and the
+    /// congestion window limits the memory.
     private static final int CONTENTS_MAX = 64;
 
     private final CongestionWindow window;
@@ -37,16 +39,21 @@ final class FetchQueue {
         return places;
     }
 
-    /// The place of all calls for one content. Of equally large contents one is finished before the next begins.
+    /// The priority of all calls for one content. If two contents have the same size, the first is finished
+    /// before the second begins.
     record Rank(long bytes, long number) {}
 
-    /// @param bytes all that will be fetched of the content
+    /// Returns the priority for a new download.
+    ///
+    /// @param bytes the total number of bytes that will be fetched for the content
     synchronized Rank rank(long bytes) {
         return new Rank(bytes, issued++);
     }
 
-    /// @param bytes of the answer
-    /// @return must be closed when the answer has been used, or is not wanted any more
+    /// Queues a call.
+    ///
+    /// @param bytes the expected size of the answer
+    /// @return a ticket, which the caller must close when it has used the answer or no longer needs it
     Ticket add(Rank rank, int bytes, Supplier<CompletableFuture<Bytes>> call) {
         Ticket ticket;
         synchronized (this) {
@@ -70,14 +77,15 @@ final class FetchQueue {
         starts.forEach(Runnable::run);
     }
 
-    /// One call.
+    /// One queued or running call.
     final class Ticket implements AutoCloseable {
         private final Rank rank;
         private final long number;
         private final int bytes;
         private final Supplier<CompletableFuture<Bytes>> call;
         private final CompletableFuture<Bytes> answer = new CompletableFuture<>();
-        /// Guarded by the queue.
+        /// The call's share of the congestion window; null unless the call has started. Guarded by the lock of
+        /// the queue.
         private CongestionWindow.@Nullable Flight flight;
 
         private Ticket(Rank rank, long number, int bytes, Supplier<CompletableFuture<Bytes>> call) {
@@ -109,7 +117,8 @@ final class FetchQueue {
             }
         }
 
-        /// Frees its room in the window. A call under way keeps it until its end.
+        /// Cancels a queued call, or releases the call's share of the congestion window. A running call keeps its
+        /// share until it has finished.
         @Override
         public void close() {
             CongestionWindow.Flight begun;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Too few voters have taken a content.
+/// Signals that a content could not be stored on a majority of the voters.
 public final class NoMajority extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -22,7 +22,8 @@ public final class NoMajority extends IOException {
         this.remediable = remediable;
     }
 
-    /// The voters whose disks have refused the content, and why, if a failure is of this kind.
+    /// Returns a text that lists the voters that could not write the content to disk, with their reasons. Returns
+    /// empty if the failure was not caused by such a refusal.
     public static Optional<String> refusals(@Nullable Throwable failure) {
         if (failure instanceof NoMajority few) {
             return Optional.of(few.remediable).filter(text -> !text.isEmpty());

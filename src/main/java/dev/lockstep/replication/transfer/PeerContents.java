@@ -9,36 +9,39 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Sends contents to peers and fetches contents from them. No call blocks.
+/// Sends file contents to peers, and fetches them from peers. No method blocks.
 public interface PeerContents {
     int TOGETHER_MAX = 256;
     int TOGETHER_BYTES_MAX = 1 << 20;
 
-    /// Makes a content of this node durable on a majority of voters. This node counts only with a private copy,
-    /// which it makes if the other reachable voters are no majority.
+    /// Makes a content from this node durable on a majority of the voters.
     ///
-    /// @return completes once a majority holds the content; fails if no majority can be reached now
+    /// The file in this node's folder does not count as a copy, because a program can change it. This node counts
+    /// only if it makes a private copy, which it does if the other reachable voters are not a majority.
+    ///
+    /// @return a future that completes once a majority holds the content, and fails if no majority can be reached
+    ///     now
     CompletableFuture<Void> makeDurable(Content.File content);
 
     /// Fetches a content from any peer that holds it.
     ///
-    /// @param path where the content will be placed, if known: chunks that the file at this path already contains
-    ///     are not fetched
-    /// @return completes once the whole content is staged, verified and durable
+    /// @param path the path at which the content will be placed, if known. Chunks that the file at this path
+    ///     already contains are not fetched.
+    /// @return a future that completes once the whole content is staged, verified and durable
     CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path);
 
-    /// Fetches small contents in one call per peer.
+    /// Fetches several small contents with one call per peer.
     ///
-    /// @param contents at most [#TOGETHER_MAX], with at most [#TOGETHER_BYTES_MAX] in total
-    /// @return completes with the verified contents that the peers could send
+    /// @param contents at most [#TOGETHER_MAX] contents, with a total size of at most [#TOGETHER_BYTES_MAX]
+    /// @return a future that completes with the verified contents that the peers were able to send
     CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents);
 
-    /// Of the line that [#makeDurable] needs.
+    /// Returns the throughput of the link that [#makeDurable] needs to reach a majority.
     default LineSpeed sendingSpeed() {
         return LineSpeed.NEAR;
     }
 
-    /// Of the line over which contents are late.
+    /// Returns the throughput of the link that limits how fast this node can fetch contents.
     default LineSpeed fetchingSpeed() {
         return LineSpeed.NEAR;
     }

@@ -5,9 +5,12 @@ import dev.lockstep.base.model.NodeId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// Calls other nodes.
+/// Sends requests to other nodes.
 @FunctionalInterface
 public interface PeerLink {
-    /// @return completes with the answer, however long it takes; fails if the peer is silent for `silenceMax`
+    /// Sends one request to a peer.
+    ///
+    /// @return a future that completes with the answer, however long that takes. It fails if nothing arrives from
+    ///     the peer for `silenceMax`.
     CompletableFuture<Bytes> call(NodeId peer, String method, Bytes request, Duration silenceMax);
 }

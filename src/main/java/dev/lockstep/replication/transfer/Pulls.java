@@ -25,18 +25,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Fetches bytes from one peer at a time. From a near peer they come in large ranges, for large contents over a stream.
-/// From a far one they come in ranges that fit its line, and at its pace. Thread-safe; calls block.
+/// Fetches the bytes of a content from one peer. Thread-safe; the methods block.
+///
+/// Over a low-latency link, the bytes are fetched in large ranges, and a large content uses a stream. Over a
+/// high-latency link, the size and the pace of the requests follow the congestion window of the link.
 final class Pulls {
-    /// After so long another source is considered.
+    /// If a source does not answer within this time, other sources are considered.
     private static final Duration PATIENCE = Duration.ofSeconds(1);
-    /// The pause before the next search for a better source doubles up to this many seconds.
+    /// The maximum pause in seconds between two searches for a better source. The pause doubles after each
+    /// search.
     private static final int SEARCH_EVERY_MAX = 64;
 
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
     private static final int WINDOW_RANGES = 4;
-    /// Ranges of near peers in memory at once. Large contents have a separate limit, so that small ones do not wait
-    /// for them.
+    /// The maximum number of ranges from low-latency peers that are in memory at the same time. Large contents
+    /// have a separate limit, so that small contents do not wait for them.
     private static final int RANGES_MAX = 16;
 
     private static final int LARGE_RANGES_MAX = 2 * WINDOW_RANGES;
@@ -55,7 +58,8 @@ final class Pulls {
         this.streams = streams;
     }
 
-    /// Splits a content into the chunks in which it is received. Chunks without local bytes are fetched.
+    /// Splits a content into the chunks in which it is received. A chunk is fetched unless its bytes are
+    /// available locally.
     @FunctionalInterface
     interface Chunks {
         DeltaFetch.Found next(long from);
@@ -65,33 +69,34 @@ final class Pulls {
         }
     }
 
-    /// Decides whether a pull stays with its source.
+    /// Decides whether a download continues with its current source.
     @FunctionalInterface
     interface Hedge {
         Hedge NONE = _ -> {};
 
-        /// @param isLate whether the source has let the pull wait for a second
-        /// @throws IOException to end the pull
+        /// @param isLate whether the current source has not answered for a second
+        /// @throws IOException to abort the download from the current source
         void review(boolean isLate) throws IOException;
     }
 
-    /// The bytes of a content from `from` to before `to`, at a peer.
+    /// The bytes of a content on a peer, from the offset `from` (inclusive) to `to` (exclusive).
     record Range(NodeId source, Content.File content, long from, long to) {}
 
-    /// The right to work on one content.
+    /// A permit to transfer one content. Permits limit the number of concurrent transfers.
     interface Permit extends AutoCloseable {
         @Override
         void close();
     }
 
-    /// Waits for the right to copy a content on this node, or to fetch it from a near peer.
+    /// Waits for a permit to copy a content locally or to fetch it from a low-latency peer.
     Permit permit(Content.File content) {
         return permit(
                 content.sizeBytes() > Transfer.LARGE_BYTES ? largeRanges : ranges,
                 Math.clamp(Math.ceilDiv(content.sizeBytes(), Transfer.RANGE_BYTES), 1, WINDOW_RANGES));
     }
 
-    /// Each far peer has places of its own, so that a thin line holds up no other.
+    /// Waits for a permit to fetch a content from a peer. Each high-latency peer has its own permits, so that a
+    /// slow link does not delay transfers over other links.
     Permit permit(Content.File content, NodeId source) {
         return lines.to(source).isFar() ? permit(queue(source).places(), 1) : permit(content);
     }
@@ -106,7 +111,7 @@ final class Pulls {
                 source, _ -> new FetchQueue(lines.to(source).contents(), lines.receiving()));
     }
 
-    /// Of all pulls since the start.
+    /// Returns the total number of bytes that this node has fetched since it started.
     long receivedBytes() {
         return receivedBytes.get();
     }
@@ -149,7 +154,7 @@ final class Pulls {
         }
         ByteBuffer bytes = asked.answer().take();
         if (bytes.remaining() != asked.bytes()) {
-            throw new IOException("a part of another length than was asked for");
+            throw new IOException("the peer sent a range with a different length than requested");
         }
         receivedBytes.addAndGet(asked.bytes());
         sink.write(bytes);
@@ -157,7 +162,7 @@ final class Pulls {
         return asked.bytes();
     }
 
-    /// Calls the hedge of one pull with an exponential backoff.
+    /// Calls the [Hedge] of one download, with an exponential backoff between the calls.
     private static final class Reviews {
         private final Hedge hedge;
         private long lastNanos = System.nanoTime();
@@ -179,7 +184,7 @@ final class Pulls {
         }
     }
 
-    /// Fast transfers may never block, and a virtual thread that does not block keeps other ones from running.
+    /// Yields, because a fast transfer may never block, and would then keep other virtual threads from running.
     @SuppressWarnings("ThreadPriorityCheck")
     private static void letOthersRun() {
         Thread.yield();
@@ -192,7 +197,7 @@ final class Pulls {
                 : byCalls;
     }
 
-    /// Older builds do not support streams.
+    /// Returns whether the peer supports streams. Older versions do not.
     private boolean takesStreams(NodeId source) {
         try {
             Bytes _ = Transfer.await(link.call(source, Transfer.STREAMS, Bytes.EMPTY, ASK_TIMEOUT), ASK_TIMEOUT);
@@ -211,7 +216,9 @@ final class Pulls {
         return link.call(range.source(), Transfer.FETCH, request, Transfer.SILENCE_MAX);
     }
 
-    /// @param taken called when the bytes are taken
+    /// The answer to a range request that was sent as a call.
+    ///
+    /// @param taken is called when the caller has taken the bytes
     private record Called(CompletableFuture<Bytes> call, Runnable taken) implements RangeSource.Answer {
         @Override
         public ByteBuffer take() throws IOException {
@@ -257,9 +264,10 @@ final class Pulls {
         }
     }
 
-    /// Fetches small contents: in one call from a near peer, in calls that fit its line from a far one.
+    /// Fetches several small contents from one peer. Uses a single call over a low-latency link, and several
+    /// calls that fit the congestion window over a high-latency link.
     ///
-    /// @param found receives those that the peer has
+    /// @param found the map to which the received contents are added
     void pullTogether(NodeId source, List<Content.File> contents, Map<Digest, Bytes> found) throws IOException {
         PeerLine line = lines.to(source);
         if (!line.isFar()) {

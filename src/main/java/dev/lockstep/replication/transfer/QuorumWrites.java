@@ -22,12 +22,15 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The write quorum: chooses the voters that get a content, and decides when it is durable. The near servers are asked
-/// first. This node's private copy, then the far servers, the best first, and then the witness make up for those that
-/// are missing, fail or are slow. So a content crosses a far line only if the majority needs that; the other servers
-/// fetch it after the commit. Thread-safe.
+/// Implements the write quorum for file contents: chooses the voters that receive a content, and decides when the
+/// content is durable. Thread-safe.
+///
+/// The nearby (low-latency) servers are asked first. If too few of them exist, or if they fail or are slow,
+/// fallbacks are used in this order: a private copy on this node, the remote servers (best link first), and the
+/// witness. A content therefore crosses a high-latency link before its commit only if the majority requires it.
+/// The remaining servers fetch the content after the commit.
 final class QuorumWrites {
-    /// A near server is slow if it takes longer than this, and a second for each megabyte.
+    /// A nearby server counts as slow if it needs more than this many seconds, plus one second for each MiB.
     private static final int SLOW_SECONDS = 10;
 
     private static final int PRIVATE_COPIES_MAX = 16;
@@ -43,14 +46,15 @@ final class QuorumWrites {
     private final Batches batches;
     private final Transfer.Threads threads;
     private final Semaphore copying = new Semaphore(PRIVATE_COPIES_MAX, true);
-    /// Peers that did not take the last content.
+    /// The peers that failed to store the last content that was sent to them.
     private final Set<NodeId> failing = ConcurrentHashMap.newKeySet();
-    /// Near peers that were too slow for the last content. They get one second for the next.
+    /// The nearby peers that were too slow for the last content. For the next content, they count as slow after
+    /// one second.
     private final Set<NodeId> overdue = ConcurrentHashMap.newKeySet();
-    /// The number of attempts under way for each content.
+    /// For each content, the number of attempts to reach a quorum that are in progress.
     private final Map<Digest, Integer> underWay = new ConcurrentHashMap<>();
 
-    /// Sends many contents together; see [BatchSender].
+    /// Sends many contents in one batch; see [BatchSender].
     @FunctionalInterface
     interface Batches {
         CompletableFuture<BatchSender.Arrival> send(NodeId peer, Content.File content, Optional<RelativePath> path);
@@ -67,7 +71,7 @@ final class QuorumWrites {
         this.threads = threads;
     }
 
-    /// Whether this node relies on the copies of a content that peers have staged.
+    /// Returns whether this node still depends on the copies of the content that its peers have staged.
     boolean claims(Digest content) {
         return underWay.containsKey(content)
                 || store.inFolder().isProposed(content)
@@ -89,7 +93,7 @@ final class QuorumWrites {
         Round round = new Round(content, path, all, near, spare);
         WriteQuorum quorum = round.start();
         CompletableFuture<Void> ownFile = CompletableFuture.runAsync(() -> syncOwnFile(content), threads.workers());
-        // Callers try again at once, perhaps for weeks.
+        // Delay a failure by a second, because callers retry immediately, possibly for weeks.
         return quorum.reached()
                 .thenCompose(_ -> ownFile)
                 .exceptionallyComposeAsync(CompletableFuture::failedFuture, threads.afterPause())
@@ -97,24 +101,24 @@ final class QuorumWrites {
                         underWay.computeIfPresent(content.digest(), (_, count) -> count == 1 ? null : count - 1));
     }
 
-    /// The file in this node's folder is not counted, but it is one more copy that a power loss should leave: programs
-    /// may overwrite those in the other folders.
+    /// Syncs the original file in this node's folder to disk. That file does not count towards the quorum, but it
+    /// is one more copy that survives a power loss, and programs may overwrite the copies in the other folders.
     private void syncOwnFile(Content.File content) {
         try {
             store.inFolder().syncProposed(content.digest());
         } catch (IOException gone) {
-            log.atDebug().addKeyValue("cause", gone.toString()).log("the proposed file was not synced");
+            log.atDebug().addKeyValue("cause", gone.toString()).log("could not sync the proposed file to disk");
         }
     }
 
-    /// See [PeerContents#sendingSpeed].
+    /// Returns the throughput of the link that is needed to reach a majority. See [PeerContents#sendingSpeed].
     LineSpeed sendingSpeed() {
         return 2 * far().size() < voters.get().size()
                 ? LineSpeed.NEAR
                 : LineSpeed.far(far().stream().map(PeerLine::peersRate));
     }
 
-    /// See [PeerContents#fetchingSpeed].
+    /// Returns the throughput of the link that limits fetching. See [PeerContents#fetchingSpeed].
     LineSpeed fetchingSpeed() {
         return far().isEmpty()
                 ? LineSpeed.NEAR
@@ -129,7 +133,7 @@ final class QuorumWrites {
                 .toList();
     }
 
-    /// The requests for one content.
+    /// One attempt to store one content on a majority.
     private final class Round {
         private final Content.File content;
         private final Optional<RelativePath> path;
@@ -140,7 +144,8 @@ final class QuorumWrites {
         private final List<Runnable> spare;
         private final Set<NodeId> answered = ConcurrentHashMap.newKeySet();
 
-        /// @param spare the peers that are asked only if the others do not suffice, in order
+        /// @param spare the fallback peers, in the order in which they are asked if the nearby peers are not
+        ///     enough
         private Round(
                 Content.File content,
                 Optional<RelativePath> path,
@@ -151,7 +156,7 @@ final class QuorumWrites {
             this.path = path;
             this.all = all;
             this.near = near;
-            // One more answer is expected until the reserve is complete.
+            // Expect one extra answer until all fallbacks are registered, so that the quorum does not fail early.
             this.quorum = new WriteQuorum(all.size(), near.size() + 1);
             this.ownCopy = () -> ask(self, () -> stagePrivately(content, path, all));
             this.spare = spare.stream().<Runnable>map(peer -> () -> send(peer)).toList();
@@ -170,7 +175,7 @@ final class QuorumWrites {
             return quorum;
         }
 
-        /// Asks one spare peer for each near one that is slow.
+        /// Checks the nearby peers once a second, and asks one fallback peer for each nearby peer that is slow.
         private void watch(long seconds) {
             boolean isOverdue = seconds > SLOW_SECONDS + (content.sizeBytes() >> 20);
             List<NodeId> slow = near.stream()
@@ -200,7 +205,9 @@ final class QuorumWrites {
             }
         }
 
-        /// @param call takes over if the content did not arrive in a batch
+        /// Handles the result of sending the content in a batch.
+        ///
+        /// @param call the fallback, which sends the content by a call
         private void count(NodeId peer, BatchSender.Arrival arrival, Runnable call) {
             switch (arrival) {
                 case DURABLE -> onStored(peer);
@@ -210,7 +217,8 @@ final class QuorumWrites {
                     quorum.markLate(call);
                 }
                 case REFUSED -> {
-                    // The peer may have placed the file by now. A call would leave another copy there.
+                    // If the quorum is already reached, the peer may have placed the file by now, and a call
+                    // would leave a redundant copy there.
                     if (!quorum.reached().isDone()) {
                         call.run();
                     }
@@ -239,7 +247,8 @@ final class QuorumWrites {
             });
         }
 
-        /// Once one peer has the content, the others have a second to follow. Then the private copy is cheaper.
+        /// Counts a voter that has stored the content. The other peers get one more second to complete the
+        /// quorum. After that, making a private copy on this node is cheaper than waiting.
         private void onStored(NodeId voter) {
             failing.remove(voter);
             answered.add(voter);
@@ -270,14 +279,15 @@ final class QuorumWrites {
         }
     }
 
-    /// While no majority answers, a copy of each version of a busy file would only fill the disk.
+    /// Fails if no majority responds. Without a majority, a private copy of every version of a busy file would
+    /// only fill the disk.
     private void requireMajority(List<NodeId> all) throws IOException {
         List<NodeId> doubtful = all.stream()
                 .filter(one -> !one.equals(self) && failing.contains(one))
                 .toList();
         int wanted = all.size() / 2 + 1 - (all.size() - doubtful.size());
         if (wanted > 0 && new ContentQuestions(link).answering(doubtful).size() < wanted) {
-            throw new IOException("no majority answers");
+            throw new IOException("no majority of the voters responds");
         }
     }
 }

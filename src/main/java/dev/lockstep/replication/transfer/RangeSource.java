@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/// Fetches ranges of one content from one peer, in the order requested. Used by one thread.
+/// Fetches ranges of one content from one peer, in the order in which they are requested. Not thread-safe.
 interface RangeSource extends AutoCloseable {
     /// Requests bytes without waiting for them.
     ///
@@ -14,14 +14,10 @@ interface RangeSource extends AutoCloseable {
     /// The answer to one request.
     @FunctionalInterface
     interface Answer {
-        /// Waits for the bytes.
-        ///
-        /// @return valid until the next answer is taken
+        /// Waits for the bytes and returns them. The returned buffer is valid until the next answer is taken.
         ByteBuffer take() throws IOException;
 
-        /// Waits for the bytes for a limited time.
-        ///
-        /// @return false if they are late
+        /// Waits for the bytes for a limited time, and returns whether they have arrived.
         default boolean arrivesWithin(Duration time) throws IOException {
             return true;
         }

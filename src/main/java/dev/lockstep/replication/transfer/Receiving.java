@@ -5,11 +5,11 @@ import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import java.util.Optional;
 
-/// A content that this node is receiving, and that is large or has taken a second.
+/// The progress of a download that is large or has already taken more than a second.
 ///
-/// @param path          of the file in the folder; empty if the sender did not name it
-/// @param receivedBytes out of `content.sizeBytes()`
-/// @param source        the node that sends the content
-/// @param bytesPerSecond since this source began
+/// @param path the path of the file in the folder; empty if the sender did not provide it
+/// @param receivedBytes how many of the content's bytes have been received
+/// @param source the node that is sending the content
+/// @param bytesPerSecond the average rate since the download from this source began
 public record Receiving(
         Content.File content, Optional<RelativePath> path, long receivedBytes, NodeId source, long bytesPerSecond) {}

@@ -17,8 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Lets readers pass a large content on to each other, so that no server has to send it to all of them. A node that has
-/// the content gives one reader at a time a permit, and the others ask again. Thread-safe.
+/// Lets reader nodes pass a large content on to each other, so that no server has to send it to all readers. A
+/// node that has the content grants a permit to one reader at a time. The other readers keep asking all nodes
+/// that have the content. Thread-safe.
 final class SendPermits {
     static final String TURN = Transfer.PREFIX + "turn";
 
@@ -26,10 +27,12 @@ final class SendPermits {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofMillis(250);
 
-    /// After so long a reader fetches without a permit: those who have one may be slow.
+    /// After waiting this long, a reader fetches without a permit, because the readers that hold the permits may
+    /// be slow.
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
 
-    /// A permit lasts for this long, and then as long as a stream sends the content.
+    /// An unused permit expires after this time. Once a stream is sending the content, the permit lasts until the
+    /// stream ends.
     private static final long GRANTED_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final PeerLink link;
@@ -44,10 +47,10 @@ final class SendPermits {
 
     // --- at the receiver ---
 
-    /// Waits for a permit.
+    /// Waits for a permit, and returns the peer that has granted it.
     ///
-    /// @param peers in the order in which they are preferred
-    /// @return empty if none of them gives permits for the content
+    /// @param peers the peers to ask, in order of preference
+    /// @return empty if no peer grants permits for the content, or if the wait has timed out
     Optional<NodeId> await(Digest content, List<NodeId> peers) throws InterruptedException {
         long beganNanos = clock.getAsLong();
         List<NodeId> answering = new ArrayList<>(peers);
@@ -68,7 +71,7 @@ final class SendPermits {
         return Optional.empty();
     }
 
-    /// @param peers loses those that do not answer
+    /// Returns the peers that have the content, and removes the peers that do not respond from `peers`.
     private List<NodeId> holders(Digest content, List<NodeId> peers) {
         Map<NodeId, CompletableFuture<Bytes>> asked = new LinkedHashMap<>();
         peers.forEach(
@@ -85,7 +88,8 @@ final class SendPermits {
         return holders;
     }
 
-    /// @return null also from builds that give no permits
+    /// Returns the answer to a call, or null if the peer does not respond or runs a version that does not support
+    /// the call.
     private static @Nullable Bytes answer(CompletableFuture<Bytes> call) {
         try {
             return Transfer.await(call, ASK_TIMEOUT);
@@ -96,7 +100,7 @@ final class SendPermits {
 
     // --- at the sender ---
 
-    /// Answers the call [#TURN].
+    /// Answers a request for a permit (the call [#TURN]).
     synchronized Bytes grant(Digest content) {
         long nowNanos = clock.getAsLong();
         grantedNanos.values().removeIf(since -> nowNanos - since > GRANTED_NANOS);

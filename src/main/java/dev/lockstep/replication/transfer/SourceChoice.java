@@ -17,12 +17,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// Chooses the peers from which a content is fetched: near before far, and fast before slow. Of several nodes that are
-/// near each other, one fetches a content over the far line, and the others take it from that one. Thread-safe; calls
-/// block.
+/// Chooses the peers from which a content is fetched. Low-latency peers are preferred to high-latency peers, and
+/// fast peers to slow peers. If several nodes are at the same site, only one of them fetches a content over the
+/// WAN, and the others fetch it from that node. Thread-safe; the methods block.
 ///
-/// @param voters  including this node, if it is one
-/// @param readers including this node, if it is one
+/// @param voters all voters, including this node if it is a voter
+/// @param readers all readers, including this node if it is a reader
 record SourceChoice(
         NodeId self,
         Supplier<List<NodeId>> voters,
@@ -33,20 +33,21 @@ record SourceChoice(
         SendPermits permits) {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
-    /// The other ones of these nodes, the best first.
+    /// Returns the given nodes except this node, with the best source first.
     List<NodeId> ranked(List<NodeId> nodes) {
         return lines.bestSourceFirst(
                 nodes.stream().filter(one -> !one.equals(self)).toList());
     }
 
-    /// @param candidates nodes that should have the content
-    /// @return the peers to try, in order
+    /// Returns the peers to fetch the content from, in the order in which they should be tried.
+    ///
+    /// @param candidates the nodes that are expected to have the content
     List<NodeId> of(Content.File content, Optional<RelativePath> path, List<NodeId> candidates)
             throws InterruptedException {
         boolean hasFellows = readers.get().contains(self) && readers.get().size() > 1;
         List<NodeId> order = new ArrayList<>(candidates);
         if (hasFellows) {
-            // Spreads the fetches of readers over all nodes that have the content.
+            // Shuffling spreads the fetches of the readers over all nodes that have the content.
             Collections.shuffle(order);
         }
         order = new ArrayList<>(ranked(order));
@@ -72,8 +73,10 @@ record SourceChoice(
         return lines.to(peer).isFar();
     }
 
-    /// A near peer that has the content, or has fetched it on request. All neighbours ask the same one: the first
-    /// server by name, or else the first reader. That one asks nobody, so no requests form a circle.
+    /// Returns a nearby peer that has the content, or that has just fetched it at this node's request.
+    ///
+    /// All nodes at a site ask the same peer to fetch: the first server by name, or the first reader if there is
+    /// no server. That peer asks no other node, so the requests cannot form a cycle.
     private Optional<NodeId> neighbourWith(Content.File content, Optional<RelativePath> path, NodeId farSource) {
         List<NodeId> all = new ArrayList<>(voters.get().stream().sorted().toList());
         witness.get().ifPresent(all::remove);
@@ -105,9 +108,9 @@ record SourceChoice(
         }
     }
 
-    /// Another source that has the content and is likely to send it sooner.
+    /// Returns another source that has the content and is likely to deliver it sooner than the current source.
     ///
-    /// @param isLate whether the current one has let this node wait for a second
+    /// @param isLate whether the current source has not answered for a second
     Optional<NodeId> betterThan(NodeId current, Content.File content, boolean isLate) {
         return holderAmong(
                 content,
@@ -117,7 +120,7 @@ record SourceChoice(
                         .toList());
     }
 
-    /// Another reader that has the content.
+    /// Returns another reader that has the content, or empty if there is none.
     Optional<NodeId> readerWith(Content.File content) {
         return holderAmong(content, ranked(readers.get()));
     }

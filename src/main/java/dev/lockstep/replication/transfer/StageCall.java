@@ -12,15 +12,16 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/// Asks a peer to fetch a content and to make it durable.
+/// A request that asks a peer to fetch a content and to store it durably.
 ///
 /// @param origin a node that has the content
 record StageCall(PeerLink link, Content.File content, Optional<RelativePath> path, NodeId origin) {
     private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
 
-    /// Repeats the call until the content is durable there, or the call fails.
+    /// Repeats the request until the content is durable on the peer, or until the request fails.
     ///
-    /// @param rates receives the rate at which the peer gets bytes from a far origin, in bytes a second
+    /// @param rates is called with the rate, in bytes per second, at which the peer receives data from a remote
+    ///     origin
     void sendTo(NodeId peer, LongConsumer rates) throws IOException {
         Bytes request = Messages.encode(Transfer.stage(content, path)
                 .setOrigin(origin.value())

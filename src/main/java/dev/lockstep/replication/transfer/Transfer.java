@@ -26,12 +26,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// Sends contents to peers by [QuorumWrites], fetches them by [Downloads], and answers peers by [ContentCalls] and
-/// [ContentStreams]. Thread-safe; long work runs on virtual threads.
+/// The entry point of this package. Sends contents to peers through [QuorumWrites], fetches them through
+/// [Downloads], and serves the requests of peers through [ContentCalls] and [ContentStreams]. Thread-safe;
+/// long-running work runs on virtual threads.
 public final class Transfer implements PeerContents, AutoCloseable {
-    /// Most bytes in one answer.
+    /// The maximum number of content bytes in one answer.
     public static final int RANGE_BYTES = 1 << 20;
-    /// The names of all calls of this class begin with this.
+    /// The common prefix of the method names of all calls that this class serves.
     public static final String PREFIX = "content.";
 
     static final String FETCH = PREFIX + "fetch";
@@ -43,14 +44,14 @@ public final class Transfer implements PeerContents, AutoCloseable {
     static final String CUT = PREFIX + "cut";
     static final String STREAMS = PREFIX + "streams";
 
-    /// For smaller contents, chunks of the previous revision are not reused.
+    /// The minimum size of a content for which chunks of the previous revision are reused.
     static final long REUSED_BYTES_MIN = 1 << 20;
 
     static final long LARGE_BYTES = 8L * RANGE_BYTES;
 
     static final Duration SILENCE_MAX = Duration.ofSeconds(30);
     static final Duration STAGE_TIMEOUT = Duration.ofSeconds(5);
-    /// Most contents in one question.
+    /// The maximum number of contents that one request can ask about.
     static final int HAS_MAX = 256;
 
     private final Supplier<List<NodeId>> voters;
@@ -65,9 +66,9 @@ public final class Transfer implements PeerContents, AutoCloseable {
     private volatile Supplier<List<NodeId>> readers = List::of;
     private final Runnable stop;
 
-    /// Where the work runs.
+    /// The executors that run the transfers.
     ///
-    /// @param workers for tasks that block
+    /// @param workers runs tasks that block
     /// @param afterPause runs a task about a second later
     /// @param stop interrupts the workers
     public record Threads(Executor workers, Executor afterPause, Runnable stop) {
@@ -78,7 +79,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
                 try {
                     workers.execute(task);
                 } catch (RejectedExecutionException stopping) {
-                    // Nobody waits for the result any more.
+                    // The node is stopping, so nobody is waiting for the result any more.
                 }
             };
             return new Threads(
@@ -86,18 +87,18 @@ public final class Transfer implements PeerContents, AutoCloseable {
         }
     }
 
-    /// The other members, and the ways to them.
+    /// The members of the cluster, and the connections to them.
     ///
-    /// @param voters  all voting nodes, including this one
-    /// @param witness the one among them that gets a content only if a server cannot take it
+    /// @param voters all voting nodes, including this one
+    /// @param witness the voter that receives a content only if a server cannot store it
     public record Reach(
             Supplier<List<NodeId>> voters, Supplier<Optional<NodeId>> witness, PeerLink link, PeerLines lines) {}
 
-    /// @param streamLink without one, all bytes travel in calls
+    /// @param streamLink opens streams to peers; if it is empty, all bytes are transferred by calls
     public Transfer(
             NodeId self, Reach reach, Optional<PeerStreamLink> streamLink, ContentStore store, Threads threads) {
         PeerStreamLink opener = streamLink.orElse(_ -> {
-            throw new IOException("no streams");
+            throw new IOException("streams are not enabled on this node");
         });
         this.stop = threads.stop();
         this.voters = reach.voters();
@@ -119,14 +120,16 @@ public final class Transfer implements PeerContents, AutoCloseable {
         this.calls = new ContentCalls(store, permits, lines, downloads, quorumWrites::claims);
     }
 
-    // --- to the others ---
+    // --- sending to peers ---
 
     @Override
     public CompletableFuture<Void> makeDurable(Content.File content) {
         return makeDurable(content, store.inFolder().proposedPath(content.digest()));
     }
 
-    /// @param path sent along so that peers can show it with the progress of the transfer
+    /// Like [#makeDurable(Content.File)], but with an explicit path.
+    ///
+    /// @param path is sent to the peers, so that they can show it with the progress of the transfer
     public CompletableFuture<Void> makeDurable(Content.File content, Optional<RelativePath> path) {
         return quorumWrites.makeDurable(content, path);
     }
@@ -141,16 +144,19 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return quorumWrites.fetchingSpeed();
     }
 
-    /// How often contents had to travel in calls because a stream could not be opened or broke.
+    /// Returns how often contents were transferred by calls because a stream could not be opened or broke.
     public long streamFallbacks() {
         return streams.fallbacks() + batchSender.fallbacks();
     }
 
-    /// @throws IOException also if the peer is of a build that takes no batches
+    /// Opens a stream for batches.
+    ///
+    /// @throws IOException if the stream cannot be opened, or if the peer runs a version that does not support
+    ///     batches
     private Stream openForBatches(PeerStreamLink streamLink, NodeId peer) throws IOException {
         if (await(link.call(peer, STREAMS, Bytes.EMPTY, STAGE_TIMEOUT), STAGE_TIMEOUT)
                 .equals(Bytes.EMPTY)) {
-            throw new IOException("the peer takes no batches");
+            throw new IOException("the peer does not support batches");
         }
         return streamLink.open(peer);
     }
@@ -172,15 +178,15 @@ public final class Transfer implements PeerContents, AutoCloseable {
                 : Optional.of(RelativePath.of(Messages.copy(stage.getPath())));
     }
 
-    // --- from the others ---
+    // --- fetching from peers ---
 
     @Override
     public CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path) {
         return downloads.fetch(content, path, voters.get());
     }
 
-    /// From now on a reader takes large contents from other readers where it can, and any node does if no voter has
-    /// them.
+    /// Enables fetching from readers. From now on, a reader fetches large contents from other readers if
+    /// possible, and any node fetches from a reader if no voter has the content.
     public void shareWith(Supplier<List<NodeId>> allReaders) {
         readers = allReaders;
     }
@@ -190,7 +196,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return downloads.fetchTogether(contents, voters.get());
     }
 
-    /// Encodes a question about several contents.
+    /// Encodes a request that refers to several contents.
     static Bytes some(List<Digest> contents) {
         return Messages.encode(Wire.Has.newBuilder()
                 .addAllDigests(contents.stream()
@@ -199,7 +205,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
                 .build());
     }
 
-    /// The large or slow contents that this node is receiving.
+    /// Returns the progress of the downloads that are large or slow.
     public List<Receiving> receiving() {
         return downloads.receiving();
     }
@@ -208,17 +214,17 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return downloads;
     }
 
-    /// The bytes that this node has fetched since its start.
+    /// Returns the number of bytes that this node has fetched since it started.
     public long fetchedBytes() {
         return pulls.receivedBytes();
     }
 
-    /// Waits until the call is answered, or its peer is silent.
+    /// Waits until the call is answered or fails. The call itself fails if its peer stops responding.
     static Bytes await(CompletableFuture<Bytes> answer) throws IOException {
         return await(answer, Duration.ofMillis(Long.MAX_VALUE));
     }
 
-    /// Like [Futures#get], for workers that an interrupt stops like any other failure.
+    /// Like [Futures#get], but converts a timeout or an interrupt into an `IOException`.
     static Bytes await(CompletableFuture<Bytes> answer, Duration timeout) throws IOException {
         try {
             return Futures.get(answer, timeout);
@@ -226,18 +232,19 @@ public final class Transfer implements PeerContents, AutoCloseable {
             throw new IOException(String.valueOf(late.getMessage()), late);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new IOException("stopping", interrupted);
+            throw new IOException("the node is stopping", interrupted);
         }
     }
 
-    // --- for the others ---
+    // --- serving peers ---
 
     /// Answers a call whose method begins with [#PREFIX].
     public Bytes serve(String method, Bytes request) throws IOException {
         return calls.serve(method, request, false);
     }
 
-    /// The same for a far peer, whose fetches count towards the limit for sending.
+    /// Like [#serve(String, Bytes)], but for a high-latency peer, whose fetches are subject to the send rate
+    /// limit.
     public Bytes serveFar(String method, Bytes request) throws IOException {
         return calls.serve(method, request, true);
     }

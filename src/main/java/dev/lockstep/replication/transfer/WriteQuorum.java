@@ -7,33 +7,36 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the voters that hold one content durably, until they are a majority. Thread-safe.
+/// Counts the voters that have stored one content durably, until they are a majority. Thread-safe.
 final class WriteQuorum {
     private final int voters;
     private final int needed;
     private final CompletableFuture<Void> reached = new CompletableFuture<>();
-    /// Further answers, each requested only if those that are expected do not suffice.
+    /// The fallback requests. The next one is made only if the answers that are still expected cannot form a
+    /// majority.
     private final Deque<Runnable> reserve = new ArrayDeque<>();
     private final List<String> reasons = new ArrayList<>();
     private int holders;
     private int expected;
 
-    /// @param expected how many voters are being asked already
+    /// @param expected the number of voters that are already being asked
     WriteQuorum(int voters, int expected) {
         this.voters = voters;
         this.needed = voters / 2 + 1;
         this.expected = expected;
     }
 
-    /// @return completes once a majority holds the content; fails if too few voters can
+    /// Returns a future that completes once a majority holds the content, and fails if too few voters can store
+    /// it.
     CompletableFuture<Void> reached() {
         decide();
         return reached;
     }
 
-    /// Call once for each expected answer.
+    /// Records the answer of one voter. Call this exactly once for each expected answer.
     ///
-    /// @param reason why a voter does not hold the content, if a person can change that
+    /// @param reason why the voter does not hold the content, if an administrator can fix the cause; otherwise
+    ///     null
     void answered(boolean isHolder, @Nullable String reason) {
         synchronized (this) {
             expected--;
@@ -45,9 +48,10 @@ final class WriteQuorum {
         decide();
     }
 
-    /// Instead of an answer: nobody knows when it comes.
+    /// Stops expecting the answer of a voter that does not respond, and makes that voter the last fallback. Call
+    /// this instead of [#answered].
     ///
-    /// @param request leads to a call of [#answered]
+    /// @param request asks the voter again; must lead to a call of [#answered]
     void markLate(Runnable request) {
         synchronized (this) {
             expected--;
@@ -56,7 +60,9 @@ final class WriteQuorum {
         decide();
     }
 
-    /// @param request leads to a call of [#answered]
+    /// Adds a fallback request.
+    ///
+    /// @param request asks one more voter; must lead to a call of [#answered]
     void reserve(Runnable request) {
         synchronized (this) {
             reserve.addLast(request);
@@ -64,7 +70,8 @@ final class WriteQuorum {
         decide();
     }
 
-    /// Makes a request of the reserve now, because an expected answer is slow. Does nothing if it was made already.
+    /// Makes a fallback request immediately (a hedged request), because an expected answer is slow. Does nothing
+    /// if that request has already been made.
     void hedge(Runnable request) {
         synchronized (this) {
             if (reached.isDone() || !reserve.remove(request)) {

@@ -7,9 +7,12 @@ import java.util.OptionalInt;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Recognizes the events that the node causes itself: the rename of a new file out of the directory of staged files,
-/// the close after it, and the rename of a deleted file into that directory. They need no hint, because any write by a
-/// program has an event of its own. For one thread.
+/// Recognizes the inotify events that the node causes itself (echoes), so that they do not trigger a scan. These
+/// are the rename of a new file from the staging directory into the folder, the close that follows it, and the
+/// rename of a deleted file into the staging directory.
+///
+/// Dropping these events is safe, because every write by another program causes an event of its own. Not
+/// thread-safe.
 public final class Echo {
     private final Path staged;
     private final Predicate<Name> isNewFile;
@@ -17,8 +20,10 @@ public final class Echo {
     private OptionalInt cookie = OptionalInt.empty();
     private @Nullable RelativePath placed;
 
-    /// @param isNewFile whether a staged file of this name is renamed only to a free name, and recorded before
-    /// @param isRemovedFile whether a file gets this name when the node takes it out of the folder and its index
+    /// @param isNewFile tells whether a name in the staging directory belongs to a new file, which the node
+    ///     records in the index first and then renames to a free name
+    /// @param isRemovedFile tells whether a name in the staging directory belongs to a file that the node has
+    ///     removed from the folder and from the index
     public Echo(Path staged, Predicate<Name> isNewFile, Predicate<Name> isRemovedFile) {
         this.staged = staged;
         this.isNewFile = isNewFile;
@@ -29,23 +34,24 @@ public final class Echo {
         return staged;
     }
 
-    /// A file has left the directory of staged files.
+    /// Records that a file was renamed out of the staging directory.
     ///
-    /// @param rename inotify's cookie, which connects the two events of a rename
+    /// @param rename the inotify cookie that connects the two events of the rename
     public void left(Name name, int rename) {
         if (isNewFile.test(name)) {
             cookie = OptionalInt.of(rename);
         }
     }
 
-    /// Whether a rename to this name in the directory of staged files needs no hint for the path that the file had.
+    /// Returns whether a rename to this name in the staging directory is the node's own removal of a file. The
+    /// old path of the file then needs no hint.
     public boolean isRemoval(Name name) {
         return isRemovedFile.test(name);
     }
 
-    /// Must be asked about each event at a path of the folder, in order.
+    /// Returns whether an event is an echo. Must be called for every event in the folder, in order.
     ///
-    /// @param rename as in [#left], if a file was renamed to the path
+    /// @param rename the inotify cookie if a file was renamed to the path; otherwise empty
     public boolean recognize(RelativePath path, OptionalInt rename, boolean isClose) {
         if (rename.isPresent() && rename.equals(cookie)) {
             cookie = OptionalInt.empty();

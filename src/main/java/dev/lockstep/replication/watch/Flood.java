@@ -2,24 +2,28 @@ package dev.lockstep.replication.watch;
 
 import java.util.List;
 
-/// Batches the events of a busy folder, by pauses between two reads. Else each event wakes the reader and the control
-/// loop, and the events of one file arrive apart. For one thread.
+/// Detects bursts of inotify events, and batches them by pausing between two reads. Without the pauses, every
+/// event would wake the reader thread and the control loop, and the events of one file would arrive separately.
+/// Not thread-safe.
 final class Flood {
-    /// So many events without a gap are a flood.
+    /// The number of events in quick succession that counts as a burst.
     static final int EVENTS = 64;
 
-    /// The kernel queues 16,384 events by default; no program causes as many in this time.
+    /// The pause between two reads during a burst. The kernel queues 16,384 events by default, and no program
+    /// causes that many in this time.
     static final long PAUSE_NANOS = 2_000_000;
-    /// Longer, because a slow disk takes milliseconds for each deletion, and each batch becomes a commit.
+    /// The pause during a burst of deletions. It is longer because a slow disk needs milliseconds for each
+    /// deletion, and each batch becomes a separate commit.
     static final long DELETING_PAUSE_NANOS = 40_000_000;
 
     private int events;
     private int deletions;
     private long resumedNanos;
 
-    /// @param read  the number of events in one read
-    /// @param hints that these events gave
-    /// @return how long the next read waits; 0 if there is no flood
+    /// Returns how long to pause before the next read, or 0 if there is no burst.
+    ///
+    /// @param read the number of events that the last read returned
+    /// @param hints the hints that were created from those events
     long pauseNanos(int read, List<Hint> hints, long nowNanos) {
         long gapNanos = nowNanos - resumedNanos;
         events = read + (gapNanos < PAUSE_NANOS / 2 ? Math.min(events, EVENTS) : 0);
@@ -32,7 +36,7 @@ final class Flood {
         return events >= EVENTS ? PAUSE_NANOS : 0;
     }
 
-    /// The next read begins.
+    /// Records that the pause has ended and the next read begins.
     void resumed(long nowNanos) {
         resumedNanos = nowNanos;
     }

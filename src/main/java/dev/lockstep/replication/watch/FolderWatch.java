@@ -11,12 +11,12 @@ import org.slf4j.LoggerFactory;
 
 /// Reports changes in a folder as they happen. Thread-safe.
 public interface FolderWatch extends AutoCloseable {
-    /// Watches by inotify(7). If the system has no inotify instance left, has the folder compared every few
-    /// seconds instead.
+    /// Creates a watch that uses inotify(7). If the system has no inotify instance or watch left, the returned
+    /// watch requests a scan of the whole folder every 10 s instead.
     ///
-    /// @param barrier a private directory for [#drain], outside the folder
-    /// @param sink    called by a thread of the watch; must not block
-    /// @param failed  receives a defect that ends the watch
+    /// @param barrier a private directory outside the folder, which [#drain] uses
+    /// @param sink receives the hints on the watch's own thread; must not block
+    /// @param failed receives an unexpected exception that stops the watch
     static FolderWatch open(
             NativeFolderRoot root, Path barrier, Echo echo, Consumer<Hint> sink, Consumer<Throwable> failed)
             throws FolderException {
@@ -31,28 +31,30 @@ public interface FolderWatch extends AutoCloseable {
             };
             log.atWarn()
                     .addKeyValue("reason", reason)
-                    .log("the folder cannot be watched; comparing it every few seconds instead");
+                    .log("cannot watch the folder with inotify; scanning it every few seconds instead");
             return new PollingWatch(reason, sink, failed);
         }
     }
 
-    /// Starts reporting. Changes after the return are found at the latest by the next comparison of the folder.
+    /// Starts reporting. A change that is made after this method returns is reported, or is found by the next
+    /// full scan.
     void start();
 
     WatchState state();
 
-    /// Waits for the events that the kernel has queued before the call.
+    /// Flushes the events that the kernel has queued before this call.
     ///
-    /// @return completes once the sink has received all of them
+    /// @return a future that completes when the sink has received the hints for all those events
     CompletableFuture<Void> drain();
 
-    /// Records that a scan has listed a directory. If the directory is not watched, [#state] reports that until it
-    /// is. Any thread.
+    /// Records that a scan has listed a directory. If the directory is not being watched, [#state] reports a
+    /// problem until the watch has been added.
     void listed(RelativePath directory);
 
-    /// Watches a directory at once that this node has just made. Any thread.
+    /// Immediately starts to watch a directory that this node has just created.
     ///
-    /// @return whether it is still empty: then every entry in it will have an event
+    /// @return whether the directory is still empty, which means that every future entry in it will cause an
+    ///     event
     boolean watchEmpty(RelativePath directory);
 
     @Override

@@ -2,27 +2,28 @@ package dev.lockstep.replication.watch;
 
 import dev.lockstep.base.model.RelativePath;
 
-/// A path at which the folder may have changed. The scan decides: hints can be superfluous or missing.
+/// A report that the folder may have changed. Hints can be redundant or get lost, so only a scan determines what
+/// has really changed.
 public sealed interface Hint {
-    /// One path.
+    /// A single path may have changed.
     record Dirty(RelativePath path, Cause cause) implements Hint {}
 
-    /// A path and everything below it.
+    /// A path and everything below it may have changed.
     record DirtySubtree(RelativePath path) implements Hint {}
 
-    /// An entry was renamed inside the folder.
+    /// A file or directory was renamed within the folder.
     record Moved(RelativePath from, RelativePath to) implements Hint {}
 
-    /// Events were lost although every directory was watched.
+    /// Events were lost although every directory was watched, for example because the kernel's queue overflowed.
     record EverythingDirty(String reason) implements Hint {}
 
-    /// Some directories were not watched for a while.
+    /// Some directories were not watched for a while, so their changes caused no events.
     record Unwatched() implements Hint {}
 
-    /// The folder was moved or removed.
+    /// The folder itself was renamed, deleted or unmounted.
     record RootGone(String reason) implements Hint {}
 
-    /// Whether the hint that directly follows this one makes it redundant.
+    /// Returns whether `next`, which directly follows this hint, makes this hint redundant.
     default boolean isReplacedBy(Hint next) {
         return this instanceof Dirty(RelativePath path, Cause cause)
                 && next instanceof Dirty(RelativePath nextPath, Cause nextCause)
@@ -31,9 +32,9 @@ public sealed interface Hint {
     }
 
     enum Cause {
-        /// Closed by a program that could write to it.
+        /// A program has closed the file after opening it for writing.
         CLOSED,
-        /// Written to, and still open.
+        /// A program has written to the file, and has not closed it yet.
         MODIFIED,
         CREATED,
         DELETED,
@@ -41,7 +42,8 @@ public sealed interface Hint {
         MOVED_IN,
         MOVED_OUT;
 
-        /// Whether an event of the cause `next` at the same path makes this one redundant.
+        /// Returns whether an event with the cause `next` at the same path makes an event with this cause
+        /// redundant.
         private boolean isFollowedBy(Cause next) {
             return this == next
                     || ((this == CREATED || this == MODIFIED) && (next == MODIFIED || next == CLOSED))

@@ -35,14 +35,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Watches a whole folder by inotify(7). One thread reads and decodes the events; it never hashes files or waits
-/// for the sink.
+/// Watches a whole folder with inotify(7). One thread reads and decodes the events. That thread never hashes
+/// files and never waits for the sink.
 ///
-/// An event about a directory contains only the changed name. When the event is read, that name may belong to
-/// another directory or to none. So the watcher always watches the directory that has the name now, with
-/// everything below it. It adds the watch before it lists the directory, so that no new entry is missed. The two
-/// events of a rename are paired by their cookie; if one stays alone for a few milliseconds, the entry was moved
-/// into or out of the folder. After a read error, the watcher starts again and has the whole folder compared.
+/// An event about a directory contains only its name. By the time the event is read, that name may belong to
+/// another directory or no longer exist. The watcher therefore always watches whichever directory currently has
+/// the name, with everything below it. It adds a watch before it lists a directory, so that it misses no new
+/// entry.
+///
+/// The two events of a rename are paired by their cookie. If the second event does not arrive within a few
+/// milliseconds, the entry was moved into or out of the folder. After a read error, the watcher restarts and
+/// requests a scan of the whole folder.
 public final class InotifyWatcher implements FolderWatch {
     static final String NO_WATCHES = "no inotify watches left: raise fs.inotify.max_user_watches (sysctl)";
 
@@ -60,22 +63,23 @@ public final class InotifyWatcher implements FolderWatch {
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Map<String, CompletableFuture<Void>> drains = new ConcurrentHashMap<>();
     private final AtomicLong drainCount = new AtomicLong();
-    private final Map<Integer, RelativePath> halves = new LinkedHashMap<>();
-    /// Directories that a scan has listed although they were not watched.
+    /// The old paths of renames whose second event has not arrived yet, by inotify cookie.
+    private final Map<Integer, RelativePath> unpairedRenames = new LinkedHashMap<>();
+    /// The directories that a scan has listed although they were not being watched.
     private final Set<RelativePath> unwatched = ConcurrentHashMap.newKeySet();
     private volatile @Nullable String degraded;
     private volatile int directories;
     private volatile Attached at;
-    /// Whether the reader has events that the sink lacks.
+    /// Whether the reader thread has read events that it has not yet passed to the sink.
     private volatile boolean hasEvents;
 
-    /// The file of the last event, if that moved it into the folder.
+    /// The path of the last event if that event moved a file into the folder; otherwise null.
     private @Nullable RelativePath movedIn;
 
-    private final Flood flood = new Flood();
-    /// The directories that were watched, with everything below them, while later events were still queued.
+    private final Flood bursts = new Flood();
+    /// The subtrees for which watches were added while the event of a rename may still have been queued.
     private final RecentPaths recent = new RecentPaths();
-    /// When the kernel's queue was last found empty.
+    /// The last time at which the kernel's event queue was found empty.
     private long emptyNanos = System.nanoTime();
     private long retryAtNanos;
     private long restartedNanos = System.nanoTime() - RETRY_NANOS;
@@ -83,9 +87,10 @@ public final class InotifyWatcher implements FolderWatch {
     /// An inotify instance and its watches.
     private record Attached(Inotify inotify, WatchTree tree, int barrierWatch, int stagedWatch) {}
 
-    /// @param barrier a private directory for [#drain], outside the folder
-    /// @param sink    called by the reader thread; must not block
-    /// @throws FolderException if the kernel has no inotify instance left, or no watch even for the root
+    /// @param barrier a private directory outside the folder, which [#drain] uses
+    /// @param sink receives the hints on the reader thread; must not block
+    /// @throws FolderException if the kernel has no inotify instance left, or cannot even watch the root
+    ///     directory
     public InotifyWatcher(NativeFolderRoot root, Path barrier, Echo echo, Consumer<Hint> sink) throws FolderException {
         this.echo = echo;
         this.root = root;
@@ -106,7 +111,8 @@ public final class InotifyWatcher implements FolderWatch {
         }
     }
 
-    /// Without this watch, placed and removed files are compared once.
+    /// Watches the staging directory for [Echo]. If that fails, files that this node places or removes are
+    /// scanned once, which is harmless.
     private static int watchStaged(Inotify inotify, Echo echo) {
         try {
             return inotify.watchRenames(echo.staged());
@@ -115,7 +121,8 @@ public final class InotifyWatcher implements FolderWatch {
         }
     }
 
-    /// Watches every existing directory, then starts reporting. Every change after the return is reported.
+    /// Adds a watch for every existing directory, and then starts reporting. Every change that is made after this
+    /// method returns is reported.
     @Override
     public void start() {
         watchBelow(RelativePath.ROOT);
@@ -129,7 +136,8 @@ public final class InotifyWatcher implements FolderWatch {
         return new WatchState(directories, isOnlyMissing ? "directories that are not watched: " + missing : degraded);
     }
 
-    /// The next [#drain] adds the watch, unless the events about a new directory have added it by then.
+    /// Remembers a directory that is not being watched. The next [#drain] adds its watch, unless the event for
+    /// the creation of the directory has added it by then.
     @Override
     public synchronized void listed(RelativePath directory) {
         if (!isClosed() && !isWatched(directory)) {
@@ -143,7 +151,8 @@ public final class InotifyWatcher implements FolderWatch {
             return false;
         }
         try (DirectoryHandle handle = root.openDirectory(directory)) {
-            // The reader gives the watch its path with the event of the new directory, which is ahead of those in it.
+            // The reader thread links this watch to its path when it handles the creation event of the directory.
+            // That event precedes all events inside the directory.
             int _ = at.inotify().addWatch(handle);
             return handle.list().isEmpty();
         } catch (FolderException refused) {
@@ -159,9 +168,10 @@ public final class InotifyWatcher implements FolderWatch {
         }
     }
 
-    /// Waits for the events that the kernel has queued before the call.
+    /// Flushes the events that the kernel has queued before this call. To do so, creates and deletes a file in
+    /// the barrier directory, and waits for the event of that deletion.
     ///
-    /// @return completes once the sink has received all of them
+    /// @return a future that completes when the sink has received the hints for all earlier events
     @Override
     public CompletableFuture<Void> drain() {
         if (isIdle()) {
@@ -171,7 +181,7 @@ public final class InotifyWatcher implements FolderWatch {
         CompletableFuture<Void> drained = new CompletableFuture<>();
         drains.put(name, drained);
         try {
-            // It may exist: an earlier run was killed between these two lines.
+            // The file may already exist if an earlier run was killed between these two statements.
             Path cookie = Files.write(barrier.resolve(name), new byte[0]);
             Files.delete(cookie);
         } catch (IOException failure) {
@@ -181,7 +191,8 @@ public final class InotifyWatcher implements FolderWatch {
         return drained;
     }
 
-    /// The kernel is asked first: an event that has left its queue by then has set the flag.
+    /// Returns whether no event is waiting. The kernel's queue has to be checked before `hasEvents`, because the
+    /// reader sets that flag before it takes an event out of the queue.
     private synchronized boolean isIdle() {
         return !isClosed() && unwatched.isEmpty() && at.inotify().isEmpty() && !hasEvents;
     }
@@ -197,18 +208,18 @@ public final class InotifyWatcher implements FolderWatch {
                 recent.forgetBefore(emptyNanos, System.nanoTime());
                 events.forEach(event -> take(event, hints));
                 if (events.isEmpty()) {
-                    crossedBorder(hints);
+                    flushUnpairedRenames(hints);
                 }
                 hints.forEach(sink);
-                hasEvents = !halves.isEmpty() || at.tree().isAnyAdrift();
+                hasEvents = !unpairedRenames.isEmpty() || at.tree().isAnyAdrift();
                 directories = at.tree().size();
                 retryIfDegraded();
                 noteIfEmpty();
-                pauseInFlood(events.size(), hints);
+                pauseDuringBurst(events.size(), hints);
             } catch (FolderException | RuntimeException failure) {
                 if (!isClosed()) {
                     log.atError().setCause(failure).log("watching the folder failed; restarting the watch");
-                    degrade("reading events failed: " + failure.getMessage());
+                    degrade("reading inotify events failed: " + failure.getMessage());
                     restart();
                 }
             }
@@ -217,25 +228,25 @@ public final class InotifyWatcher implements FolderWatch {
 
     private void noteIfEmpty() {
         long nowNanos = System.nanoTime();
-        if (recent.isAnySince(emptyNanos) && halves.isEmpty() && at.inotify().isEmpty()) {
+        if (recent.isAnySince(emptyNanos) && unpairedRenames.isEmpty() && at.inotify().isEmpty()) {
             emptyNanos = nowNanos;
         }
     }
 
-    private void pauseInFlood(int events, List<Hint> hints) {
-        long pauseNanos = flood.pauseNanos(events, hints, System.nanoTime());
+    private void pauseDuringBurst(int events, List<Hint> hints) {
+        long pauseNanos = bursts.pauseNanos(events, hints, System.nanoTime());
         if (pauseNanos > 0 && events < Inotify.EVENTS_IN_FULL_READ && drains.isEmpty()) {
             LockSupport.parkNanos(pauseNanos);
         }
-        flood.resumed(System.nanoTime());
+        bursts.resumed(System.nanoTime());
     }
 
     private boolean isClosed() {
         return closing.getCount() == 0;
     }
 
-    /// The first restart is immediate, repeated ones are delayed. Meanwhile, comparing the folder finds the
-    /// changes.
+    /// Replaces the inotify instance after an error, and requests a full scan. The first restart is immediate,
+    /// and repeated restarts happen at most once a minute. Periodic scans find the changes in the meantime.
     private void restart() {
         try {
             long sinceNanos = System.nanoTime() - restartedNanos;
@@ -244,18 +255,19 @@ public final class InotifyWatcher implements FolderWatch {
             }
             restartedNanos = System.nanoTime();
             attachAgain();
-            halves.clear();
+            unpairedRenames.clear();
             degraded = null;
             watchBelow(RelativePath.ROOT);
         } catch (FolderException refused) {
-            degrade("watching cannot begin anew: " + refused.getMessage());
+            degrade("cannot restart the inotify watch: " + refused.getMessage());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
         reportAll(new Hint.Unwatched());
     }
 
-    /// @param everything a hint that covers the changes of all pending [#drain] calls
+    /// Reports a hint for the whole folder, and completes all pending [#drain] calls, because that hint covers
+    /// their events.
     private void reportAll(Hint everything) {
         List<String> waiting = List.copyOf(drains.keySet());
         sink.accept(everything);
@@ -279,7 +291,7 @@ public final class InotifyWatcher implements FolderWatch {
     }
 
     private long waitNanos() {
-        if (!halves.isEmpty() || at.tree().isAnyAdrift()) {
+        if (!unpairedRenames.isEmpty() || at.tree().isAnyAdrift()) {
             return PAIRING_NANOS;
         }
         return degraded == null ? 0 : RETRY_NANOS;
@@ -310,7 +322,7 @@ public final class InotifyWatcher implements FolderWatch {
             if (event.is(Inotify.MOVED_FROM)) {
                 echo.left(new Name(event.name()), event.cookie());
             } else if (event.is(Inotify.MOVED_TO) && echo.isRemoval(new Name(event.name()))) {
-                halves.remove(event.cookie());
+                unpairedRenames.remove(event.cookie());
             }
         } else if (event.is(Inotify.IGNORED)) {
             at.tree().dropped(event.watch());
@@ -321,7 +333,8 @@ public final class InotifyWatcher implements FolderWatch {
             if (directory != null) {
                 named(event, directory.child(new Name(event.name())), hints);
             } else if (at.tree().isAnyAdrift()) {
-                // The event may be from a directory that is between the two events of its rename.
+                // The event may come from a directory that is being renamed and has no known path at present. The
+                // whole renamed tree then has to be scanned.
                 recent.add(new RecentPaths.Look(RelativePath.ROOT, true), System.nanoTime());
             }
         }
@@ -330,7 +343,7 @@ public final class InotifyWatcher implements FolderWatch {
     private void drained(Event event, List<Hint> hints) {
         CompletableFuture<Void> drain = drains.remove(event.name().toUtf8());
         if (drain != null) {
-            crossedBorder(hints);
+            flushUnpairedRenames(hints);
             watchListed(hints);
             hints.forEach(sink);
             hints.clear();
@@ -353,16 +366,16 @@ public final class InotifyWatcher implements FolderWatch {
         boolean isDirectory = event.is(Inotify.IS_DIRECTORY);
         boolean isJustMovedIn = path.equals(movedIn);
         movedIn = null;
-        boolean isPaired = event.is(Inotify.MOVED_TO) && halves.containsKey(event.cookie());
+        boolean isPaired = event.is(Inotify.MOVED_TO) && unpairedRenames.containsKey(event.cookie());
         if (isDirectory && !isPaired && event.is(Inotify.CREATE | Inotify.MOVED_TO)) {
             watchBelow(path);
         } else if (isDirectory && event.is(Inotify.MOVED_FROM)) {
             watchIfThere(path);
         }
         if (event.is(Inotify.MOVED_FROM)) {
-            halves.put(event.cookie(), path);
+            unpairedRenames.put(event.cookie(), path);
         } else if (isPaired) {
-            RelativePath from = Objects.requireNonNull(halves.remove(event.cookie()));
+            RelativePath from = Objects.requireNonNull(unpairedRenames.remove(event.cookie()));
             hints.add(new Hint.Moved(from, path));
             if (isDirectory) {
                 followRename(from, path, hints);
@@ -370,8 +383,9 @@ public final class InotifyWatcher implements FolderWatch {
         } else if (event.is(Inotify.CREATE | Inotify.MOVED_TO) && isDirectory) {
             hints.add(new Hint.DirtySubtree(path));
         } else if (event.is(Inotify.MOVED_TO)) {
-            // An exchange with a file outside reports the name as moved away first.
-            halves.values().remove(path);
+            // If a file is exchanged with a file outside the folder, the kernel first reports its name as moved
+            // away. Discard that event.
+            unpairedRenames.values().remove(path);
             movedIn = path;
             add(hints, path, Cause.MOVED_IN);
         } else if (event.is(Inotify.CREATE)) {
@@ -379,12 +393,13 @@ public final class InotifyWatcher implements FolderWatch {
         } else if (event.is(Inotify.DELETE)) {
             add(hints, path, Cause.DELETED);
         } else if (event.is(Inotify.CLOSE_WRITE)) {
-            // This node announces each file that it has placed. Without a write, the stamp decides.
+            // This node causes a close event after each file that it places. Such a close is not a write, so the
+            // scan may trust the stat data.
             add(hints, path, isJustMovedIn ? Cause.MOVED_IN : Cause.CLOSED);
         } else if (event.is(Inotify.MODIFY) && !isDirectory) {
             add(hints, path, Cause.MODIFIED);
         } else if (event.is(Inotify.MODIFY | Inotify.ATTRIB)) {
-            // The kernel reports a new mtime alone as a write, also that of a directory.
+            // The kernel reports a change of only the mtime as a write, even for a directory.
             add(hints, path, Cause.ATTRIBUTES);
         }
     }
@@ -398,17 +413,18 @@ public final class InotifyWatcher implements FolderWatch {
         hints.add(next);
     }
 
-    /// Handles renames whose other path is outside the folder.
-    private void crossedBorder(List<Hint> hints) {
+    /// Treats all unpaired renames as moves out of the folder.
+    private void flushUnpairedRenames(List<Hint> hints) {
         at.tree().removeAdrift().forEach(at.inotify()::removeWatch);
-        halves.values().forEach(from -> add(hints, from, Cause.MOVED_OUT));
-        halves.clear();
+        unpairedRenames.values().forEach(from -> add(hints, from, Cause.MOVED_OUT));
+        unpairedRenames.clear();
     }
 
     // --- watching ---
 
-    /// A renamed directory keeps its watches. Only the directories that the rename has overtaken are listed again, and
-    /// reported, because they may have been unwatched for a time.
+    /// Handles the rename of a directory, which keeps its watches. Only the subdirectories whose watches were
+    /// being added at the time of the rename are listed and reported again, because they may have been unwatched
+    /// for a while.
     private void followRename(RelativePath from, RelativePath to, List<Hint> hints) {
         List<RelativePath> overtaken = recent.afterRename(from, to)
                 .filter(_ -> degraded == null && reattach(to))
@@ -428,7 +444,8 @@ public final class InotifyWatcher implements FolderWatch {
         }
     }
 
-    /// A directory that has the name now has an event of its own, so a name that is gone need not be remembered.
+    /// Handles a name that a directory was moved away from. If the name no longer exists, it is not added to
+    /// `recent`, because any directory that takes the name later causes an event of its own.
     private void watchIfThere(RelativePath path) {
         try {
             if (root.stat(path) == null) {
@@ -436,7 +453,7 @@ public final class InotifyWatcher implements FolderWatch {
                 return;
             }
         } catch (FolderException unknown) {
-            // The attempt to watch it finds the cause.
+            // The following attempt to watch the path reports the error.
         }
         watchBelow(path);
     }
@@ -469,7 +486,7 @@ public final class InotifyWatcher implements FolderWatch {
     private void watchListed(List<Hint> hints) {
         for (RelativePath directory : List.copyOf(unwatched)) {
             if (!isWatched(directory)) {
-                log.atWarn().addKeyValue("directory", directory).log("a directory was not watched; watch added");
+                log.atWarn().addKeyValue("directory", directory).log("added a missing inotify watch");
                 watchBelow(directory);
                 hints.add(new Hint.DirtySubtree(directory));
             }
@@ -497,7 +514,7 @@ public final class InotifyWatcher implements FolderWatch {
         if (degraded == null) {
             log.atWarn()
                     .addKeyValue("reason", reason)
-                    .log("some directories are not watched; rescans find their changes");
+                    .log("some directories are not watched; only periodic rescans will find their changes");
         }
         degraded = reason;
         retryAtNanos = System.nanoTime() + RETRY_NANOS;

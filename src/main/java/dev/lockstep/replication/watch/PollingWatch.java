@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Receives no events and has the whole folder compared every few seconds.
+/// The fallback if inotify is not available. It receives no events, and requests a scan of the whole folder every
+/// 10 s.
 final class PollingWatch implements FolderWatch {
     static final Duration EVERY = Duration.ofSeconds(10);
 
@@ -14,7 +15,7 @@ final class PollingWatch implements FolderWatch {
     private final Periodic polling;
 
     PollingWatch(String reason, Consumer<Hint> sink, Consumer<Throwable> failed) {
-        String what = reason + " and start the node again; until then the folder is compared every " + EVERY.toSeconds()
+        String what = reason + " and restart the node; until then the folder is scanned every " + EVERY.toSeconds()
                 + " s";
         this.state = new WatchState(0, what);
         this.polling = Periodic.every("polling", EVERY, () -> sink.accept(new Hint.Unwatched()), failed);

@@ -8,20 +8,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/// The paths that were looked at while the event of a rename may still have been on its way. If a directory above one
-/// of them was renamed just before, the look has found nothing, and has to be repeated under the new name. Nothing else
-/// below a renamed directory needs a look, so the cost of a rename does not depend on its contents. For one thread.
-
+/// Remembers the paths that were recently scanned or listed, to detect races with the rename of a directory.
+///
+/// If a directory was renamed just before a path below it was accessed, the access (a [Look]) found nothing and
+/// has to be repeated under the new name. Nothing else below a renamed directory has to be scanned, so the cost
+/// of a rename does not depend on the size of the directory. Not thread-safe.
 public final class RecentPaths {
-    /// With more paths than this, the whole folder counts as recent.
+    /// The maximum number of remembered paths. If there are more, the whole folder counts as recently accessed.
     public static final int PATHS_MAX = 1024;
-    /// The kernel queues the event of a rename a moment after the new name has become visible.
+    /// The maximum delay between a rename becoming visible and the kernel queuing its event.
     private static final long QUEUING_NANOS = 250_000_000;
 
-    /// With the time of the last look, the oldest first.
+    /// The recent accesses with the time of their last occurrence, oldest first.
     private final SequencedMap<Look, Long> looks = new LinkedHashMap<>();
 
-    /// @param isDeep whether it was for everything below the path, and not only for its children
+    /// One access to a directory.
+    ///
+    /// @param isDeep whether the access covered everything below the path, or only its direct children
     public record Look(RelativePath path, boolean isDeep) {}
 
     public void add(Look look, long nowNanos) {
@@ -33,9 +36,9 @@ public final class RecentPaths {
         }
     }
 
-    /// Forgets the looks that no outstanding event can concern.
+    /// Forgets the accesses that can no longer have raced with a rename.
     ///
-    /// @param handledNanos all events that were queued before this time are handled
+    /// @param handledNanos all events that were queued before this time have been handled
     public void forgetBefore(long handledNanos, long nowNanos) {
         while (!looks.isEmpty()
                 && looks.firstEntry().getValue() - handledNanos < 0
@@ -44,12 +47,13 @@ public final class RecentPaths {
         }
     }
 
-    /// Whether a look was taken at this time or later.
+    /// Returns whether any access happened at or after the given time.
     public boolean isAnySince(long nanos) {
         return !looks.isEmpty() && looks.lastEntry().getValue() - nanos >= 0;
     }
 
-    /// The looks to repeat after a directory was renamed; empty if everything below it needs one.
+    /// Returns the accesses that have to be repeated under the new name of a renamed directory. Returns an empty
+    /// optional if everything below the directory has to be scanned.
     public Optional<List<Look>> afterRename(RelativePath from, RelativePath to) {
         List<Look> again = new ArrayList<>();
         for (Look look : looks.keySet()) {

@@ -10,10 +10,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Maps watches to the paths of their directories. The kernel returns the same watch number for the same
-/// directory, wherever it is moved. Thread-safe.
+/// Maps inotify watch descriptors to the paths of their directories. The kernel returns the same descriptor for
+/// the same directory, even after the directory was moved. Thread-safe.
 ///
-/// A directory that has left its path is adrift, with everything below it, until it is found at another path.
+/// A directory that was moved away from its path is *adrift*: neither it nor its subdirectories have a known path
+/// until the directory is found at its new path.
 final class WatchTree {
     private static final class Watched {
         private final int watch;
@@ -29,7 +30,7 @@ final class WatchTree {
     private final Map<Integer, Watched> byWatch = new HashMap<>();
     private final Set<Watched> adrift = new LinkedHashSet<>();
     private final Watched root;
-    /// Events come a directory at a time.
+    /// Caches the last result of [#path], because consecutive events usually come from the same directory.
     private int lastWatch;
 
     private @Nullable RelativePath lastPath;
@@ -47,7 +48,8 @@ final class WatchTree {
         return byWatch.size();
     }
 
-    /// @return null if the directory is not watched, or is adrift
+    /// Returns the path of a watched directory, or null if the watch is unknown or the path of the directory is
+    /// unknown.
     @Nullable
     synchronized RelativePath path(int watch) {
         if (watch == lastWatch && lastPath != null) {
@@ -64,7 +66,8 @@ final class WatchTree {
         return lastPath;
     }
 
-    /// Records that the directory at `path` has this watch. Its subdirectories must be recorded next.
+    /// Records that the directory at `path` has this watch descriptor. The caller must record its subdirectories
+    /// next.
     synchronized void put(RelativePath path, int watch) {
         Watched node = byWatch.computeIfAbsent(watch, Watched::new);
         List.copyOf(node.children.values()).forEach(this::leave);
@@ -73,9 +76,9 @@ final class WatchTree {
         }
     }
 
-    /// Records that a watched directory is at `path` now, with everything below it.
+    /// Records that a watched directory was moved to `path`, with everything below it.
     ///
-    /// @return false if the watch is unknown, or if the tree has no place for it
+    /// @return false if the watch is unknown, or if the parent of `path` is not in the tree
     synchronized boolean move(int watch, RelativePath path) {
         Watched node = byWatch.get(watch);
         return node != null && watch != root.watch && attach(node, path);
@@ -94,7 +97,7 @@ final class WatchTree {
         return parent != null;
     }
 
-    /// Records that there is no directory at `path`.
+    /// Records that there is no longer a directory at `path`.
     synchronized void leave(RelativePath path) {
         Watched node = find(path);
         if (node != null) {
@@ -136,9 +139,9 @@ final class WatchTree {
         return !adrift.isEmpty();
     }
 
-    /// Removes all directories that are adrift.
+    /// Removes all directories that were moved away and have not been found at a new path.
     ///
-    /// @return the watches of these directories and of all below them
+    /// @return the watch descriptors of those directories and of all their subdirectories
     synchronized List<Integer> removeAdrift() {
         List<Integer> watches = new ArrayList<>();
         adrift.forEach(node -> collect(node, watches));

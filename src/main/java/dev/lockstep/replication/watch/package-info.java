@@ -1,5 +1,5 @@
-/// Receives events of the operating system and reports where a folder may have changed. In: nothing. Out:
-/// [dev.lockstep.replication.watch.Hint]s. Reads no file contents.
+/// Watches a folder, and reports the paths that may have changed. In: inotify events. Out: [Hint] values. This
+/// package never reads the content of a file.
 ///
 /// May use `folder`, `folder.metadata` and `linux`.
 @NullMarked

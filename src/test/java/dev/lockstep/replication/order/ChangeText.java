@@ -10,17 +10,20 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Writes pending changes as text: `kind path`, followed by any of these words.
+/// Parses pending changes from a text notation. Each change is written as `kind path`, followed by any of these
+/// words:
 ///
-/// - `>target` and `<oldTarget` of a symlink
-/// - `@first..last` or `@position`; without it, the position is the number of the change in its list
-/// - `!OBSTACLE`, `slow`, `beside` (a bulk copy), `unlisted`, `from:node`
+/// - `>target` and `<oldTarget` give the targets of a symlink.
+/// - `@first..last` or `@position` gives the position. The default is the number of the change in its list.
+/// - `!OBSTACLE` gives the change an obstacle of its own.
+/// - `slow` marks a slow file, and `beside` marks a file that was saved during a bulk copy in other directories.
+/// - `unlisted` means that earlier files may be unknown, and `from:node` names the server that made the change.
 ///
-/// Every directory named `repo` is ordered.
+/// Every directory named `repo` is an ordered directory.
 final class ChangeText {
     private ChangeText() {}
 
-    /// @param text changes, separated by semicolons; all began to wait at the time 0
+    /// @param text the changes, separated by semicolons. All of them start to wait at time 0.
     static List<PendingChange<String>> parse(String text) {
         List<PendingChange<String>> changes = new ArrayList<>();
         for (String one : text.split(";", -1)) {

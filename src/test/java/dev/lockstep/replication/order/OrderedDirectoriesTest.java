@@ -12,7 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class OrderedDirectoriesTest {
-    /// @param paths of files, and with a final slash of empty directories
+    /// A tree that is defined by a list of paths.
+    ///
+    /// @param paths the paths of files and empty directories; the path of a directory ends with a slash
     private record PathList(List<String> paths) implements OrderedDirectories.Names<String> {
         @Override
         public String root() {
@@ -29,7 +31,7 @@ final class OrderedDirectoriesTest {
         }
     }
 
-    /// The first path is the one that is asked about.
+    /// The test looks up the ordered directory above the first path of each row.
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         # paths                                             | .lockstepordered | ordered directory
@@ -58,7 +60,7 @@ final class OrderedDirectoriesTest {
         a/live/f                                            | BOM#x CR,live/CR | a/live
         a/f                                                 | BOM/CR           | /
         """)
-    void directoryIsOrderedByItsLayoutOrByTheList(String paths, @Nullable String list, String expected) {
+    void directoryIsOrderedIfItIsARepositoryOrIsListed(String paths, @Nullable String list, String expected) {
         String text =
                 list == null ? "" : list.replace(",", "\n").replace("CR", "\r").replace("BOM", "\uFEFF") + "\n";
         OrderedDirectories.Listed listed = OrderedDirectories.Listed.parse(Bytes.utf8(text));

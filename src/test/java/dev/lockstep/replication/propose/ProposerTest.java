@@ -59,7 +59,7 @@ final class ProposerTest {
     }
 
     @Test
-    void outcomeOfAnotherProposalWithTheSameIdEndsTheSession() {
+    void sessionIsLostIfAnotherProposalWithTheSameIdIsCommitted() {
         Receipt own = propose(Bytes.utf8("after the revert"));
 
         Proposer.Consequence effect = proposer.answered(Receipt.of(own.operation(), Bytes.utf8("before the revert")));
@@ -69,7 +69,7 @@ final class ProposerTest {
     }
 
     @Test
-    void sessionNumberThatAnEarlierRunHasUsedIsNotTaken() {
+    void sessionNumberOfAnEarlierRunIsNotReused() {
         assertThat(proposer.outdated(propose(Bytes.utf8("a change")).operation()))
                 .isEqualTo(Proposer.Consequence.SESSION_LOST);
         proposer.openSession(() -> 6);
@@ -83,7 +83,7 @@ final class ProposerTest {
     }
 
     @Test
-    void commitThatIsStillOnItsWayHereIsNotProposedAgain() {
+    void committedProposalIsNotResentBeforeThisNodeReachesItsLogIndex() {
         propose(Bytes.utf8("a change"));
         sent.getFirst().complete(7L);
 
@@ -94,12 +94,12 @@ final class ProposerTest {
 
         proposer.step(4 * MINUTE_NANOS, 7);
         proposer.step(5 * MINUTE_NANOS, 7);
-        assertThat(sent).as("passed without an outcome").hasSize(2);
+        assertThat(sent).as("resent after its log index gave no outcome").hasSize(2);
     }
 
     @ParameterizedTest
     @CsvSource({"0,4,4", "100000,5,10"})
-    void answeredProposalsLeaveRoomOnAFarLine(int window, int atOnce, int proposals) {
+    void acknowledgedProposalsFreeTheWindowOfAHighLatencyLink(int window, int atOnce, int proposals) {
         windowBytes = window;
         fill();
         assertThat(sent).hasSize(atOnce);

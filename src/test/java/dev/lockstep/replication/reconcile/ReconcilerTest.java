@@ -42,8 +42,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Proposals for the changes of one user. A tree is written as a list of paths, each with the number of its file.
-/// A directory ends with a slash, and an edited file has a new letter after its number.
+/// Tests which changes are proposed when a single user modifies the folder.
+///
+/// A tree is written as a list of `path=inode` pairs. The path of a directory ends with a slash. A letter after
+/// the inode number means that the content of the file was edited.
 final class ReconcilerTest {
     private static final NodeId SELF = new NodeId("node1");
     private static final int PLANS_MAX = 100;
@@ -62,20 +64,20 @@ final class ReconcilerTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                // Saved by a rename: other nodes must not see the name free.
+                // A file is saved by renaming another file over it. Other nodes must never find its name missing.
                 "a=1       | a=2             | edit a",
                 "a=1 n=2   | a=2             | delete n, edit a",
                 "a=1 n=2   | a=2 a~=1        | move a>a~ n>a",
                 "a=1 n=2 m=3 | a=2 b=3       | delete n, move m>b, edit a",
                 "a=1 t/=9 t/a=2 | a=2        | delete t/a, delete t, edit a",
-                // Renamed.
+                // Files are renamed.
                 "a=1       | b=1             | move a>b",
                 "a=1       | b=1x            | move a>b, edit b",
                 "a=1 b=2   | a=2 b=1         | move b>a a>b",
                 "a=1 b=2 c=3 | b=1 c=2       | delete c, move b>c a>b",
                 "a=1 b=2 c=3 | a=4 b=1 c=2   | delete c, move b>c a>b, create a",
                 "a=1 b=2 c=3 | a=3 b=1 c=2   | move c>a b>c a>b",
-                // Directories.
+                // Directories are renamed, created or replaced.
                 "a/=1 a/f=2 | b/=1 b/f=2     | move a>b",
                 "a/=1 b/=2 | b/=2 b/a/=1     | move a>b/a",
                 "a/=1 a/b/=2 | b/=2 b/a/=1   | move a>b/a a/b>b",
@@ -84,16 +86,16 @@ final class ReconcilerTest {
                 "a/=1 a/f=2 | a=2            | move a/f>a, delete a, move a/f>a",
                 "a/=1 a/f=2 b/=3 b/f=4 | a/=3 a/f=4 | move a>b b>a, delete b/f, delete b",
             })
-    void changesOfOneWriterAreProposedAs(String before, String after, String changes) {
+    void localChangesProduceTheExpectedProposals(String before, String after, String changes) {
         show(parsed(before));
         proposed.clear();
         show(parsed(after));
         assertThat(String.join(", ", proposed)).isEqualTo(changes);
     }
 
-    /// At this depth one proposal does not hold all.
+    /// At this directory depth, the 840 moves do not fit into one proposal.
     @Test
-    void aSeriesIsRenumberedUpAndDown() {
+    void longChainOfRenamesIsSplitWithoutConflictCopies() {
         show(series(840, 0));
         proposed.clear();
         show(series(840, 1));
@@ -102,7 +104,7 @@ final class ReconcilerTest {
     }
 
     @Test
-    void aRingThatNoChangeHoldsIsBrokenByOneThatMovesTwice() {
+    void renameCycleTooLongForOneChangeMovesOneFileTwice() {
         show(series(600, 0));
         proposed.clear();
         Map<String, String> turned = series(600, 1);
@@ -132,7 +134,7 @@ final class ReconcilerTest {
 
     // --- the folder ---
 
-    /// Sets the content of the folder, and commits every proposal for it.
+    /// Makes the observed folder contain the given tree, and commits all resulting proposals.
     private void show(Map<String, String> now) {
         Map<String, Inode> directories = new HashMap<>(Map.of("", Inode.ROOT));
         List<Inode> there = new ArrayList<>();
@@ -180,7 +182,7 @@ final class ReconcilerTest {
 
     // --- the node ---
 
-    /// @return whether the plan had steps
+    /// Computes and runs one plan, and returns whether the plan had any steps.
     private boolean plan() {
         DirtySet part = new DirtySet(new TreeSet<>(dirty.entries()), new TreeSet<>(dirty.files()));
         Reconciler.Folder folder = new Reconciler.Folder(
@@ -197,7 +199,7 @@ final class ReconcilerTest {
                 case Step.Rebase(IndexRecord record, Inode instead) -> rebase(record, instead);
                 case Step.Forget(Inode inode) -> observation.removeRecord(inode);
                 case Step.Propose(List<Step.ProposedChange> proposals) -> propose(proposals);
-                default -> throw new AssertionError("one writer's own folder is changed: " + step);
+                default -> throw new AssertionError("the plan must not change the only writer's folder: " + step);
             }
         }
         return !plan.steps().isEmpty();

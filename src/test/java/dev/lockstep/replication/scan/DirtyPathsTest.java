@@ -15,29 +15,30 @@ final class DirtyPathsTest {
     private final DirtyPaths dirty = new DirtyPaths();
 
     @Test
-    void olderHintOfADuePathIsNotForgotten() {
+    void duePathKeepsTheSequenceNumberOfAnOlderHint() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.now(PATH, OLD, 0, Use.CLOSED);
         assertOldest();
     }
 
     @Test
-    void olderHintWithALaterTimeIsNotForgotten() {
+    void duePathKeepsTheSequenceNumberOfAnOlderDelayedHint() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.later(PATH, OLD, 0, 100, Use.NONE);
         assertOldest();
     }
 
     @Test
-    void olderHintThatHasToSettleIsNotForgotten() {
+    void duePathKeepsTheSequenceNumberOfAnOlderDebouncedHint() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.whenSettled(PATH, OLD, 0, Use.CLOSED);
         assertOldest();
     }
 
-    /// A barrier waits for the older hint. Its read took so long that later writes were set aside as an upload.
+    /// A barrier is waiting for the older hint. While the file was being read for that hint, later writes made it
+    /// look like an unfinished upload, which normally waits much longer.
     @Test
-    void olderHintOfAFailedReadDoesNotWaitForTheEndOfAnUpload() {
+    void failedReadIsRetriedWithoutWaitingForTheEndOfAnUpload() {
         dirty.whenFinished(new DirtyPaths.DirtyPath(PATH, NEW, 0, 0, Use.OPEN), 0);
 
         dirty.whenSettled(PATH, OLD, 0, Use.NONE);
@@ -47,7 +48,7 @@ final class DirtyPathsTest {
                 .containsExactly(new DirtyPaths.DirtyPath(PATH, OLD, 0, DirtyPaths.SETTLE_NANOS, Use.OPEN));
     }
 
-    /// The path keeps its time, and is taken once.
+    /// Asserts that the path is still due, has the older sequence number, and is returned only once.
     private void assertOldest() {
         assertThat(dirty.oldestSequence(Subtree.WHOLE)).isEqualTo(OLD);
         assertThat(dirty.untilDue(0)).isZero();

@@ -14,7 +14,7 @@ final class FloodTest {
     }
 
     @Test
-    void fileThatIsSavedBesideAFloodIsNotDropped() {
+    void hintForAFileSavedOutsideABulkCopyIsNotDropped() {
         for (int file = 0; file < 3 * Hints.KEPT_MAX; file++) {
             hints.add(closed("copy/" + file));
             if (file == 2 * Hints.KEPT_MAX) {
@@ -28,7 +28,7 @@ final class FloodTest {
     }
 
     @Test
-    void everyDroppedHintIsFollowedByAScanAndTheQueueIsBounded() {
+    void fullHintQueueStaysBoundedAndRequestsAFullScan() {
         for (int file = 0; file < 5 * Hints.KEPT_MAX; file++) {
             hints.add(closed(file % 2 + "/" + file));
         }

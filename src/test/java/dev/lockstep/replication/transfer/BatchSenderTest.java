@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How contents of medium size reach a majority.
+/// Tests how contents of medium size are stored on a majority of the voters.
 @Timeout(60)
 final class BatchSenderTest {
     private static final String STAGE = "content.stage";
@@ -55,7 +55,7 @@ final class BatchSenderTest {
     private final Set<NodeId> older = new HashSet<>();
     private final Set<NodeId> silent = new HashSet<>();
     private final Set<NodeId> dead = new HashSet<>();
-    /// No pause ends, so that a busy machine makes no peer slow.
+    /// By default, delayed tasks never run, so that no peer counts as slow just because the test machine is busy.
     private Executor afterPause = _ -> {};
 
     private void start(int count) throws IOException {
@@ -84,7 +84,7 @@ final class BatchSenderTest {
     private CompletableFuture<Bytes> call(NodeId peer, String method, Bytes request) {
         calls.add(method);
         if (dead.contains(peer)) {
-            return CompletableFuture.failedFuture(new IOException("nobody is there"));
+            return CompletableFuture.failedFuture(new IOException("the peer is down"));
         }
         if (silent.contains(peer)) {
             return new CompletableFuture<>();
@@ -105,7 +105,7 @@ final class BatchSenderTest {
 
     private Stream open(NodeId peer) throws IOException {
         assertThat(older).doesNotContain(peer);
-        Stream stream = Side.connect(line -> transfer(peer).serve(line));
+        Stream stream = Side.connect(connection -> transfer(peer).serve(connection));
         return new Stream() {
             @Override
             public void read(ByteBuffer target) throws IOException {
@@ -167,7 +167,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void manyContentsTravelWithoutACallForEach() throws IOException {
+    void manyContentsAreSentInBatchesWithoutIndividualCalls() throws IOException {
         start(3);
         List<Content.File> contents = save(300);
         spread(contents);
@@ -178,7 +178,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void majorityOfFiveIsEnough() throws IOException {
+    void contentBecomesDurableWhileTwoOfFiveNodesAreDown() throws IOException {
         start(5);
         dead.add(node(2));
         dead.add(node(4));
@@ -190,19 +190,19 @@ final class BatchSenderTest {
     }
 
     @Test
-    void contentThatTooFewCanTakeIsRefused() throws IOException {
+    void makeDurableFailsIfNoMajorityIsReachable() throws IOException {
         afterPause = Runnable::run;
         start(3);
         dead.add(node(2));
         dead.add(node(3));
         Content.File content = save(1).getFirst();
-        // The private copy is left out if both peers have failed before it begins.
+        // The count can be 0, because this node makes no private copy if both peers have already failed.
         assertThatThrownBy(() -> spread(List.of(content))).hasMessageMatching(".* on [01] of 3 nodes only");
     }
 
-    /// It takes streams, but would take a batch for the digest of a content.
+    /// The older version supports streams, but would mistake the header of a batch for the digest of a content.
     @Test
-    void olderBuildIsCalledInstead() throws IOException {
+    void peerWithoutBatchSupportReceivesContentsByCalls() throws IOException {
         start(3);
         older.add(node(2));
         older.add(node(3));
@@ -215,7 +215,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void copyOfAContentThatThePeerHasDoesNotTravel() throws IOException {
+    void contentThatThePeerAlreadyHasIsNotTransferred() throws IOException {
         start(3);
         byte[] known = bytes(BYTES);
         String name = Digest.of(Bytes.wrap(known)).toString();
@@ -228,9 +228,9 @@ final class BatchSenderTest {
         assertThat(streamedBytes.get()).isLessThan(BYTES / 10);
     }
 
-    /// Calls fetch only the parts that changed.
+    /// Calls are better than a batch here, because they fetch only the chunks that have changed.
     @Test
-    void newRevisionOfALargerFileIsLeftToCalls() throws IOException {
+    void newRevisionOfALargeFileIsTransferredByCallsInsteadOfABatch() throws IOException {
         start(3);
         byte[] before = bytes(5 << 20);
         Files.write(home.resolve("node2/folder/f"), before);
@@ -242,7 +242,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void peerThatCannotStoreIsReplacedByACopyHere() throws IOException {
+    void senderMakesAPrivateCopyIfAPeerCannotStoreTheContent() throws IOException {
         start(3);
         Files.delete(home.resolve("node3/state/staged"));
         List<Content.File> contents = save(5);
@@ -254,7 +254,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void contentThatChangedMeanwhileIsNotDurable() throws IOException {
+    void makeDurableFailsIfTheFileChangedBeforeItWasSent() throws IOException {
         afterPause = Runnable::run;
         start(3);
         List<Content.File> contents = save(3);
@@ -265,7 +265,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void silentPeerHoldsNothingUp() throws Exception {
+    void batchToAnUnresponsivePeerTimesOutAndLaterBatchesFailFast() throws Exception {
         start(3);
         Content.File content = save(1).getFirst();
         CompletableFuture<Void> released = new CompletableFuture<>();
@@ -280,9 +280,9 @@ final class BatchSenderTest {
         }
     }
 
-    /// Until the other transfer has synced the directory, the content is not here.
+    /// The receiver must not report the content as durable until the other transfer has synced it to disk.
     @Test
-    void contentThatAnotherNodeIsSendingIsLeftToACall() throws Exception {
+    void receiverRefusesAContentThatAnotherTransferIsReceiving() throws Exception {
         start(2);
         Content.File content = save(1).getFirst();
         Map<Digest, CompletableFuture<Void>> underWay =

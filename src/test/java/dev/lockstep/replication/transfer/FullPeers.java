@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Peers that have no room for any content. They say so when the test calls [#answer].
+/// Fake peers that have no free space for any content. They report that when the test calls [#answer].
 public final class FullPeers implements PeerContents {
     private CompletableFuture<Void> asked = new CompletableFuture<>();
 
@@ -27,11 +27,11 @@ public final class FullPeers implements PeerContents {
 
     @Override
     public CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path) {
-        throw new AssertionError("nothing is fetched");
+        throw new AssertionError("this test must not fetch any content");
     }
 
     @Override
     public CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents) {
-        throw new AssertionError("nothing is fetched");
+        throw new AssertionError("this test must not fetch any content");
     }
 }

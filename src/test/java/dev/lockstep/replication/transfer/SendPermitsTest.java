@@ -43,7 +43,7 @@ final class SendPermitsTest {
     }
 
     @Test
-    void nextReaderIsSentToTheOneThatHasTheContentWhileTheServerIsBusy() throws InterruptedException {
+    void secondReaderFetchesFromTheFirstReaderWhileTheServerIsBusy() throws InterruptedException {
         holders.put(SERVER, node());
         assertThat(node().await(FILM, List.of(OFF, READER, SERVER))).contains(SERVER);
         holders.put(READER, node());
@@ -52,7 +52,7 @@ final class SendPermitsTest {
     }
 
     @Test
-    void turnLastsWhileTheContentIsSentAndEndsIfItIsNotUsed() {
+    void permitLastsDuringTheTransferAndExpiresIfUnused() {
         SendPermits server = node();
         Bytes yes = server.grant(FILM);
         assertThat(server.grant(FILM)).isNotEqualTo(yes);
@@ -67,7 +67,7 @@ final class SendPermitsTest {
     }
 
     @Test
-    void nobodyWaitsForAContentThatNoPeerHas() throws InterruptedException {
+    void readerDoesNotWaitForAPermitIfNoPeerHasTheContent() throws InterruptedException {
         assertThat(node().await(FILM, List.of(OFF, SERVER))).isEmpty();
     }
 }

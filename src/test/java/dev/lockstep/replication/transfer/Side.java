@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 
-/// A node with its folder.
+/// One end of a transfer in a test: a content store with its folder and state directory.
 final class Side implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -42,7 +42,8 @@ final class Side implements AutoCloseable {
         store = new ContentStore(state, folder, new FolderIndex(index));
     }
 
-    /// Writes a file whose content is to be sent to the others.
+    /// Writes a file into the folder, and registers its content as proposed, so that it can be sent to other
+    /// nodes.
     Content.File save(String name, byte[] bytes) throws IOException {
         Files.write(home.resolve("folder").resolve(name), bytes);
         RelativePath path = RelativePath.of(name);
@@ -55,20 +56,22 @@ final class Side implements AutoCloseable {
         void serve(Stream stream) throws IOException;
     }
 
-    /// @param service gets the other end of the connection, in a thread of its own
+    /// Opens a loopback connection, and returns the client end.
+    ///
+    /// @param service serves the other end of the connection in its own thread
     static Stream connect(Service service) throws IOException {
         try (ServerSocketChannel server =
                 ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
-            PlainStream line = new PlainStream(SocketChannel.open(server.getLocalAddress()), PATIENCE);
+            PlainStream client = new PlainStream(SocketChannel.open(server.getLocalAddress()), PATIENCE);
             PlainStream other = new PlainStream(server.accept(), PATIENCE);
             Thread.ofVirtual().start(() -> {
                 try (other) {
                     service.serve(other);
                 } catch (IOException ended) {
-                    // The other side has all, or the stream is to break.
+                    // The client has closed the connection, or the test has broken it on purpose.
                 }
             });
-            return line;
+            return client;
         }
     }
 

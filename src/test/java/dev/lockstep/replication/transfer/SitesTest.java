@@ -32,7 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Transfers between nodes in several sites. The first letter of a node's name is its site.
+/// Tests transfers between nodes at several sites. Nodes whose names start with the same letter are at the same
+/// site.
 final class SitesTest {
     private static final int BYTES = 2_000_000;
     private static final Executor CALLS = work -> Thread.ofVirtual().start(work);
@@ -106,7 +107,7 @@ final class SitesTest {
         return content;
     }
 
-    private void fetchAtOnce(Content.File content, String... names) throws IOException {
+    private void fetchConcurrently(Content.File content, String... names) throws IOException {
         List<CompletableFuture<Void>> fetches = Stream.of(names)
                 .map(node -> transfer(node).fetch(content, Optional.empty()))
                 .toList();
@@ -121,16 +122,16 @@ final class SitesTest {
     }
 
     @Test
-    void fileOfABranchEntersAnOfficeWithTwoServersOnce() throws IOException {
+    void contentCrossesTheWanOnceToReachTwoServersAtOneSite() throws IOException {
         start("branch", "office1", "office2");
 
-        fetchAtOnce(saveAndSpread("branch"), "office1", "office2");
+        fetchConcurrently(saveAndSpread("branch"), "office1", "office2");
 
         assertCrossedOnce();
     }
 
     @Test
-    void twoServersThatTheMajorityNeedsShareOneCopy() throws IOException {
+    void contentCrossesTheWanOnceIfTheQuorumNeedsTwoRemoteServers() throws IOException {
         start("branch", "office1", "office2", "office3", "office4");
 
         Content.File _ = saveAndSpread("branch");
@@ -139,18 +140,18 @@ final class SitesTest {
     }
 
     @Test
-    void officeCommitsAloneAndItsFileEntersABranchWithTwoServersOnce() throws IOException {
+    void localMajorityNeedsNoWanAndTheRemoteSiteFetchesOnlyOnce() throws IOException {
         start("branch1", "branch2", "office1", "office2", "office3");
 
         Content.File content = saveAndSpread("office1");
         assertThat(farBytes).hasValue(0);
-        fetchAtOnce(content, "branch2", "branch1");
+        fetchConcurrently(content, "branch2", "branch1");
 
         assertCrossedOnce();
     }
 
     @Test
-    void silentServerHoldsUpNoCommit() throws IOException {
+    void unresponsiveServerDoesNotBlockTheWriteQuorum() throws IOException {
         start("office1", "office2", "office3");
         silent.add("office3");
 
@@ -161,18 +162,18 @@ final class SitesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"office3", "branch"})
-    void secondHolderIsAskedWhenTheFirstIsSilent(String returning) throws IOException {
+    void contentIsFetchedFromASecondHolderIfTheFirstDoesNotRespond(String returning) throws IOException {
         start("office1", "office2", returning);
         silent.add(returning);
         Content.File content = saveAndSpread("office1");
         silent.clear();
         silent.add("office1");
 
-        fetchAtOnce(content, returning);
+        fetchConcurrently(content, returning);
     }
 
     @Test
-    void smallContentOvertakesALargeOneInTheQueue() {
+    void smallContentOvertakesALargeContentInTheFetchQueue() {
         PeerLines lines = new PeerLines(() -> 0);
         CongestionWindow window = lines.to(new NodeId("far")).contents();
         FetchQueue queue = new FetchQueue(window, lines.receiving());

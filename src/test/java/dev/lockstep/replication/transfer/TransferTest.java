@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How much of a large file travels to a node that has an older revision of it.
+/// Tests how many bytes of a large file are transferred to a node that has an older revision of the file.
 final class TransferTest {
     private static final NodeId HERE = new NodeId("here");
     private static final NodeId THERE = new NodeId("there");
@@ -60,14 +60,14 @@ final class TransferTest {
     }
 
     @Test
-    void onlyWhatChangedTravels() throws IOException {
+    void onlyChangedChunksAreTransferred() throws IOException {
         byte[] changed = before.clone();
         changed[BYTES / 2] ^= 1;
         assertThat(fetch(changed)).isLessThan(2 * Chunk.LENGTH_MAX);
     }
 
     @Test
-    void copyOfTheOldRevisionGetsZerosAndANewEnd() throws IOException {
+    void deltaTransferHandlesZeroedRangesAndTruncation() throws IOException {
         byte[] changed = Arrays.copyOf(before, BYTES - 100_000);
         Arrays.fill(changed, BYTES / 2, BYTES / 2 + 300_000, (byte) 0);
 
@@ -79,32 +79,32 @@ final class TransferTest {
     }
 
     @Test
-    void whatHasMovedInTheFileDoesNotTravel() throws IOException {
+    void chunksThatMovedWithinTheFileAreNotTransferred() throws IOException {
         byte[] longer = Arrays.copyOf(before, BYTES + 100);
         System.arraycopy(before, 0, longer, 100, BYTES);
         assertThat(fetch(longer)).isLessThan(4 * Chunk.LENGTH_MAX);
     }
 
     @Test
-    void fileWithNothingInCommonTravelsWhole() throws IOException {
+    void completelyDifferentFileIsTransferredInFull() throws IOException {
         byte[] other = random(BYTES + 5);
         assertThat(fetch(other)).isGreaterThan(BYTES);
     }
 
     @Test
-    void brokenTransferGoesOnWhereItWas() throws IOException {
+    void interruptedTransferResumesWhereItStopped() throws IOException {
         byte[] other = random(BYTES + 5);
         breaksAfter = BYTES / 2;
-        assertThatThrownBy(() -> fetch(other)).hasMessageContaining("the line is dead");
+        assertThatThrownBy(() -> fetch(other)).hasMessageContaining("the link is down");
         long before = travelled.get();
         breaksAfter = Long.MAX_VALUE;
         assertThat(fetch(other) - before).isBetween((long) BYTES / 3, BYTES * 2L / 3);
         assertThat(home.resolve("here/state/staged")).isDirectoryNotContaining("glob:**.begun");
     }
 
-    /// A kill leaves the part, and a power loss other bytes in it.
+    /// A kill leaves a partial download behind, and after a power loss that file can contain wrong bytes.
     @Test
-    void damagedBeginningIsNotTrusted() throws IOException {
+    void corruptPartialDownloadIsDiscarded() throws IOException {
         byte[] other = random(BYTES + 5);
         Path part = home.resolve("here/state/staged/" + Digest.of(Bytes.wrap(other)) + ".part-1");
         Files.write(part, new byte[BYTES / 2]);
@@ -114,30 +114,30 @@ final class TransferTest {
     }
 
     @Test
-    void largeFileTravelsOverAStream() throws IOException {
+    void largeFileIsTransferredOverAStream() throws IOException {
         streamBytesMax = Long.MAX_VALUE;
         assertThat(fetch(random(BYTES + 5))).isLessThan(Chunk.LENGTH_MAX);
         assertThat(fallbacks).isZero();
     }
 
     @Test
-    void callsGoOnWhereAStreamBreaksOff() throws IOException {
+    void transferContinuesByCallsAfterTheStreamBreaks() throws IOException {
         streamBytesMax = BYTES / 2;
         assertThat(fetch(random(BYTES + 5))).isBetween((long) BYTES / 3, BYTES * 2L / 3);
         assertThat(fallbacks).isOne();
     }
 
     @Test
-    void onlyWhatChangedTravelsOverAStream() throws IOException {
+    void onlyChangedChunksAreTransferredOverAStream() throws IOException {
         streamBytesMax = 2 * Chunk.LENGTH_MAX;
         byte[] changed = before.clone();
         changed[BYTES / 2] ^= 1;
         assertThat(fetch(changed)).isLessThan(Chunk.LENGTH_MAX);
     }
 
-    /// A node of an older build answers no question about streams.
+    /// A node with an older version rejects the call that asks whether it supports streams.
     @Test
-    void olderNodeIsAskedByCalls() throws IOException {
+    void contentIsFetchedByCallsFromAPeerWithoutStreamSupport() throws IOException {
         streamBytesMax = Long.MAX_VALUE;
         unknown = "content.streams";
         assertThat(fetch(random(BYTES + 5))).isGreaterThan(BYTES);
@@ -150,47 +150,47 @@ final class TransferTest {
     }
 
     private static Stream noStream() throws IOException {
-        throw new IOException("the firewall lets nothing through");
+        throw new IOException("a firewall blocks the stream");
     }
 
-    /// A connection of this machine that breaks after [#streamBytesMax].
+    /// Opens a loopback connection that breaks after [#streamBytesMax] bytes.
     private Stream stream(Transfer source) throws IOException {
         if (streamBytesMax == 0) {
             return noStream();
         }
-        return Side.connect(line -> source.serve(new Breaking(line, streamBytesMax)));
+        return Side.connect(connection -> source.serve(new Breaking(connection, streamBytesMax)));
     }
 
     private static final class Breaking implements Stream {
-        private final Stream line;
+        private final Stream connection;
         private long left;
 
-        private Breaking(Stream line, long left) {
-            this.line = line;
+        private Breaking(Stream connection, long left) {
+            this.connection = connection;
             this.left = left;
         }
 
         @Override
         public void read(ByteBuffer target) throws IOException {
-            line.read(target);
+            connection.read(target);
         }
 
         @Override
         public void write(ByteBuffer source) throws IOException {
             left -= source.remaining();
             if (left < 0) {
-                throw new IOException("the line is cut");
+                throw new IOException("the connection is broken");
             }
-            line.write(source);
+            connection.write(source);
         }
 
         @Override
         public void close() {
-            line.close();
+            connection.close();
         }
     }
 
-    /// @return how many bytes came in answers to calls
+    /// Fetches the content, and returns the total number of bytes that have arrived in answers to calls.
     private long fetch(byte[] wanted) throws IOException {
         Bytes bytes = Bytes.wrap(wanted);
         Content.File content = new Content.File(Digest.of(bytes), bytes.size());
@@ -216,7 +216,7 @@ final class TransferTest {
                 throw new IOException("no such call: " + method);
             }
             if (travelled.get() > breaksAfter) {
-                throw new IOException("the line is dead");
+                throw new IOException("the link is down");
             }
             Bytes answer = source.serve(method, request);
             travelled.addAndGet(answer.size());

@@ -16,7 +16,7 @@ final class WriteQuorumTest {
     }
 
     @Test
-    void twoPeersOfThreeNodesNeedNoOwnCopy() {
+    void senderNeedsNoPrivateCopyIfBothPeersStoreTheContent() {
         WriteQuorum majority = ofThree();
         majority.answered(true, null);
         assertThat(majority.reached()).isNotDone();
@@ -26,7 +26,7 @@ final class WriteQuorumTest {
     }
 
     @Test
-    void silentPeerIsAskedAgainOnlyIfNobodyElseIsLeft() {
+    void unresponsivePeerIsAskedAgainOnlyAsTheLastFallback() {
         WriteQuorum majority = ofThree();
         majority.markLate(() -> requests.add("silent peer"));
         assertThat(requests).containsExactly("own copy");
@@ -38,7 +38,7 @@ final class WriteQuorumTest {
     }
 
     @Test
-    void failsOnlyWhenEveryoneHasAnswered() {
+    void quorumFailsOnlyAfterAllVotersHaveAnswered() {
         WriteQuorum majority = ofThree();
         majority.answered(false, null);
         majority.answered(false, null);
@@ -48,7 +48,7 @@ final class WriteQuorumTest {
     }
 
     @Test
-    void nodeAloneKeepsACopy() {
+    void singleNodeMakesAPrivateCopy() {
         WriteQuorum majority = new WriteQuorum(1, 0);
         majority.reserve(() -> requests.add("own copy"));
         assertThat(requests).containsExactly("own copy");

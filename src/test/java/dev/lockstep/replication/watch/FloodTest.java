@@ -10,16 +10,16 @@ import org.junit.jupiter.api.Test;
 final class FloodTest {
     private static final long MILLISECOND = 1_000_000;
 
-    private final Flood flood = new Flood();
+    private final Flood bursts = new Flood();
     private long nowNanos;
 
     @Test
-    void savesAtAHumanPaceNeverWait() {
+    void infrequentSavesAreNotDelayed() {
         assertThat(pauseAfter(1000, Cause.CLOSED, 3 * MILLISECOND)).isZero();
     }
 
     @Test
-    void savesWithoutAGapAreBatched() {
+    void savesInQuickSuccessionAreBatched() {
         assertThat(pauseAfter(Flood.EVENTS - 1, Cause.CLOSED, MILLISECOND / 10)).isZero();
         assertThat(pauseAfter(1, Cause.CLOSED, MILLISECOND / 10)).isEqualTo(Flood.PAUSE_NANOS);
     }
@@ -33,7 +33,7 @@ final class FloodTest {
     }
 
     @Test
-    void aGapEndsAFloodOfDeletions() {
+    void pauseBetweenDeletionsEndsTheBatching() {
         long _ = pauseAfter(Flood.EVENTS, Cause.DELETED, MILLISECOND);
         assertThat(pauseAfter(1, Cause.DELETED, Flood.DELETING_PAUSE_NANOS)).isZero();
     }
@@ -42,9 +42,9 @@ final class FloodTest {
         long pauseNanos = 0;
         for (int i = 0; i < reads; i++) {
             nowNanos += gapNanos;
-            pauseNanos = flood.pauseNanos(1, List.of(new Hint.Dirty(RelativePath.of("f"), cause)), nowNanos);
+            pauseNanos = bursts.pauseNanos(1, List.of(new Hint.Dirty(RelativePath.of("f"), cause)), nowNanos);
             nowNanos += pauseNanos;
-            flood.resumed(nowNanos);
+            bursts.resumed(nowNanos);
         }
         return pauseNanos;
     }

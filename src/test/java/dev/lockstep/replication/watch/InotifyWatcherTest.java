@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The kernel's events as hints.
+/// Tests how real inotify events are converted into hints.
 class InotifyWatcherTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
@@ -69,7 +69,7 @@ class InotifyWatcherTest {
         root.close();
     }
 
-    /// The descriptors of this process that are instances of inotify.
+    /// Returns the file descriptors of this process that are inotify instances.
     private static Set<Integer> instances() throws IOException {
         Set<Integer> found = new HashSet<>();
         try (Stream<Path> descriptors = Files.list(DESCRIPTORS)) {
@@ -88,9 +88,9 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void fileThatAKillLeftInTheMiddleOfADrainFailsNoLaterOne() throws Exception {
+    void leftoverBarrierFileFromAKillDoesNotBreakLaterDrains() throws Exception {
         Path left = Files.createFile(home.resolve("barrier/drain-1"));
-        // Only a drain that finds events on their way needs a file.
+        // A drain creates its barrier file only if events are pending, so repeat until that has happened.
         for (int i = 0; i < 10_000 && Files.exists(left); i++) {
             Files.writeString(folder.resolve("f"), "x");
             drain();
@@ -103,7 +103,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void whatADrainFollowsIsToldBeforeItEnds() throws Exception {
+    void drainCompletesAfterAllEarlierEventsAreReported() throws Exception {
         Files.writeString(folder.resolve("d/e/f"), "x");
         Files.writeString(folder.resolve(".lockstep"), "the marker is not reported");
         Files.move(folder.resolve("d/e"), folder.resolve("moved"));
@@ -119,7 +119,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void placedFileHasNoHintUntilAProgramWritesToIt() throws Exception {
+    void filePlacedByTheNodeCausesNoHintUntilAProgramEditsIt() throws Exception {
         for (String name : List.of("new", "other")) {
             try (OutputStream _ = Files.newOutputStream(home.resolve("staged").resolve(name))) {
                 Files.move(home.resolve("staged").resolve(name), folder.resolve(name));
@@ -134,7 +134,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void removedFileHasNoHintUntilItReturns() throws Exception {
+    void fileRemovedByTheNodeCausesNoHintUnlessItIsMovedBack() throws Exception {
         for (String name : List.of("gone", "other")) {
             Files.createFile(folder.resolve(name));
             drain();
@@ -149,7 +149,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void directoryIsWatchedAsEmptyOnlyWhileItIs() throws Exception {
+    void watchEmptyReturnsTrueOnlyForAnEmptyDirectory() throws Exception {
         Files.createDirectory(folder.resolve("made"));
         assertThat(watcher.watchEmpty(at("made"))).isTrue();
         Files.writeString(folder.resolve("made/f"), "x");
@@ -159,9 +159,9 @@ class InotifyWatcherTest {
         assertThat(watcher.watchEmpty(at("made"))).isFalse();
     }
 
-    /// As by `tar -x`, which leaves the time of the last access: the kernel reports a write.
+    /// `tar -x` sets the mtime of a directory without its atime, which the kernel reports as a write.
     @Test
-    void directoryWithANewTimeIsNoFileThatAProgramWrites() throws Exception {
+    void newMtimeOfADirectoryIsReportedAsAnAttributeChange() throws Exception {
         new ProcessBuilder(
                         "touch", "-m", "-d", "2020-01-01", folder.resolve("d/e").toString())
                 .start()
@@ -170,9 +170,9 @@ class InotifyWatcherTest {
         assertThat(hints).containsOnly(new Hint.Dirty(at("d/e"), Hint.Cause.ATTRIBUTES));
     }
 
-    /// The event that ends the drain is lost with all others.
+    /// When the queue overflows, the event that would complete the drain is lost together with the other events.
     @Test
-    void drainEndsWhenTheQueueOverflows() throws Exception {
+    void drainCompletesWhenTheEventQueueOverflows() throws Exception {
         watcher.close();
         CountDownLatch isFull = new CountDownLatch(1);
         watcher = new InotifyWatcher(root, home.resolve("barrier"), echo(), hint -> {
@@ -184,11 +184,13 @@ class InotifyWatcherTest {
             }
         });
         watcher.start();
-        // In one read: another one, further on, gets nothing of such a file.
+        // Read the file in one call, because a second read at a later offset returns nothing for a file in
+        // /proc/sys.
         int queued = Integer.parseInt(Files.readAllLines(Path.of("/proc/sys/fs/inotify/max_queued_events"))
                 .getFirst());
         for (int i = 0; i < queued; i++) {
-            // Two and more events, of which none is like the one before.
+            // Each iteration causes at least two events. The kernel cannot merge them, because consecutive events
+            // differ.
             Files.delete(Files.createFile(folder.resolve("f")));
         }
         CompletableFuture<Void> drained = watcher.drain();
@@ -197,9 +199,9 @@ class InotifyWatcherTest {
         assertThat(hints).anyMatch(Hint.EverythingDirty.class::isInstance);
     }
 
-    /// Watching begins anew with them there.
+    /// The test also starts a new watcher while the reserved directories already exist.
     @Test
-    void reservedDirectoriesAreNeitherWatchedNorTold() throws Exception {
+    void reservedDirectoriesAreNeitherWatchedNorReported() throws Exception {
         Files.createDirectories(folder.resolve(".lockstep/staged/d"));
         Files.createDirectories(folder.resolve("lost+found/d"));
         drain();
@@ -215,7 +217,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void newDirectoryIsWatchedBeforeItIsTold() throws Exception {
+    void newDirectoryIsWatchedBeforeItIsReported() throws Exception {
         Files.createDirectories(folder.resolve("a/b/c"));
         drain();
         assertThat(hints).contains(new Hint.DirtySubtree(at("a")));
@@ -225,11 +227,11 @@ class InotifyWatcherTest {
         assertThat(hints).contains(new Hint.Dirty(at("a/b/c/f"), Hint.Cause.CLOSED));
     }
 
-    /// The instance is gone from under the reader.
+    /// The test closes the inotify instance while the reader thread is using it.
     @Test
-    void watchingThatFailedBeginsAnew() throws Exception {
+    void watcherRestartsAfterAReadError() throws Exception {
         assertThat(instances).hasSize(1);
-        takeAway(instances.iterator().next());
+        replaceWithDevNull(instances.iterator().next());
         Files.writeString(folder.resolve("d/unseen"), "x");
         Awaitility.await().atMost(PATIENCE).until(() -> hints.contains(new Hint.Unwatched()));
         hints.clear();
@@ -240,18 +242,18 @@ class InotifyWatcherTest {
         assertThat(watcher.state().directories()).isEqualTo(3);
     }
 
-    /// A barrier that waits for events of the lost instance does not wait for ever.
+    /// A drain must not wait indefinitely for the events of an inotify instance that has failed.
     @Test
-    void barrierPassesWhenAllIsComparedInstead() throws Exception {
-        takeAway(instances.iterator().next());
+    void drainCompletesWithAFullRescanAfterAReadError() throws Exception {
+        replaceWithDevNull(instances.iterator().next());
         Files.writeString(folder.resolve("d/unseen"), "x");
         drain();
         assertThat(hints).contains(new Hint.Unwatched());
     }
 
-    /// As when a disk was mounted there: no event tells of it.
+    /// The test removes a watch. This simulates mounting a disk on the directory, which causes no inotify event.
     @Test
-    void directoryThatAScanFindsUnwatchedIsWatchedFromThenOn() throws Exception {
+    void unwatchedDirectoryGetsAWatchAfterAScanListsIt() throws Exception {
         int lastWatch = 5;
         removeWatch(instances.iterator().next(), lastWatch);
         Files.writeString(folder.resolve("d/e/f"), "x");
@@ -269,7 +271,7 @@ class InotifyWatcherTest {
         assertThat(watcher.state()).isEqualTo(new WatchState(3, null));
     }
 
-    @SuppressWarnings("restricted") // the watcher itself removes no watch of a directory that is there
+    @SuppressWarnings("restricted") // only a native call can remove the watch of an existing directory
     private static void removeWatch(int instance, int watch) {
         Linker linker = Linker.nativeLinker();
         MethodHandle remove = linker.downcallHandle(
@@ -282,9 +284,9 @@ class InotifyWatcherTest {
         }
     }
 
-    /// What reads the descriptor finds the end of a file.
-    @SuppressWarnings("restricted") // nothing else takes a descriptor away from a thread that uses it
-    private static void takeAway(int descriptor) {
+    /// Replaces the file descriptor with /dev/null, so that its reader gets an end of file.
+    @SuppressWarnings("restricted") // only a native call can replace a descriptor that another thread uses
+    private static void replaceWithDevNull(int descriptor) {
         Linker linker = Linker.nativeLinker();
         SymbolLookup library = linker.defaultLookup();
         MethodHandle open = linker.downcallHandle(

@@ -20,7 +20,7 @@ final class RecentPathsTest {
     }
 
     @Test
-    void looksBelowTheOldNameAreRepeatedBelowTheNewOne() {
+    void recentScansBelowARenamedDirectoryAreRepeatedUnderItsNewName() {
         List.of(look("a", false), look("a/b", false), look("a/b/x/y", true), look("a/bb", true))
                 .forEach(look -> recent.add(look, 0));
 
@@ -28,21 +28,21 @@ final class RecentPathsTest {
     }
 
     @Test
-    void deepLookAboveTheDirectoryRepeatsEverything() {
+    void recentRecursiveScanAboveARenamedDirectoryRequiresAFullRescan() {
         recent.add(look("a", true), 0);
 
         assertThat(recent.afterRename(FROM, TO)).isEmpty();
     }
 
     @Test
-    void tooManyLooksRepeatEverything() {
+    void tooManyRecentPathsRequireAFullRescanOfARenamedDirectory() {
         IntStream.rangeClosed(0, RecentPaths.PATHS_MAX).forEach(i -> recent.add(look("other/" + i, false), 0));
 
         assertThat(recent.afterRename(FROM, TO)).isEmpty();
     }
 
     @Test
-    void lookIsKeptUntilLaterEventsAreHandledAndAMomentHasPassed() {
+    void pathIsRememberedUntilLaterEventsAreHandledAndADelayHasPassed() {
         recent.add(look("a", true), SECOND);
 
         recent.forgetBefore(SECOND, 9 * SECOND);

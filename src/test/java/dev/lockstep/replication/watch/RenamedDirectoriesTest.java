@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Directories change their names before the watcher has read the events about them: an edit in any directory is
-/// reported afterwards, at its path.
+/// Renames directories before the watcher has read the events about them. Afterwards, an edit in any directory
+/// must be reported with its correct path.
 class RenamedDirectoriesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final int PERMITS = 1_000_000;
@@ -71,7 +71,7 @@ class RenamedDirectoriesTest {
         watcher.drain().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /// The watcher reads no event before all edits are made.
+    /// Makes the edits while the watcher is blocked, so that it reads their events only after the last edit.
     private void beforeTheWatcherReads(Edits edits) throws Exception {
         reading.acquire(PERMITS);
         Files.writeString(folder.resolve("first"), "the watcher waits to report this file");
@@ -96,7 +96,7 @@ class RenamedDirectoriesTest {
         }
     }
 
-    private void assertEveryDirectoryIsHeard() throws Exception {
+    private void assertEveryDirectoryIsWatched() throws Exception {
         drain();
         List<Path> directories = directories();
         hints.clear();
@@ -116,18 +116,18 @@ class RenamedDirectoriesTest {
     }
 
     @Test
-    void madeAndRenamedAwayTwentyTimes() throws Exception {
+    void treesCreatedUnderOneNameAndRenamedImmediatelyAreAllWatched() throws Exception {
         beforeTheWatcherReads(() -> {
             for (int i = 0; i < 20; i++) {
                 make("folder/tmp/deep/er");
                 rename("folder/tmp", "folder/out" + i, RenameMode.NO_REPLACE);
             }
         });
-        assertEveryDirectoryIsHeard();
+        assertEveryDirectoryIsWatched();
     }
 
     @Test
-    void madeInADirectoryThatIsRenamedAtOnce() throws Exception {
+    void newDirectoryIsWatchedIfItsParentIsRenamedImmediately() throws Exception {
         make("folder/a");
         drain();
         beforeTheWatcherReads(() -> {
@@ -135,60 +135,60 @@ class RenamedDirectoriesTest {
             rename("folder/a", "folder/b", RenameMode.NO_REPLACE);
             make("folder/a/new/deep");
         });
-        assertEveryDirectoryIsHeard();
+        assertEveryDirectoryIsWatched();
     }
 
     @Test
-    void twoDirectoriesChangePlaces() throws Exception {
+    void exchangedDirectoriesAreWatchedUnderTheirNewNames() throws Exception {
         make("folder/a/b/c", "folder/x/y/z", "folder/x/b");
-        assertEveryDirectoryIsHeard();
+        assertEveryDirectoryIsWatched();
         rename("folder/a", "folder/x", RenameMode.EXCHANGE);
-        assertEveryDirectoryIsHeard();
+        assertEveryDirectoryIsWatched();
         beforeTheWatcherReads(() -> rename("folder/a/y", "folder/x/b", RenameMode.EXCHANGE));
-        assertEveryDirectoryIsHeard();
+        assertEveryDirectoryIsWatched();
     }
 
     @Test
-    void directoryAndFileChangePlaces() throws Exception {
+    void directoryExchangedWithAFileIsWatchedUnderItsNewName() throws Exception {
         make("folder/a/b/c", "folder/d");
         Files.writeString(folder.resolve("d/file"), "x");
         rename("folder/a", "folder/d/file", RenameMode.EXCHANGE);
-        assertEveryDirectoryIsHeard();
+        assertEveryDirectoryIsWatched();
         rename("folder/a", "folder/d/file", RenameMode.EXCHANGE);
-        assertEveryDirectoryIsHeard();
+        assertEveryDirectoryIsWatched();
     }
 
     @Test
-    void directoryTakesThePlaceOfAnEmptyOne() throws Exception {
+    void directoryRenamedOverAnEmptyDirectoryIsWatched() throws Exception {
         make("folder/a/b/c", "folder/empty");
-        assertEveryDirectoryIsHeard();
+        assertEveryDirectoryIsWatched();
         Files.delete(folder.resolve("empty/late"));
         rename("folder/a", "folder/empty", RenameMode.REPLACE);
-        assertEveryDirectoryIsHeard();
+        assertEveryDirectoryIsWatched();
     }
 
     @Test
-    void movedOutAndAnotherMovedInUnderItsName() throws Exception {
+    void directoryMovedInFromOutsideToReplaceAnotherIsWatched() throws Exception {
         make("folder/a/b/c", "outside/next/b/d");
-        assertEveryDirectoryIsHeard();
+        assertEveryDirectoryIsWatched();
         rename("folder/a", "outside/old", RenameMode.NO_REPLACE);
         rename("outside/next", "folder/a", RenameMode.NO_REPLACE);
-        assertEveryDirectoryIsHeard();
+        assertEveryDirectoryIsWatched();
         rename("outside/old", "folder/a", RenameMode.EXCHANGE);
-        assertEveryDirectoryIsHeard();
+        assertEveryDirectoryIsWatched();
         rename("folder/a", "outside/old", RenameMode.EXCHANGE);
-        assertEveryDirectoryIsHeard();
+        assertEveryDirectoryIsWatched();
     }
 
     @Test
-    void anyRenamesWhileTheWatcherReads() throws Exception {
+    void allDirectoriesAreWatchedAfterRandomRenames() throws Exception {
         Random random = new Random(1);
         make("folder/0/0", "folder/1/0", "outside/0/1", "outside/1");
         for (int round = 0; round < 20; round++) {
             for (int i = 0; i < 20; i++) {
                 renameAny(random);
             }
-            assertEveryDirectoryIsHeard();
+            assertEveryDirectoryIsWatched();
         }
     }
 
@@ -201,7 +201,7 @@ class RenamedDirectoriesTest {
             }
             rename(from, to, random.nextBoolean() ? RenameMode.EXCHANGE : RenameMode.NO_REPLACE);
         } catch (IOException impossible) {
-            // One is missing, taken, or in the other.
+            // A random rename fails if a path is missing, the target exists, or one path is below the other.
         }
     }
 

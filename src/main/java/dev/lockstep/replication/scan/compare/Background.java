@@ -4,13 +4,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Runs slow work in worker threads and passes the result to the control loop. Thread-safe.
+/// Runs slow work in worker threads, and passes the result to the control loop. Thread-safe.
 ///
-/// An exception in the work is thrown again in the loop, which ends the node. Otherwise paths that wait for the
-/// result would stay pending for ever.
+/// If the work throws an exception, the exception is rethrown in the control loop, which makes the node exit.
+/// Otherwise the paths that are waiting for the result would stay pending indefinitely.
 public record Background(Executor workers, Executor loop) {
 
-    /// @param work handles I/O errors itself
+    /// Runs `work` in a worker thread, and then passes its result to `then` in the control loop.
+    ///
+    /// @param work must handle its own I/O errors
     public <T> void run(Supplier<T> work, Consumer<T> then) {
         workers.execute(() -> {
             T outcome;

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the names in a directory that may differ from their records.
+/// Finds the names in a directory that may differ from their index records.
 public record DirectoryLister(
         FolderRoot root,
         FolderIndex index,
@@ -34,23 +34,23 @@ public record DirectoryLister(
         Owners owners,
         IgnoredPaths rules,
         StampProof proof) {
-    /// The names in a directory that have to be compared.
+    /// The names in a directory that have to be compared with the index.
     ///
-    /// @param unnameable one of the names that cannot be replicated
+    /// @param unnameable one example of a name in the directory that cannot be replicated; empty if there is none
     public record ListedNames(PendingNames names, Optional<Bytes> unnameable) {}
 
-    /// A directory is too large to be listed in the control loop.
+    /// Signals that a directory is too large to be listed in the control loop.
     public static final class TooLarge extends RuntimeException {
         private TooLarge() {
             super(null, null, false, false);
         }
     }
 
-    /// Lists a directory, without files whose stamps prove that they match their records. Files that were missing in
-    /// earlier comparisons are compared again. Any thread.
+    /// Lists a directory, omitting the files whose stat data proves that they match their index records. Files
+    /// that an earlier scan found missing are always included. Can be called on any thread.
     ///
-    /// @param isInLoop whether to give up with [TooLarge] instead of taking long
-    /// @throws IOException if the directory cannot be listed: its files must not be treated as missing
+    /// @param isInLoop whether to throw [TooLarge] instead of spending a long time on a large directory
+    /// @throws IOException if the directory cannot be listed. The caller must not treat its files as missing.
     public ListedNames list(RelativePath path, Inode directory, boolean isInLoop) throws IOException {
         OneListing listing = new OneListing(this, path, directory, isInLoop);
         try {
@@ -61,7 +61,8 @@ public record DirectoryLister(
         }
     }
 
-    /// One listing. The records of a small directory are read at once, those of a large one name by name.
+    /// The listing of one directory. The index records of a small directory are loaded in advance. The records of
+    /// a large directory are looked up name by name.
     private static final class OneListing {
         private final DirectoryLister lister;
         private final RelativePath path;
@@ -69,11 +70,12 @@ public record DirectoryLister(
         private final boolean isInLoop;
         private final int smallMax;
         private final PendingNames names;
-        /// The records of a small directory whose names were not found yet.
+        /// For a small directory, the index records whose names have not been found on disk yet.
         private final Map<Name, IndexRecord> unseen = new HashMap<>();
 
         private boolean isLarge;
-        /// For a large directory, the sum of the hashes of those names. It is 0 if there are none.
+        /// For a large directory, the sum of the hashes of the recorded names that have not been found on disk
+        /// yet. A sum of 0 means that all names were found.
         private long unseenSum;
 
         private long items;
@@ -93,7 +95,7 @@ public record DirectoryLister(
             try {
                 lister.root.look(path, this::take);
             } catch (FolderException refused) {
-                // The directory may be gone, with everything in it.
+                // If the directory no longer exists, all its recorded names are reported as missing below.
                 if (!isGone(refused)) {
                     throw refused;
                 }
@@ -107,7 +109,8 @@ public record DirectoryLister(
 
         private void readRecords() {
             lister.index.below(directory, record -> {
-                // Two files had the same name one after the other: one of them is gone.
+                // If two records have the same name, one file has replaced the other, so the name has to be
+                // compared.
                 if (unseen.put(record.diskName().name(), record) != null) {
                     names.addOther(record.diskName().name());
                 }
@@ -214,8 +217,8 @@ public record DirectoryLister(
         return isSame;
     }
 
-    /// Adds the names that differed before to those from the listing of a directory. A file that was read and has not
-    /// changed since is left out.
+    /// Adds the names that already differed from the index to the result of a listing. Removes new files that
+    /// were already read and have not changed since.
     public PendingNames toCompare(PendingNames names, Inode directory) {
         for (Inode inode : observation.differingIn(directory)) {
             Item item = observation.item(inode);

@@ -4,10 +4,11 @@ import dev.lockstep.base.model.Digest;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/// Receives the bytes of a large file that was edited, while they are read for its digest.
+/// Receives the bytes of an edited large file while the file is being hashed.
 ///
-/// @param bytes takes them in order
-/// @param end   takes their digest; not called if the file changes meanwhile
+/// @param bytes is called with each block of bytes, in order
+/// @param end is called with the digest at the end; it is not called if the read is aborted because the file
+///     changed
 public record EditedBytes(Consumer<ByteBuffer> bytes, Consumer<Digest> end) {
     public static final EditedBytes UNUSED = new EditedBytes(_ -> {}, _ -> {});
 }

@@ -20,23 +20,25 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and hashes files. A result is one state of the file: its stamp is the same before and
-/// after. Memory is bounded by one buffer per call, whatever the size of the file. Thread-safe.
+/// Reads and hashes files. A result always describes one consistent state of a file, which is verified by
+/// comparing the stat data before and after the read. Each call uses one buffer, regardless of the size of the
+/// file. Thread-safe.
 ///
-/// @param inlineBytesMax files up to this size are returned with their bytes
+/// @param inlineBytesMax the maximum size of a file whose bytes are included in the result
 record FileReader(FolderRoot root, int inlineBytesMax) {
-    /// The most that one call reads into the Java heap. Direct buffers have a limit of their own, which many
-    /// simultaneous reads would exceed.
+    /// The size of the read buffer. The buffer is on the Java heap, because many simultaneous reads would exceed
+    /// the separate limit for direct buffers.
     private static final int BUFFER_BYTES = 1 << 16;
-    /// After so many bytes the stamp is checked, so that a file that is being written to is not read to its end.
+    /// The stat data is checked again after this many bytes, so that a read is aborted early if the file changes.
     private static final long STRETCH_BYTES = 16L << 20;
 
-    /// The content of a file that did not change while it was read.
+    /// The content of a file that did not change while it was being read.
     ///
-    /// @param bytes the content itself, for small files
-    /// @param prefixes those of the earlier contents that it continues
+    /// @param bytes the bytes of a small file; empty for a large file
+    /// @param prefixes the earlier contents of the file that this content starts with
     record StableRead(Content.File content, Optional<Bytes> bytes, Stamp stamp, Set<Content> prefixes) {
-        /// Whether programs may have appended to a large file while it was read.
+        /// Returns whether this is a large file that has only grown. Further appends during the read do not
+        /// invalidate such a result.
         boolean isGrown() {
             return bytes.isEmpty() && isAnyPrefix(prefixes);
         }
@@ -46,13 +48,14 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
         }
     }
 
-    /// A regular file that was found a moment ago.
+    /// A regular file that the caller has just found at the path.
     record Found(RelativePath path, Stamp stamp, EditedBytes passed) {}
 
-    /// @param isUnhinted whether no event reported a change: then a program may be writing through a memory
-    ///     mapping, and its later writes must change the stamp
-    /// @param earlier contents that the file had, and may have grown from
-    /// @return null if the file has changed since it was found
+    /// Reads a file, and returns null if the file has changed since it was found.
+    ///
+    /// @param isUnhinted whether no event has reported a change. A program may then be writing through a memory
+    ///     mapping, so this method ensures that later writes change the stat data.
+    /// @param earlier the earlier contents of the file, which the current content may start with
     @Nullable
     StableRead read(Found found, boolean isUnhinted, Set<Content> earlier) throws IOException {
         Stamp before = found.stamp();
@@ -67,7 +70,7 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
         }
     }
 
-    /// Shortest first.
+    /// Returns the earlier contents that are shorter than the current file, shortest first.
     private static List<Content.File> shorter(Set<Content> earlier, Stamp now) {
         return earlier.isEmpty()
                 ? List.of()
@@ -102,11 +105,11 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
                 new Content.File(Digest.of(content), content.size()), Optional.of(content), stamp, prefixes);
     }
 
-    /// @return null if the file is shorter
+    /// Reads `sizeBytes` bytes from the start of the file, or returns null if the file is shorter.
     static @Nullable Bytes readWhole(FileHandle file, int sizeBytes) throws IOException {
         ByteBuffer target = ByteBuffer.allocate(sizeBytes);
         while (target.hasRemaining() && file.read(target, target.position()) > 0) {
-            // Continue with the rest.
+            // A read may return fewer bytes than requested, so repeat until the buffer is full.
         }
         return target.hasRemaining() ? null : Bytes.wrap(target.array());
     }

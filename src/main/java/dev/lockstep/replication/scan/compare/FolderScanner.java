@@ -38,12 +38,12 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Compares paths on disk with the folder index, and enters the differences into the [Observation]. Owned by the
-/// control loop, except for [#readLarge].
+/// Compares paths on disk with the folder index, and enters the differences into the [Observation]. Only the
+/// control loop uses this class, except for [#readLarge].
 public final class FolderScanner {
-    /// Files up to this size are read in [#compare]; larger ones need [#readLarge].
+    /// The maximum size of a file that [#compare] reads itself. Larger files need [#readLarge].
     private static final long PROMPT_BYTES_MAX = 1 << 20;
-    /// A program may still be writing to a file that changed more recently.
+    /// If a file has changed within this time, a program may still be writing to it.
     private static final long SETTLE_NANOS = 200_000_000;
 
     private static final int LARGE_AT_ONCE_MAX = 8;
@@ -64,11 +64,11 @@ public final class FolderScanner {
     private final Consumer<RelativePath> related;
 
     private final Map<RelativePath, StableRead> readFiles = new HashMap<>();
-    /// Directories that were found since [#begin].
+    /// The directories that have been found since the last call of [#begin].
     private final Map<RelativePath, Inode> directories = new HashMap<>();
 
-    /// @param contents takes the bytes of small files
-    /// @param related takes the other paths of a changed file that has several names
+    /// @param contents receives the bytes of small changed files
+    /// @param related is called with the paths of the other hard links of a changed file
     public FolderScanner(
             ObservedFolder folder, SmallContents contents, StampProof proof, Consumer<RelativePath> related) {
         this.root = folder.root();
@@ -85,17 +85,18 @@ public final class FolderScanner {
         this.related = related;
     }
 
-    /// Why a path is compared.
+    /// The reason why a path is compared.
     public enum Cause {
         EVENT,
-        /// A file was renamed to the path; if it matches its record, this node did that.
+        /// A file was renamed to the path. If the file matches its index record, this node made the rename.
         MOVED,
-        /// A program wrote to the file. The stamp of a revision that this node has just placed may include that
-        /// write, so an equal stamp counts only if the file was read since.
+        /// A program wrote to the file. The recorded stat data of a revision that this node has just placed may
+        /// already include that write, so unchanged stat data is trusted only if the file has been read since.
         WRITTEN,
-        /// A directory above had an event, but not the path itself.
+        /// The path had no event of its own, but was found by listing a directory that had an event.
         LISTED,
-        /// No event. A program may still be writing to changed files.
+        /// The path was found by a scan that no event has caused. A program may still be writing to a changed
+        /// file.
         SCAN
     }
 
@@ -107,24 +108,29 @@ public final class FolderScanner {
         return new DirectoryLister(root, index, observation, owners, rules, proof);
     }
 
-    /// Starts a round of comparisons: within it, each directory above the paths is read once.
+    /// Starts a round of comparisons. Within one round, each parent directory is checked only once.
     public void begin() {
         directories.clear();
     }
 
-    /// @param path not the root
+    /// Compares one path with the folder index, and updates the observation.
+    ///
+    /// @param path must not be the root
     public ScanResult compare(RelativePath path, Cause cause) {
         return guarded(() -> {
             DiskName diskName = diskName(path);
-            // If the directory is missing, so are its children.
+            // If the parent directory is missing, compare the parent instead, which marks its children as
+            // missing.
             return diskName == null ? compare(path.parent(), cause) : compare(path, diskName, cause);
         });
     }
 
-    /// Enters a file into the observation without reading it, because a program is writing to it.
+    /// Adds a file to the observation without reading it, because a program is writing to it.
     ///
-    /// @param isWritten false if the file was only created: then it is incomplete only if it is empty and open
-    /// @return [ScanResult.Unsettled] if the file is new and incomplete: it need not be replicated yet
+    /// @param isWritten false if the file was only created. Such a file counts as incomplete only if it is empty
+    ///     and open.
+    /// @return [ScanResult.Unsettled] if the file is new and incomplete, so that it does not have to be
+    ///     replicated yet
     public ScanResult notice(RelativePath path, boolean isWritten) {
         return guarded(() -> {
             DiskName diskName = diskName(path);
@@ -135,7 +141,7 @@ public final class FolderScanner {
             Inode inode = Inode.of(stamp, diskName);
             IndexRecord record = index.record(inode);
             boolean isEdited = record == null || !stamp.isUnchangedSince(record.stamp());
-            // Keeps an earlier edit, which may have been proposed already.
+            // Do not overwrite the observation of an earlier edit, because that edit may already be proposed.
             if (isEdited && !observation.isDiffering(inode)) {
                 seeUnread(inode, diskName, stamp);
             }
@@ -148,7 +154,8 @@ public final class FolderScanner {
         });
     }
 
-    /// A file that got its name from link(2) is never closed under it.
+    /// Returns whether a program may have a new file open. The kernel has to be asked, because a name that
+    /// link(2) has created never gets a close event.
     private boolean mayBeOpen(RelativePath path, Stamp stamp) {
         try (FileHandle file = root.openFound(path)) {
             return file.hasOpenWriters();
@@ -166,7 +173,7 @@ public final class FolderScanner {
             return comparison.run();
         } catch (FolderException refused) {
             return switch (refused.errno()) {
-                // Removed or replaced between two system calls.
+                // The path was removed or replaced between two system calls.
                 case NOT_FOUND, NOT_DIRECTORY, LOOP, NOT_REGULAR -> new ScanResult.Unsettled();
                 case NAME_TOO_LONG -> new ScanResult.Unsupported(String.valueOf(refused.getMessage()));
                 default -> new ScanResult.Unreadable(String.valueOf(refused.getMessage()));
@@ -176,15 +183,14 @@ public final class FolderScanner {
         }
     }
 
-    /// @return null if the directory above is missing
+    /// Returns the disk name of the path, or null if its parent directory is missing.
     private @Nullable DiskName diskName(RelativePath path) throws IOException {
         Inode directory = directory(path.parent());
         return directory == null ? null : new DiskName(directory, path.name());
     }
 
-    /// Not recursive: a tree may be deeper than the stack.
-    ///
-    /// @return null if there is no directory at the path
+    /// Returns the inode of the directory at the path, or null if the path is not a directory. This method avoids
+    /// recursion, because a deep tree could overflow the stack.
     private @Nullable Inode directory(RelativePath path) throws IOException {
         Deque<RelativePath> unknown = new ArrayDeque<>();
         Inode inode = Inode.ROOT;
@@ -217,7 +223,10 @@ public final class FolderScanner {
         return inode;
     }
 
-    /// @throws FolderException also if a disk is away that was mounted there: its files are not deleted
+    /// Returns the stat data of the path, or null if the path does not exist.
+    ///
+    /// @throws FolderException also if the path is the mount point of a disk that is not mounted, so that the
+    ///     files of that disk are not treated as deleted
     private @Nullable Stamp stat(RelativePath path, DiskName diskName) throws IOException {
         IndexRecord recorded = index.at(diskName);
         Item now = recorded == null ? null : observation.item(recorded.inode());
@@ -258,8 +267,8 @@ public final class FolderScanner {
         };
     }
 
-    /// Whether a new file is ignored, or a new directory holds only ignored files. A replicated entry stays
-    /// replicated until it gets an ignored name.
+    /// Returns whether the path is a new file that is ignored, or a new directory that contains only ignored
+    /// files. An entry that is already replicated stays replicated, unless it is renamed to an ignored name.
     private boolean isLeftOut(RelativePath path, DiskName diskName, Stamp stamp) throws IOException {
         if (!rules.isAny() || index.at(diskName) != null) {
             return false;
@@ -268,7 +277,7 @@ public final class FolderScanner {
         return rules.isIgnored(path, isDirectory) || (isDirectory && holdsOnlyIgnored(path));
     }
 
-    /// Whether an ignored file is at a path, so that no entry can be placed there.
+    /// Returns whether an ignored file exists at the path, which prevents an entry from being placed there.
     public boolean isLeftOut(RelativePath path) {
         try {
             Stamp stamp = rules.isAny() && !path.isRoot() ? root.stat(path) : null;
@@ -279,7 +288,7 @@ public final class FolderScanner {
         }
     }
 
-    /// Whether a directory is not empty and holds only ignored files.
+    /// Returns whether a directory is not empty and contains only ignored files.
     public boolean holdsOnlyIgnored(RelativePath directory) throws IOException {
         AtomicBoolean isOnlyIgnored = new AtomicBoolean();
         root.forEachItem(directory, item -> {
@@ -293,7 +302,8 @@ public final class FolderScanner {
         return isOnlyIgnored.get();
     }
 
-    /// Ignores the times of a directory: they change with its children.
+    /// Compares a directory with its index record. Its timestamps are ignored, because they change with its
+    /// children.
     private ScanResult compareDirectory(RelativePath path, Inode inode, DiskName diskName, Stamp found)
             throws IOException {
         IndexRecord record = index.record(inode);
@@ -377,19 +387,19 @@ public final class FolderScanner {
                 : new ScanResult.Compared();
     }
 
-    /// Whether a read has found another content. The stamp may still be the recorded one, if a program has written
-    /// to the file while this node changed it.
+    /// Returns whether an earlier read has found a content that differs from the record. The stat data can still
+    /// match the record if a program wrote to the file while this node was changing it.
     private boolean isKnownToDiffer(IndexRecord record) {
         Item known = observation.isDiffering(record.inode()) ? observation.item(record.inode()) : null;
         return known != null && known.isRead() && !known.content().equals(record.content());
     }
 
-    /// Enters a file that has the content of its record.
+    /// Adds a file to the observation whose content is known to match its index record.
     private void seeUnchanged(RelativePath path, IndexRecord record, DiskName diskName, Stamp stamp, Cause cause)
             throws IOException {
         Inode inode = record.inode();
-        // A change of access control lists while this node placed the file shows only in an event: read
-        // them again.
+        // If a program changed the access control lists while this node placed the file, only the event reveals
+        // that. In that case, read the lists again.
         Stamp known = cause == Cause.EVENT && !record.isSettled() ? stamp : record.stamp();
         Stamp listed = withLists(path, known);
         boolean isOpen = record.writer().isOpen() && open.isOpen(path, stamp, true);
@@ -405,7 +415,7 @@ public final class FolderScanner {
                 Set.of()));
     }
 
-    /// The contents that may be the base of the file's next edit.
+    /// Returns the contents that may be the base of the file's next edit.
     private Set<Content> earlier(Inode inode, DiskName diskName) {
         Set<Content> earlier = new HashSet<>();
         Optional<IndexRecord> base = Optional.ofNullable(base(inode, diskName));
@@ -415,24 +425,27 @@ public final class FolderScanner {
         return earlier;
     }
 
-    /// The record of the file, or of the one that it was saved over.
+    /// Returns the index record of the file, or else the record of the file that it has replaced under this name.
     private @Nullable IndexRecord base(Inode inode, DiskName diskName) {
         IndexRecord record = index.record(inode);
         return record != null ? record : index.at(diskName);
     }
 
-    /// How long a file without an event must be unchanged before it is read, because a program may be writing to
-    /// it. A small file in a new directory is usually complete.
+    /// Returns how long a file without an event of its own must be unchanged before it is read, because a program
+    /// may still be writing to it. A small file in a new directory is read immediately, because it is usually
+    /// complete.
     private static long settleNanos(Cause cause, boolean isNew, long sizeBytes) {
         return switch (cause) {
             case EVENT, MOVED, WRITTEN -> -1;
             case LISTED -> isNew && (sizeBytes == 0 || sizeBytes > SmallContents.EACH_BYTES_MAX) ? SETTLE_NANOS : -1;
-            // An upload may have begun before this node started, and pause.
+            // A new file gets more time, because it may be an upload that began before the node started and has
+            // paused.
             case SCAN -> isNew ? 10 * SETTLE_NANOS : SETTLE_NANOS;
         };
     }
 
-    /// A write through one name of a file causes no event for its other names, nor does a new or removed name.
+    /// Schedules a scan of the other hard links of a file. They get no event when the file is written through one
+    /// link, or when a link is added or removed.
     private void compareOtherNames(Inode inode, Stamp stamp) {
         for (IndexRecord other : index.names(inode)) {
             Item item = other.inode().equals(inode) ? null : observation.item(other.inode());
@@ -448,7 +461,7 @@ public final class FolderScanner {
                 inode, diskName, UNREAD, attributes(inode, diskName, stamp), stamp, false, false, false, Set.of()));
     }
 
-    /// A directory or symlink.
+    /// Adds a directory or symlink to the observation.
     private void see(Inode inode, DiskName diskName, Content content, Stamp stamp) {
         see(new Item(inode, diskName, content, attributes(inode, diskName, stamp), stamp, true, true, false, Set.of()));
     }
@@ -468,9 +481,10 @@ public final class FolderScanner {
         }
     }
 
-    /// Reads a file of any size. Waits while [#LARGE_AT_ONCE_MAX] others are read. Any thread.
+    /// Reads a file of any size. Blocks while [#LARGE_AT_ONCE_MAX] other reads are in progress. Can be called on
+    /// any thread.
     ///
-    /// @return null if the file changed meanwhile
+    /// @return null if the file changed during the read
     @Nullable
     StableRead readLarge(RelativePath path, Set<Content> earlier, LongFunction<EditedBytes> passed) throws IOException {
         largeReads.acquireUninterruptibly();
@@ -484,12 +498,12 @@ public final class FolderScanner {
         }
     }
 
-    /// Keeps the result of [#readLarge] for the next comparison of the path.
+    /// Stores the result of [#readLarge] for the next comparison of the path.
     void onRead(StableRead read, RelativePath path) {
         readFiles.put(path, read);
     }
 
-    /// Whether the path has no observed change that is still to be proposed or decided.
+    /// Returns true if the path has no observed change that still has to be proposed or decided.
     public boolean isAsRecorded(RelativePath path) {
         try {
             DiskName diskName = diskName(path);
@@ -502,13 +516,13 @@ public final class FolderScanner {
         }
     }
 
-    /// The observation of a path that was compared since [#begin]; null if nothing is there.
+    /// Returns the observed file at a path that was compared since [#begin], or null if the path does not exist.
     public @Nullable Item observed(RelativePath path) {
         Inode directory = directoryAt(path.parent());
         return directory == null ? null : observation.at(new DiskName(directory, path.name()));
     }
 
-    /// The directory that was found at the path since [#begin], or null.
+    /// Returns the directory that was found at the path since [#begin], or null if none was found.
     public @Nullable Inode directoryAt(RelativePath path) {
         return path.isRoot() ? Inode.ROOT : directories.get(path);
     }

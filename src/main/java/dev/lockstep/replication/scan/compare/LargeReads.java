@@ -13,21 +13,25 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads large files outside the control loop, which owns this class.
+/// Reads large files in worker threads, so that they do not block the control loop. Only the control loop uses
+/// this class.
 public final class LargeReads {
     private final FolderScanner scanner;
     private final Background background;
     private final LongSupplier clock;
     private final LongFunction<EditedBytes> edited;
-    /// With the sequence numbers of their hints.
+    /// The files that are being read, each with the sequence number of its hint.
     private final Map<RelativePath, Long> reading = new HashMap<>();
-    /// Their paths are compared next.
+    /// The reads that have finished, until their paths are compared again.
     private final Map<RelativePath, Finished> finished = new HashMap<>();
 
-    /// @param nextSequence for the changes since the read began
+    /// A completed read.
+    ///
+    /// @param nextSequence the sequence number to use for changes that were made after the read began
     public record Finished(long nextSequence, long tookNanos) {}
 
-    /// @param edited takes the bytes of a rewritten file of a size
+    /// @param edited is called with the size of a rewritten file, and returns the receiver for the bytes of that
+    ///     file
     public LargeReads(
             FolderScanner scanner, Background background, LongSupplier clock, LongFunction<EditedBytes> edited) {
         this.edited = edited;
@@ -36,7 +40,10 @@ public final class LargeReads {
         this.clock = clock;
     }
 
-    /// @param ended receives false if the file has changed meanwhile, or cannot be read
+    /// Starts to read a file in a worker thread.
+    ///
+    /// @param ended is called in the control loop with true on success, or with false if the file changed during
+    ///     the read or cannot be read
     public void begin(
             RelativePath path, ScanResult.Large file, long sequence, long nextSequence, Consumer<Boolean> ended) {
         reading.put(path, sequence);
@@ -64,7 +71,7 @@ public final class LargeReads {
         return finished.remove(path);
     }
 
-    /// The files that are being read.
+    /// Returns the paths of the files that are being read.
     public Set<RelativePath> paths() {
         return reading.keySet();
     }

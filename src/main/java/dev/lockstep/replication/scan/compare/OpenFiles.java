@@ -11,18 +11,20 @@ import dev.lockstep.replication.watch.Hint;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
-/// Finds out whether a program has a file open for writing. Events name the candidates, and only for these is the
-/// kernel asked: a lease makes programs fail that open the file without blocking. Owned by the control loop.
+/// Determines whether a program has a file open for writing. The events identify the candidates, and only those
+/// are checked with a lease, because a lease makes a non-blocking `open` fail in other programs. Only the control
+/// loop uses this class.
 public final class OpenFiles {
-    /// The oldest are dropped: such a file counts as closed.
+    /// The maximum number of tracked paths. If there are more, the oldest path is dropped, and its file counts as
+    /// closed.
     private static final int PATHS_MAX = 4096;
 
     private final FolderRoot root;
 
-    /// Written to, and not closed since.
+    /// The files that were written to and have not been closed since.
     private final SequencedSet<RelativePath> written = new LinkedHashSet<>();
 
-    /// Names that a log has left to its successor.
+    /// The names that a log rotation has freed for a new log file.
     private final SequencedSet<RelativePath> rotated = new LinkedHashSet<>();
 
     OpenFiles(FolderRoot root) {
@@ -57,13 +59,16 @@ public final class OpenFiles {
         }
     }
 
-    /// Whether a new file at the path continues a rotated log: its program will not close it soon.
+    /// Returns whether a new file at the path is the successor of a rotated log, which its program will not close
+    /// soon.
     boolean isRotated(RelativePath path) {
         return rotated.contains(path);
     }
 
-    /// @param seen the file also counts as open if it has changed since this stamp
-    /// @param isSuspected whether to ask the kernel even if no event suggests a writer
+    /// Returns whether a program has the file open for writing.
+    ///
+    /// @param seen the last known stat data; the file also counts as open if it has changed since
+    /// @param isSuspected whether to check with a lease even if no event suggests that the file is open
     boolean isOpen(RelativePath path, Stamp seen, boolean isSuspected) throws FolderException {
         if (!isSuspected && !written.contains(path)) {
             return false;
@@ -80,7 +85,7 @@ public final class OpenFiles {
                 throw refused;
             }
         }
-        // Without a lease the events decide.
+        // If the kernel refuses the lease, rely on the events.
         return written.contains(path);
     }
 }

@@ -9,11 +9,12 @@ import dev.lockstep.replication.order.Completion;
 import dev.lockstep.replication.scan.observed.HeapBounds;
 import org.jspecify.annotations.Nullable;
 
-/// The names in one directory that the `Walk` still has to visit. A directory can have millions, so most of them may
-/// be in the workspace. One thread at a time; no name is added after the first is taken.
+/// The names in one directory that the `Walk` still has to visit. A directory can contain millions of names, so
+/// most of them may be spilled to disk. Only one thread at a time may use an instance, and no name may be added
+/// after the first name has been taken.
 ///
-/// Directories come last: changes need not wait until all subdirectories are compared.
-
+/// Subdirectories are returned last, so that changed files do not have to wait until all subdirectories are
+/// scanned.
 public final class PendingNames {
     private static final Codec<Completion> COMPLETION = new Codec<>(
             (out, closing) -> Codec.putSigned(out, closing.timeNanos(), -closing.depth(), closing.number()),
@@ -26,7 +27,7 @@ public final class PendingNames {
             in -> new ListedFile(
                     COMPLETION.reader().apply(in), Codec.NAME.reader().apply(in)));
 
-    /// Files that are gone or renamed, and symlinks.
+    /// The names of symlinks, and of files that were deleted or renamed.
     private final SpillingSet<Name> others;
     private final SpillingSet<ListedFile> files;
     private final SpillingMap<Name, Completion> closings;
@@ -35,7 +36,7 @@ public final class PendingNames {
     private final Cursor<ListedFile> nextFiles;
     private final Cursor<Name> nextDirectories;
 
-    /// A regular file that is new, or was changed in place.
+    /// A regular file that is new or was changed in place.
     private record ListedFile(Completion closing, Name name) implements Comparable<ListedFile> {
         @Override
         public int compareTo(ListedFile other) {
@@ -44,11 +45,14 @@ public final class PendingNames {
         }
     }
 
-    /// @param closing of a regular file that can wait for its turn; null for other names
+    /// The next name to visit.
+    ///
+    /// @param closing the position of a regular file that can be queued for its scan; null for other names
     public record Next(Name name, @Nullable Completion closing) {}
 
     public PendingNames(HeapBounds bounds) {
-        // Many directories are open at once.
+        // Each directory gets only a small share of the heap, because many directories are listed at the same
+        // time.
         int memoryMax = bounds.filesMax() / 16;
         this.others = bounds.workspace().set(Codec.NAME, memoryMax);
         this.files = bounds.workspace().set(FILE, memoryMax);
@@ -78,7 +82,7 @@ public final class PendingNames {
         directories.add(name);
     }
 
-    /// @return null if the name was not added as a file
+    /// Returns the position of a file, or null if the name was not added as a regular file.
     @Nullable
     Completion closing(Name name) {
         return closings.get(name);
@@ -95,7 +99,7 @@ public final class PendingNames {
         return !nextOthers.hasNext() && !nextFiles.hasNext() && !nextDirectories.hasNext();
     }
 
-    /// Call this only if it is not empty.
+    /// Returns the next name to visit. Call this only if [#isEmpty] has returned false.
     public Next next() {
         if (nextOthers.hasNext()) {
             return new Next(nextOthers.next(), null);
@@ -107,12 +111,12 @@ public final class PendingNames {
         return new Next(nextDirectories.next(), null);
     }
 
-    /// Whether the name is left, and was listed as a directory.
+    /// Returns whether the name has not been visited yet and was listed as a directory.
     public boolean hasDirectory(Name name) {
         return isLeft(name, directories, nextDirectories);
     }
 
-    /// Whether the name is left, and was not listed as a directory.
+    /// Returns whether the name has not been visited yet and was listed as something other than a directory.
     public boolean hasFile(Name name) {
         Completion closing = closings.get(name);
         return isLeft(name, others, nextOthers)
@@ -124,7 +128,7 @@ public final class PendingNames {
         return (last == null || element.compareTo(last) > 0) && all.contains(element);
     }
 
-    /// Releases the space in the workspace.
+    /// Removes all names, and frees the disk space of any names that were spilled.
     public void clear() {
         others.clear();
         files.clear();

@@ -6,29 +6,30 @@ import java.util.Set;
 
 /// The result of comparing a path with the folder index.
 public sealed interface ScanResult {
-    /// The observation matches the disk.
+    /// The observation of the path is up to date.
     record Compared() implements ScanResult {}
 
-    /// A file beyond the inline size was read, and programs have only appended to it.
+    /// A file that is too large to be sent in the log was read, and programs have only appended to it.
     ///
-    /// @param isBehind whether they have appended more since
+    /// @param isBehind whether programs have appended more bytes since the read began
     record Grown(Inode inode, boolean isBehind) implements ScanResult {}
 
-    /// The file that the last comparison found is missing.
+    /// The file that was last observed at the path is missing.
     record Gone(Inode inode) implements ScanResult {}
 
-    /// A program is writing to the file: compare it again in a moment.
+    /// A program is writing to the file. The caller should compare the path again shortly.
     record Unsettled() implements ScanResult {}
 
-    /// Read the file with [FolderScanner#readLarge], then compare it again.
+    /// The file is large. The caller should read it with [FolderScanner#readLarge], and then compare the path
+    /// again.
     ///
-    /// @param earlier contents that it may have grown from
-    /// @param isRewritten whether it replaces a file, or was changed without growing
+    /// @param earlier the earlier contents of the file, which its current content may start with
+    /// @param isRewritten whether the file has replaced another file, or has changed without growing
     record Large(Set<Content> earlier, boolean isRewritten) implements ScanResult {}
 
-    /// Never replicated.
+    /// The path can never be replicated, for example because it is a socket.
     record Unsupported(String reason) implements ScanResult {}
 
-    /// It cannot be read now.
+    /// The path cannot be read at present.
     record Unreadable(String reason) implements ScanResult {}
 }

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the bytes of small files from their scan to their proposal. If there are too many, the oldest are
-/// dropped and read again. Owned by the control loop.
+/// Caches the bytes of small files between their scan and their proposal. If the cache is full, the oldest files
+/// are dropped and are later read again. Only the control loop uses this class.
 public final class SmallContents {
-    /// Files up to this size are replicated through the log.
+    /// The maximum size of a file whose content is sent in the Raft log.
     public static final int EACH_BYTES_MAX = Limits.INLINE_BYTES_MAX;
 
     private static final int BYTES_MAX = 8 << 20;
@@ -46,9 +46,10 @@ public final class SmallContents {
         return before;
     }
 
-    /// Returns and drops the bytes of a file that was read at the path.
+    /// Removes the bytes of a file from the cache and returns them, or reads the file again if they are not
+    /// cached.
     ///
-    /// @return empty if the file has changed since
+    /// @return empty if the file no longer has the expected content
     public Optional<Bytes> take(RelativePath path, Content.File file) {
         Kept kept = remove(path);
         return kept != null && kept.digest().equals(file.digest())
@@ -57,13 +58,14 @@ public final class SmallContents {
                         .filter(read -> Digest.of(read).equals(file.digest()));
     }
 
-    /// Drops contents that nobody will propose: the files are the same as in the cluster.
+    /// Empties the cache. Call this when all files match the catalog, so that no cached content will be proposed.
     public void clear() {
         byPath.clear();
         bytes = 0;
     }
 
-    /// Whether further contents would soon push out some that are not proposed yet.
+    /// Returns whether the cache is more than half full, so that further files would soon evict unproposed
+    /// contents.
     public boolean isFilling() {
         return bytes > BYTES_MAX / 2;
     }

@@ -6,7 +6,8 @@ import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/// Decides whether an unchanged stamp means unchanged bytes: the problem that Git calls "racily clean". Thread-safe.
+/// Decides whether unchanged stat data proves that the content of a file is unchanged. Git calls this the "racily
+/// clean" problem. Thread-safe.
 public final class StampProof {
     private final long tickNanos;
     private final InstantSource wallClock;
@@ -16,32 +17,36 @@ public final class StampProof {
     private volatile long unwatchedFromNanos;
     private volatile long unwatchedToNanos = -1;
 
-    /// @param tickNanos resolution of the clock that sets ctimes, see [FolderRoot#clockTickNanos]
+    /// @param tickNanos the resolution of the clock that sets ctimes; see `FolderRoot.clockTickNanos`
     public StampProof(long tickNanos, InstantSource wallClock) {
         this.tickNanos = tickNanos;
         this.wallClock = wallClock;
     }
 
-    /// Has files read again whose ctime is between two times, even if their stamps are unchanged: after a power loss
-    /// a file can have its stamp and not its bytes. No files if the second time is before the first.
+    /// Forces files with a ctime in the given range to be read again, even if their stat data is unchanged. After
+    /// a power loss, a file can have the right stat data but the wrong bytes. If `toNanos` is before `fromNanos`,
+    /// the range is empty.
     ///
-    /// @param afterIndex also those with a revision after this log index, whatever the clock has shown
+    /// @param afterIndex files with a revision after this log index are read again too, regardless of their ctime
     public void doubt(long fromNanos, long toNanos, long afterIndex) {
         doubtedAfterIndex = afterIndex;
         doubtedFromNanos = fromNanos;
         doubtedToNanos = toNanos;
     }
 
-    /// Has files read once that this node placed since a time. It took their stamps across its own rename, so only an
-    /// event would show a write in that moment, and the events are lost.
+    /// Forces the files that this node has placed since the given time to be read once. The node recorded their
+    /// stat data after its own rename, so only an event would have revealed a write at that moment, and the
+    /// events were lost.
     public void doubtPlacedSince(long fromNanos) {
         unwatchedFromNanos = fromNanos;
         unwatchedToNanos = nowNanos() + tickNanos;
     }
 
-    /// Whether an unchanged stamp proves that the bytes are unchanged. It does if it was taken at least one clock
-    /// tick after the last change. Otherwise a program may have written in the same tick, after the file was read
-    /// or placed. Then there is an event, or ctime and mtime are equal, unless the program restored the mtime.
+    /// Returns whether unchanged stat data proves that the content is unchanged.
+    ///
+    /// That is certain if the stat data was recorded at least one clock tick after the last change. Otherwise a
+    /// program may have written to the file in the same tick, after the file was read or placed. Such a write is
+    /// recognized by its event, or by equal ctime and mtime, unless the program has restored the mtime.
     boolean isProof(IndexRecord record, Stamp stamp, Cause cause) {
         if ((doubtedFromNanos <= stamp.ctimeNanos() && stamp.ctimeNanos() <= doubtedToNanos)
                 || record.revision().logIndex() > doubtedAfterIndex) {
@@ -65,7 +70,8 @@ public final class StampProof {
         return now.getEpochSecond() * 1_000_000_000L + now.getNano();
     }
 
-    /// Whether a program could write to the file now without changing its stamp.
+    /// Returns whether the file changed within the current clock tick, so that another write might not change its
+    /// ctime.
     boolean isChangedThisTick(Stamp stamp) {
         return isChangedWithin(stamp, tickNanos);
     }

@@ -1,4 +1,5 @@
-/// Reads files and directories, and compares them with the folder index.
+/// Reads files and directories, and compares them with the folder index. In: the paths to compare. Out: the
+/// differences, which are entered into the `Observation`, and a [ScanResult] for each path.
 ///
 /// May use `folder`, `folder.metadata`, `ignore`, `index`, `linux`, `order`, `owners`, `reconcile`,
 /// `scan.observed` and `watch`.

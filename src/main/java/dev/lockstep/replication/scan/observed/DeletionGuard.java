@@ -12,28 +12,32 @@ import dev.lockstep.disk.index.Inode;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// A circuit breaker for deletions: decides whether missing files count as deleted. `ProposalGate` enforces it before
-/// each deletion is proposed; edits are still replicated. Deletions halt:
+/// A circuit breaker for deletions: decides whether missing files count as deleted. `ProposalGate` asks this
+/// class before it proposes a deletion. There are four kinds of halt:
 ///
-/// - all, while the folder is moved, unmounted or replaced, or lacks its marker;
-/// - all, once a scan misses more than 100 entries and more than half of all. `MissingFiles` counts only those that
-///   vanished unwatched or without an event, so `rm -r` in a watched folder does not halt;
-/// - all, and every other change too, while the folder or a disk in it is older than the index;
-/// - those of the files on a disk in the folder, while [MountedDisks] reports it as away.
+/// - All deletions are halted while the folder is moved, unmounted or replaced, or lacks its marker.
+/// - All deletions are halted if a scan finds more than 100 entries missing, and those are more than half of all
+///   entries. `MissingFiles` counts only entries that disappeared without an event, so `rm -r` in a watched
+///   folder does not cause a halt.
+/// - All changes, not only deletions, are halted while the folder or a disk in it is older than the folder index.
+/// - The deletions on one disk in the folder are halted while [MountedDisks] reports that disk as not mounted.
 ///
-/// A halt ends when the folder, the disk or all files are back. For missing files, and for disks that are away or
-/// older, `lockstep resume` ends it, too. Owned by the control loop; any thread may call [#haltReason()].
+/// A halt ends when the folder, the disk or all missing files are back. Except for the first kind, an
+/// administrator can also end it with `lockstep resume`. Only the control loop uses this class, but any thread
+/// may call [#haltReason()].
 public final class DeletionGuard {
     private static final long GONE_SUSPICIOUS = 100;
 
     private final FolderRoot root;
     private final MountedDisks disks;
     private final FolderIndex index;
-    /// Why all deletions are halted. Unlike [#haltReason()], it leaves out disks that are away.
+    /// The reason why all deletions are halted, or null. Unlike [#haltReason()], it does not cover unmounted
+    /// disks.
     private volatile @Nullable String haltReason;
-    /// Set if too many entries were missing in the last scan, until [#resume] or until all of them are back.
+    /// The reason for a halt after too many entries were missing. It is reset by [#resume], or when all entries
+    /// are back.
     private @Nullable String massDeletion;
-    /// Set while local changes wait because a disk is older than the index.
+    /// The reason for a halt because the folder or a disk in it is older than the folder index; otherwise null.
     private @Nullable String older;
     private long missing;
     private boolean isMassDeletionAllowed;
@@ -44,32 +48,38 @@ public final class DeletionGuard {
         this.index = index;
     }
 
-    /// Why no deletions are proposed now, or none of files on a disk that is away; null if all are proposed.
+    /// Returns the reason why all deletions, or the deletions on an unmounted disk, are halted. Returns null if
+    /// nothing is halted.
     @Nullable
     public String haltReason() {
         String reason = haltReason;
         String away = reason == null ? disks.reason() : null;
-        return away == null ? reason : away + "; to delete its files on all nodes: lockstep resume --deletions";
+        return away == null ? reason : away + "; to delete its files on all nodes, run: lockstep resume --deletions";
     }
 
-    /// The number of entries that were missing in the last scan, if that halts deletions; else 0.
+    /// Returns the number of entries that the last scan found missing if they have caused a halt, and 0
+    /// otherwise.
     public long missing() {
         return massDeletion == null ? 0 : missing;
     }
 
-    /// Lets the next scan delete all missing files, however many. Only an administrator decides this.
+    /// Allows the next scan to treat all missing files as deleted, however many there are. Only an
+    /// administrator's command calls this.
     public void resume() {
         disks.accept(RelativePath.ROOT);
         isMassDeletionAllowed = true;
         massDeletion = null;
     }
 
-    /// @param top of the disk that is older than the index
+    /// Halts all changes, because the folder or a disk in it was restored to an older state.
+    ///
+    /// @param top the top directory of the restored disk, or the root if the whole folder was restored
     public void haltForAge(RelativePath top) {
         if (older == null) {
             older = (top.isRoot() ? "the folder" : "the disk of " + top)
-                    + " was restored to an older state, so none of its changes is replicated; to bring it up to date:"
-                    + " lockstep resume --restore; to roll all servers back to it: lockstep resume --rollback";
+                    + " was restored to an older state, so none of its changes is replicated;"
+                    + " to bring it up to date, run:"
+                    + " lockstep resume --restore; to roll all servers back to it, run: lockstep resume --rollback";
             check();
         }
     }
@@ -85,37 +95,38 @@ public final class DeletionGuard {
         }
     }
 
-    /// A start or periodic scan has ended.
+    /// Decides after a full scan whether so many entries are missing that deletions have to be halted.
     ///
-    /// @param gone missing entries, with everything below them
+    /// @param gone the number of missing entries, including everything below missing directories
     public void scanned(long gone) {
         long held = index.entries();
-        // Once halted, deletions wait until all files are back: a user may be restoring them.
+        // An existing halt lasts until all files are back, because a user may be in the middle of restoring them.
         boolean isMass = massDeletion == null ? gone > GONE_SUSPICIOUS && gone * 2 > held : gone > 0;
         massDeletion = isMass && !isMassDeletionAllowed
                 ? gone + " of " + held
-                        + " entries are missing; if they were deleted on purpose: lockstep resume --deletions"
+                        + " entries are missing; if they were deleted on purpose, run: lockstep resume --deletions"
                 : null;
         missing = gone;
         isMassDeletionAllowed = false;
         check();
     }
 
-    /// Checks the folder's identity and marker again. Call it before and after a file is found missing.
+    /// Checks the identity and the marker of the folder again. Call this before and after a file is found
+    /// missing.
     ///
-    /// @return false if that check or a mass deletion halts all deletions; for single disks see [#isOnItsDisk]
+    /// @return false if all deletions are halted. For halts that affect a single disk, see [#isOnItsDisk].
     public boolean checkForDeletion() {
         check();
         return haltReason == null;
     }
 
-    /// Whether the deletion of a missing file is not proposed for now.
+    /// Returns whether the deletion of a missing file is halted.
     public boolean isHalted(Inode gone) {
         IndexRecord record = disks.reason() == null ? null : index.record(gone);
         return haltReason != null || (record != null && isAway(record));
     }
 
-    /// Whether the file was on a disk that is away, or the directory held such a disk.
+    /// Returns whether the file was on a disk that is not mounted, or is a directory that contained such a disk.
     private boolean isAway(IndexRecord gone) {
         boolean isAway = !isOnItsDisk(gone);
         Cursor<IndexRecord> children = index.children(gone.inode());
@@ -126,15 +137,16 @@ public final class DeletionGuard {
         return isAway;
     }
 
-    /// Whether the name is still reserved for a missing file, because deletions are halted. Another file with
-    /// this name would become a conflict copy.
+    /// Returns whether the name is still reserved for a missing file whose deletion is halted. If another file
+    /// were proposed under this name, it would become a conflict copy.
     public boolean isKept(DiskName name, Inode file) {
         IndexRecord there = haltReason == null ? null : index.at(name);
         return there != null && !there.inode().equals(file);
     }
 
-    /// Whether the disk that held a missing file is still mounted at its directory, or at the nearest directory
-    /// above that exists. Reads the disk again: it may have been unmounted since the file was found missing.
+    /// Returns whether the disk that contained a missing file is still mounted, judging by the nearest directory
+    /// above the file that still exists. This method checks the file system again, because the disk may have been
+    /// unmounted since the file was found missing.
     public boolean isOnItsDisk(IndexRecord gone) {
         IndexRecord top = gone.content().isDirectory() ? gone : above(gone);
         if (top == null) {
@@ -158,7 +170,7 @@ public final class DeletionGuard {
         return index.record(record.diskName().directory());
     }
 
-    /// The device of the nearest directory above that exists.
+    /// Returns the device of the nearest directory above the file that still exists.
     private long deviceAbove(IndexRecord gone) throws IOException {
         for (IndexRecord above = above(gone); above != null; above = above(above)) {
             RelativePath path = index.path(above);

@@ -15,15 +15,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The rules in this folder's `.lockstepignore`, `.lockstepgenerated` and `.lockstepordered`, which are
-/// replicated files in its root.
+/// The rules from this folder's `.lockstepignore`, `.lockstepgenerated` and `.lockstepordered`, which are
+/// replicated files in the root of the folder.
 ///
-/// `FolderScanner` leaves out a new file that the [IgnoreRules] match, and a new directory with only such files. A
-/// replicated entry stays so under a new rule, until `Forgetter` releases it; then every node keeps its file. A
-/// change of the rules has the whole folder compared. `ProposalGate` holds new files back until this folder has the
-/// cluster's rules. No entry is placed over an ignored file. The control loop reads the files; any thread matches.
+/// `FolderScanner` skips a new file that matches the [IgnoreRules], and a new directory that contains only such
+/// files. An entry that is already replicated stays replicated under a new rule until `Forgetter` releases it,
+/// and every node then keeps its file. An entry is never placed over an ignored file.
+///
+/// A change of the ignore rules causes a scan of the whole folder. `ProposalGate` holds back new files until this
+/// folder has the cluster's current rules. Only the control loop reads the files, but any thread may match paths.
 public final class FolderRules implements IgnoredPaths {
-    /// In the root of the folder.
+    /// The names of the rule files in the root of the folder.
     public static final Set<Name> FILES = Set.of(IgnoreRules.FILE, GeneratedFiles.FILE, OrderedDirectories.FILE);
 
     public static final RelativePath PATH = RelativePath.ROOT.child(IgnoreRules.FILE);
@@ -36,14 +38,15 @@ public final class FolderRules implements IgnoredPaths {
     private volatile OrderedDirectories.Listed ordered = OrderedDirectories.Listed.parse(Bytes.EMPTY);
     private Bytes text = Bytes.EMPTY;
 
-    /// Of the ignore file when it was read last; null until it has had a rule, and while it is missing.
+    /// The stat data of the ignore file when it was last read. Null if the file is missing or has always been
+    /// empty.
     private @Nullable Stamp stamp;
 
     public FolderRules(FolderRoot root) {
         this.root = root;
     }
 
-    /// Reads the files again.
+    /// Reads the rule files again.
     ///
     /// @return whether the ignore rules have changed
     public boolean read() {
@@ -60,16 +63,17 @@ public final class FolderRules implements IgnoredPaths {
             text = now;
             rules = IgnoreRules.parse(now);
         } catch (IOException unreadable) {
-            // The old rules stay valid; the scan lists the file as unreadable.
+            // The old rules remain in effect, and the scan reports the file as unreadable.
             log.atDebug()
                     .addKeyValue("cause", unreadable.toString())
-                    .log("ignore rules unreadable; the old ones stay valid");
+                    .log("cannot read the ignore rules; the previous rules remain in effect");
             return false;
         }
         return true;
     }
 
-    /// Whether the ignore file has changed since it was read: a scan can be ahead of the event that says so.
+    /// Returns whether the ignore file has changed since it was read. A scan can find new files before the event
+    /// for that change arrives.
     public boolean isOutdated() {
         Stamp then = stamp;
         try {
@@ -85,11 +89,11 @@ public final class FolderRules implements IgnoredPaths {
             generated = new GeneratedFiles(IgnoreRules.read(root, GeneratedFiles.FILE));
             ordered = OrderedDirectories.Listed.parse(IgnoreRules.read(root, OrderedDirectories.FILE));
         } catch (IOException unreadable) {
-            // The old list stays valid; the scan lists the file as unreadable.
+            // The old lists remain in effect, and the scan reports the file as unreadable.
         }
     }
 
-    /// Whether other files may be ignored below a directory after its rename.
+    /// Returns whether renaming a directory from `from` to `to` can change which files below it are ignored.
     public boolean dependOn(RelativePath from, RelativePath to) {
         return rules.isAnyAnchored() || rules.isIgnored(from, true) || rules.isIgnored(to, true);
     }

@@ -5,12 +5,11 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.SpillingSet;
 import dev.lockstep.disk.index.Workspace;
 
-/// Limits the collections of the control loop that can have one element for each file.
+/// The memory limits for those collections of the control loop that can contain an element for every file.
 ///
-/// @param workspace  holds the elements beyond the limit
-/// @param filesMax   the number of elements that one collection keeps on the heap
-/// @param changesMax the number of local changes at which the scan pauses until some are proposed
-
+/// @param workspace stores the elements that exceed the limit on disk
+/// @param filesMax the maximum number of elements that one collection keeps on the heap
+/// @param changesMax the number of pending local changes at which the scan pauses until some are proposed
 public record HeapBounds(Workspace workspace, int filesMax, int changesMax) {
     public SpillingSet<Inode> inodes() {
         return workspace.set(Codec.INODE, filesMax);

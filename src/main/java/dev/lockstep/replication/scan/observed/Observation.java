@@ -22,8 +22,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// The folder as observed: the index, and the differences from it. Only the differences are in memory, and
-/// of the missing files only a bounded number. Owned by the control loop.
+/// The state of the folder as the scan has observed it, represented as the folder index plus the differences from
+/// it. Only the differences are in memory, and missing files beyond a limit are spilled to disk. Only the control
+/// loop uses this class.
 public final class Observation implements Disk {
     private static final int DEPTH_MAX = 4096;
     private static final int PRESENT_MAX = 1024;
@@ -34,11 +35,11 @@ public final class Observation implements Disk {
     private final Map<Inode, Item> differing = new HashMap<>();
     private final Map<DiskName, Inode> names = new HashMap<>();
     private final Map<Inode, Set<Inode>> byDirectory = new HashMap<>();
-    /// Recorded files that were not found where they had been.
+    /// The files that have an index record but were not found at their last known name.
     private final SpillingSet<Inode> missing;
-    /// Directories that are known to exist, with all above them.
+    /// A cache of directories that are known to exist, together with all directories above them.
     private final Set<Inode> present = new HashSet<>();
-    /// Files that have outlived their entries, until they are committed as new ones.
+    /// The files that were kept although their entries were deleted, until they are committed as new entries.
     private final Set<Inode> survivors = new HashSet<>();
 
     private long presentAtChange;
@@ -48,7 +49,7 @@ public final class Observation implements Disk {
     private boolean isOverfull;
     private long changes;
 
-    /// @param dirty takes every file that may differ from index or catalog
+    /// @param dirty the set to which every file is added that may differ from the folder index or the catalog
     public Observation(FolderIndex index, Set<Inode> dirty, HeapBounds bounds) {
         this.index = index;
         this.dirty = dirty;
@@ -68,14 +69,15 @@ public final class Observation implements Disk {
         return seen == null || isGone(seen.diskName().directory()) ? null : seen;
     }
 
-    /// Does not check the directories above.
+    /// Like [#item], but does not check whether the directories above the file still exist.
     private @Nullable Item seen(Inode inode) {
         Item seen = differing.get(inode);
         IndexRecord record = seen != null || missing.contains(inode) ? null : index.record(inode);
         return record == null ? seen : Item.of(record);
     }
 
-    /// Until all events are handled, directories may seem to contain each other. Such a cycle counts as gone.
+    /// Returns whether the directory or a directory above it is missing. Until all events are handled,
+    /// directories may seem to contain each other. The directories in such a cycle count as missing.
     private boolean isGone(Inode directory) {
         if (presentAtChange != index.directoryChanges() || present.size() > PRESENT_MAX) {
             presentAtChange = index.directoryChanges();
@@ -152,14 +154,14 @@ public final class Observation implements Disk {
         isOverfull = isNow;
     }
 
-    /// The number of files that are new or differ from their record.
+    /// Returns the number of files that are new or differ from their index record.
     public int items() {
         return differing.size();
     }
 
-    /// Sets [#areRenamesKnown] and [#isComplete].
+    /// Sets the values of [#areRenamesKnown] and [#isComplete].
     ///
-    /// @return whether more is known than before
+    /// @return whether either value has changed from false to true
     public boolean setKnown(boolean areRenames, boolean isEverything) {
         boolean isMore = (areRenames && !areRenamesKnown) || (isEverything && !isComplete);
         areRenamesKnown = areRenames;
@@ -167,7 +169,7 @@ public final class Observation implements Disk {
         return isMore;
     }
 
-    /// Files in a directory that differ from the index.
+    /// Returns the files in a directory that are new or differ from their index record.
     public Set<Inode> differingIn(Inode directory) {
         return Set.copyOf(byDirectory.getOrDefault(directory, Set.of()));
     }
@@ -177,7 +179,8 @@ public final class Observation implements Disk {
         return record != null && record.content().isDirectory();
     }
 
-    /// Whether another replicated directory has taken the name of this one, and has files that the cluster lacks.
+    /// Returns whether another replicated directory has taken the name of this directory, and contains new files
+    /// that are not committed yet.
     public boolean hasIncompleteSuccessor(Inode directory) {
         IndexRecord record = index.record(directory);
         Item next = record == null ? null : at(record.diskName());
@@ -202,7 +205,8 @@ public final class Observation implements Disk {
         return false;
     }
 
-    /// The known differences from the index, missing files included; all of them if [#areAllListed].
+    /// Returns the files that differ from the index, including missing files. The result is complete only if
+    /// [#areAllListed] returns true.
     public Set<Inode> differing() {
         Set<Inode> all = new HashSet<>(differing.keySet());
         all.addAll(missing.after(null, bounds.filesMax()));
@@ -213,7 +217,7 @@ public final class Observation implements Disk {
         return !differing.isEmpty() || !missing.isEmpty();
     }
 
-    /// Rises whenever a difference is observed.
+    /// Returns a counter that increases whenever a difference is observed.
     public long changes() {
         return changes;
     }
@@ -222,19 +226,18 @@ public final class Observation implements Disk {
         return missing.size() <= bounds.filesMax();
     }
 
-    /// Whether the item is a difference that no scan has replaced since.
-    @SuppressWarnings("ReferenceEquality")
-    public // an equal item may be of a later scan
-    boolean isLatest(Item item) {
+    /// Returns whether the item is still the current observation of a changed file.
+    @SuppressWarnings("ReferenceEquality") // an equal item may come from a later scan
+    public boolean isLatest(Item item) {
         return differing.get(item.inode()) == item && !isGone(item.diskName().directory());
     }
 
-    /// Any thread.
+    /// Returns whether a scan has found the file missing. Can be called on any thread.
     public boolean isMissing(Inode inode) {
         return missing.contains(inode);
     }
 
-    /// Whether a file was found missing or at another disk name since the last call.
+    /// Returns whether any file was found missing or renamed since the last call.
     public boolean takeMissed() {
         boolean wasMissed = hasMissed;
         hasMissed = false;
@@ -249,22 +252,22 @@ public final class Observation implements Disk {
         return differing.containsKey(inode) || missing.contains(inode);
     }
 
-    /// The file that the index has at a path, even if it was moved since.
-    ///
-    /// @return null if the index has none there
+    /// Returns the file that the folder index has at a path, even if the file has been moved since. Returns null
+    /// if the index has no file at that path.
     public @Nullable Inode recordedAt(RelativePath path) {
         IndexRecord record = index.at(path);
         return record != null ? record.inode() : path.isRoot() ? Inode.ROOT : null;
     }
 
-    /// Whether a recorded file is missing, itself or with a directory above.
+    /// Returns whether a file with an index record is missing, or is below a missing directory.
     public boolean isLost(Inode inode) {
         return index.record(inode) != null && item(inode) == null;
     }
 
     // --- changing ---
 
-    /// A file was found at its disk name. Another one that was there before is missing until it is found elsewhere.
+    /// Records that a file was found under its name. If another file had that name before, the other file counts
+    /// as missing until it is found elsewhere.
     public void see(Item item) {
         Item before = at(item.diskName());
         if (before != null && !before.inode().equals(item.inode())) {
@@ -274,7 +277,7 @@ public final class Observation implements Disk {
         missing.remove(item.inode());
         IndexRecord record = index.record(item.inode());
         if (record == null || !item.isAs(record)) {
-            // Another file may have its old name.
+            // A rename is treated like a missing file, because another file may have taken the old name.
             hasMissed |= record != null && !record.diskName().equals(item.diskName());
             changes++;
             differing.put(item.inode(), item);
@@ -284,14 +287,14 @@ public final class Observation implements Disk {
                     .add(item.inode());
             dirty.add(item.inode());
         } else if (before == null || !before.inode().equals(item.inode())) {
-            // Another file was recorded at the disk name meanwhile.
+            // The index may have mapped this name to another file in the meantime, so restore the mapping.
             index.put(record);
         }
     }
 
-    /// The file was not found where it had been.
+    /// Records that a file was not found under its last known name.
     public void miss(Inode inode) {
-        // A file without a record may get one soon.
+        // An observed file without an index record is marked too, because it may get a record soon.
         if (forget(inode) || index.record(inode) != null) {
             changes++;
             hasMissed |= missing.add(inode);
@@ -299,7 +302,7 @@ public final class Observation implements Disk {
         }
     }
 
-    /// Call this after a write to the index: the file may match its record now.
+    /// Updates the observation of a file after its index record was written, because the two may match now.
     public void refresh(Inode inode) {
         Item seen = differing.get(inode);
         IndexRecord record = index.record(inode);
@@ -313,7 +316,8 @@ public final class Observation implements Disk {
         }
     }
 
-    /// Removes a file from the index. If it is still in the folder, it counts as new.
+    /// Removes the index record of a file. If the file is still in the folder, it counts as a new file from now
+    /// on.
     public void removeRecord(Inode inode) {
         Item now = item(inode);
         index.removeLater(inode);
@@ -324,12 +328,14 @@ public final class Observation implements Disk {
         }
     }
 
-    /// A commit has deleted the entry of a file, which stays because it was changed or moved here.
+    /// Records that a file is kept although a commit has deleted its entry, because a user changed or moved the
+    /// file on this node.
     public void addSurvivor(Inode file) {
         survivors.add(file);
     }
 
-    /// The files of [#addSurvivor]. Some may be committed again already.
+    /// Returns the files that were passed to [#addSurvivor]. Some of them may already be committed as new
+    /// entries.
     public Set<Inode> survivors() {
         return Collections.unmodifiableSet(survivors);
     }
@@ -338,13 +344,15 @@ public final class Observation implements Disk {
         survivors.removeIf(file -> !isDiffering(file));
     }
 
-    /// This node has removed the file, or recorded its present state.
+    /// Discards the observed differences of a file, after this node has removed the file or has recorded its
+    /// current state in the index.
     public void settle(Inode inode) {
         forget(inode);
         missing.remove(inode);
     }
 
-    /// Every change of a file's observation passes here.
+    /// Removes the observed item of a file, and returns whether there was one. Every change of an observation
+    /// calls this method, so it also invalidates the cache of existing directories.
     private boolean forget(Inode inode) {
         if (present.contains(inode)) {
             present.clear();

@@ -6,10 +6,10 @@ import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.reconcile.ProposedFiles;
 import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
 
-/// The folder as the control loop sees it, with the rules by which a scan judges its files.
+/// The folder as the control loop sees it, together with the rules that a scan applies to its files.
 ///
-/// @param rules     new files that match are not entered into the observation
-/// @param undecided files with a proposal under way
+/// @param rules the ignore rules; new files that match them are not added to the observation
+/// @param undecided the files that have a pending proposal
 public record ObservedFolder(
         FolderRoot root,
         FolderIndex index,
@@ -19,7 +19,7 @@ public record ObservedFolder(
         DeletionGuard guard,
         ProposedFiles undecided) {
 
-    /// @param dirty receives the files whose observation changes
+    /// @param dirty the set to which each file is added whose observed state changes
     public static ObservedFolder of(
             FolderRoot root, FolderIndex index, Owners owners, DirtySet dirty, HeapBounds bounds) {
         return new ObservedFolder(

@@ -5,7 +5,7 @@ import dev.lockstep.base.model.RelativePath;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Paths that need a user's attention, each with a reason; at most [#KEPT_MAX]. Thread-safe.
+/// The paths that need a user's attention, each with a reason. At most [#KEPT_MAX] paths are kept. Thread-safe.
 public final class Problems {
     static final int KEPT_MAX = 1000;
 

@@ -1,4 +1,5 @@
-/// The state of the folder as the scan has observed it, and the rules that the scan applies to its files.
+/// Holds the state of the folder as the scan has observed it ([Observation]), and the rules that apply to its
+/// files ([FolderRules], [DeletionGuard]). In: the results of scans. Out: the disk tree for the three-way merge.
 ///
 /// May use `folder`, `folder.metadata`, `ignore`, `index`, `order`, `owners` and `reconcile`.
 @NullMarked

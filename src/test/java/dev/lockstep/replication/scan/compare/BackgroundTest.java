@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/// The result of slow work always reaches the control loop. Workers and loop are queues, run by hand.
+/// Tests that the result of background work always reaches the control loop. The workers and the loop are plain
+/// queues, whose tasks the tests run explicitly.
 final class BackgroundTest {
     private final Queue<Runnable> workers = new ArrayDeque<>();
     private final Queue<Runnable> loop = new ArrayDeque<>();
@@ -17,17 +18,18 @@ final class BackgroundTest {
     private final List<String> taken = new ArrayList<>();
 
     @Test
-    void outcomeIsTakenByTheLoop() {
+    void resultIsDeliveredInTheControlLoop() {
         background.run(() -> "read", taken::add);
         workers.remove().run();
-        assertThat(taken).as("not by the worker").isEmpty();
+        assertThat(taken).as("results delivered in the worker thread").isEmpty();
         loop.remove().run();
         assertThat(taken).containsExactly("read");
     }
 
-    /// If the loop did not get the exception, the path would stay pending until the next start.
+    /// If the control loop did not receive the exception, the path would stay pending until the node is
+    /// restarted.
     @Test
-    void exceptionInTheWorkIsThrownInTheLoop() {
+    void exceptionInAWorkerIsRethrownInTheControlLoop() {
         background.<String>run(
                 () -> {
                     throw new OutOfMemoryError("no buffer");
