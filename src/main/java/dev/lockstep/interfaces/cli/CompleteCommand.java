@@ -26,10 +26,14 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Parameters;
 
-/// Answers the Tab key for the scripts of [CompletionCommand].
-@Command(name = "complete", hidden = true, description = "Print the words that may replace the last one, one a line.")
+/// Computes the candidates for tab completion. The shell scripts that [CompletionCommand] prints call this
+/// command.
+@Command(
+        name = "complete",
+        hidden = true,
+        description = "Print the completions for the last word of a command line, one per line.")
 final class CompleteCommand implements Callable<Integer> {
-    /// Lets the shell complete the names of its own files.
+    /// The special output that tells the shell to complete local file names itself.
     private static final List<String> LOCAL_FILES = List.of("///");
 
     private static final int NAMES_MAX = 1_000;
@@ -76,7 +80,8 @@ final class CompleteCommand implements Callable<Integer> {
                     .map(OptionSpec::longestName)
                     .toList();
         }
-        // The words so far say which node to ask, and how many arguments there are already.
+        // Parsing the words typed so far sets the options that select the node, and counts the positional
+        // arguments.
         int position = arguments(spec, given);
 
         if (option != null && option.arity().min() > 0) {
@@ -140,7 +145,8 @@ final class CompleteCommand implements Callable<Integer> {
         String directory = typed.substring(0, typed.lastIndexOf('/') + 1);
         String start = typed.substring(directory.length());
         String top = MeantPath.find(directory, Path.of(""), client);
-        // The names are in order, so those before the typed letters need not be read.
+        // The node lists names in sorted order, so the request can skip the names that sort before the typed
+        // prefix.
         String after = start.length() < 2 ? "" : start.substring(0, start.offsetByCodePoints(start.length(), -1));
         Listing listing = client.get("/v1/list/" + PathArgument.encode(top) + "?consistency=local&limit=" + NAMES_MAX
                         + "&deleted=" + withDeleted

@@ -10,18 +10,18 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "completion",
-        description =
-                "Print the completion for a shell. It knows commands, options, paths in the folder, nodes and marks. The packages install it.")
+        description = "Print the tab completion script for a shell. The script completes commands, options, paths in"
+                + " the folder, node names and marks. The Lockstep packages install it automatically.")
 final class CompletionCommand implements Callable<Integer> {
     static final List<String> SHELLS = List.of("bash", "zsh", "fish");
 
-    @Parameters(paramLabel = "SHELL", description = "bash, zsh or fish.")
+    @Parameters(paramLabel = "SHELL", description = "The shell: bash, zsh or fish.")
     private String shell = "";
 
     @Override
     public Integer call() {
         if (!SHELLS.contains(shell)) {
-            LogFormat.tell("the shell is one of " + String.join(", ", SHELLS) + ", not '" + shell + "'");
+            LogFormat.tell("the shell must be one of " + String.join(", ", SHELLS) + ", not '" + shell + "'");
             return ExitCode.WRONG_USAGE;
         }
         System.out.print(Texts.read("completion/" + shell));

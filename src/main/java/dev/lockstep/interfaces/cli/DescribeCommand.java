@@ -12,13 +12,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Generates the man pages, the page of commands and the completion from the commands' help texts.
+/// Generates the man pages and `docs/commands.md` from the help texts, and prints the bash completion script.
 @Command(
         name = "describe",
         hidden = true,
-        description = "Print the man page, docs/commands.md or the completion for bash.")
+        description = "Print the man page, docs/commands.md or the bash completion script.")
 final class DescribeCommand implements Callable<Integer> {
-    @Option(names = "--completion", description = "Print the completion for bash.")
+    @Option(names = "--completion", description = "Print the bash completion script.")
     private boolean isCompletion;
 
     @Option(names = "--markdown", description = "Print docs/commands.md.")

@@ -13,12 +13,15 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/// The groups of the commands and their examples, from `help.txt`.
+/// Reads the command groups, the one-line summaries and the examples from `help.txt`, and adds them to `--help`.
 final class HelpTexts {
     private static final Pattern COMMAND = Pattern.compile("  (\\*?)([a-z-]+(?: [a-z]+)?)(?: {2,}(.*))?");
 
-    /// @param name    with a space for a subcommand
-    /// @param summary empty for a subcommand
+    /// The entry of one command in `help.txt`.
+    ///
+    /// @param name the name of the command, or two words for a subcommand, such as `members remove`
+    /// @param isFirst whether `lockstep` lists the command when it is run without arguments
+    /// @param summary the one-line summary, or an empty string for a subcommand
     record Topic(String group, String name, boolean isFirst, String summary, List<String> examples) {
         private String line() {
             return String.format("  %-17s %s\n", name, summary);
@@ -58,11 +61,11 @@ final class HelpTexts {
                 .toList();
     }
 
-    /// The answer to `lockstep` alone.
+    /// Returns the short help that `lockstep` prints when it is run without arguments.
     static String first() {
-        return "Lockstep: a folder that is the same on several servers.\n\n"
+        return "Lockstep keeps a folder the same on several servers.\n\n"
                 + topics().stream().filter(Topic::isFirst).map(Topic::line).collect(Collectors.joining())
-                + "\nAll commands: lockstep --help    One of them: lockstep COMMAND --help\n";
+                + "\nAll commands: lockstep --help    Help for a command: lockstep COMMAND --help\n";
     }
 
     private static String groups() {
@@ -75,8 +78,8 @@ final class HelpTexts {
                 .collect(Collectors.joining());
     }
 
-    /// Lets the program's help list the groups, and that of each command end with examples instead of the exit
-    /// statuses.
+    /// Customizes the help output. The program's help lists the commands by group. The help of each command ends
+    /// with examples instead of the exit statuses.
     static CommandLine addTo(CommandLine program) {
         program.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, _ -> "");
         program.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> groups());

@@ -53,23 +53,24 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "lockstep",
-        description = "A folder that is the same on every node.",
+        description = "Keep a folder the same on several servers.",
         mixinStandardHelpOptions = true,
         scope = CommandLine.ScopeType.INHERIT,
         versionProvider = LockstepCommand.Version.class,
         synopsisSubcommandLabel = "COMMAND",
         exitCodeListHeading = "%nExit status%n",
         exitCodeList = {
-            "0:done",
-            "1:failed, or the checked condition is not met",
-            "2:wrong usage",
-            "3:no node answers",
-            "4:timeout, also if no majority answers",
-            "5:not found, or no longer in the history",
+            "0:the command succeeded",
+            "1:the command failed, or the checked condition is not met",
+            "2:the command line is invalid",
+            "3:no node responds",
+            "4:the command timed out, or no majority of the nodes responds",
+            "5:the requested item was not found, or is no longer in the history",
             "6:the current revision is not the expected one",
-            "7:the node cannot run before the problem in its last lines is solved",
-            "8:with --check: somebody has to act, but it can wait, such as when a server is down or deletions are halted",
-            "9:with --check: act now, such as when changes wait for a majority"
+            "7:the node cannot run until you fix the problem that its last log lines describe",
+            "8:with --check: a problem needs attention but is not urgent, for example a server is down or deletions"
+                    + " are halted",
+            "9:with --check: a problem is urgent, for example changes are waiting for a majority"
         })
 public final class LockstepCommand {
     private static final List<Class<?>> COMMANDS = List.of(
@@ -130,7 +131,8 @@ public final class LockstepCommand {
         }
     }
 
-    /// Loads only the requested command, because loading all takes longer than most commands run.
+    /// Builds the parser with only the requested command, because loading all commands takes longer than most
+    /// commands take to run. Loads all commands if the first argument is not the name of one.
     public static CommandLine commands(String[] arguments) {
         CommandLine line = new CommandLine(new LockstepCommand());
         for (Class<?> command : COMMANDS) {
@@ -157,23 +159,24 @@ public final class LockstepCommand {
             System.exit(ExitCode.WRONG_USAGE);
         }
         CommandLine line = commands(arguments);
-        // A file's name may begin with @.
+        // A file name may begin with @, so picocli must not treat such an argument as a file of further
+        // arguments.
         line.setExpandAtFiles(false);
         line.setParameterExceptionHandler((wrong, given) -> wrongUsage(wrong));
         line.setExecutionExceptionHandler((failure, command, parsed) -> {
-            System.err.println("lockstep: this should not have happened; please report it: " + failure);
+            System.err.println("lockstep: internal error; please report it: " + failure);
             failure.printStackTrace();
             return ExitCode.FAILED;
         });
         System.exit(line.execute(arguments));
     }
 
-    /// Prints the mistake, a suggestion, and where to find help, one line each.
+    /// Reports an invalid command line: prints the error, a suggestion if there is one, and the command for help.
     private static int wrongUsage(CommandLine.ParameterException wrong) {
         CommandLine command = wrong.getCommandLine();
         String mistake =
                 wrong instanceof CommandLine.UnmatchedArgumentException unmatched && !unmatched.isUnknownOption()
-                        ? "not understood: " + unmatched.getUnmatched().getFirst()
+                        ? "unexpected argument: " + unmatched.getUnmatched().getFirst()
                         : wrong.getMessage();
         System.err.println("lockstep: " + mistake);
         CommandLine.UnmatchedArgumentException.printSuggestions(wrong, command.getErr());

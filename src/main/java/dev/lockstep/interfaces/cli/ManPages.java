@@ -14,23 +14,24 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Formats the help texts as man pages, with the macros of man(7): one for the program, and one for each command.
+/// Formats the help texts as man pages, using the macros of man(7). There is one page for the program and one
+/// page for each command.
 final class ManPages {
     private static final String INTRODUCTION = """
             .SH SYNOPSIS
             \\fBlockstep\\fR \\fICOMMAND\\fR [\\fIOPTION\\fR]...
             .SH DESCRIPTION
-            Lockstep keeps a folder the same on several servers. Each has the files on its own disk.
-            A majority of the servers agrees on every change, and earlier versions stay in the history.
+            Lockstep keeps a folder the same on several servers. Each server has the files on its own disk.
+            A majority of the servers agrees on every change, and earlier versions are kept in the history.
             .SH COMMANDS
-            Each has its own page, such as \\fBlockstep\\-sync\\fR(1).
+            Each command has its own man page, such as \\fBlockstep\\-sync\\fR(1).
             """;
     private static final String FILES = """
             .SH FILES
             .TP
             .I /etc/lockstep/lockstep.toml
-            The settings; for other users than root, \\fI~/.config/lockstep/lockstep.toml\\fR.
-            \\fBLOCKSTEP_CONFIG\\fR names another file.
+            The configuration file. For users other than root, it is \\fI~/.config/lockstep/lockstep.toml\\fR.
+            Set \\fBLOCKSTEP_CONFIG\\fR to use a different file.
             .TP
             .I /etc/default/lockstep
             The environment variables of the service.
@@ -41,7 +42,7 @@ final class ManPages {
 
     private ManPages() {}
 
-    /// The pages by their file names, the program's first.
+    /// Returns the man pages by file name. The overview page `lockstep.1` comes first.
     static Map<String, String> of(CommandLine program) {
         Map<String, String> pages = new LinkedHashMap<>();
         pages.put("lockstep.1", overview(program));
@@ -55,7 +56,7 @@ final class ManPages {
     }
 
     static String overview(CommandLine program) {
-        StringBuilder page = new StringBuilder(head("lockstep", "A folder that is the same on every server"));
+        StringBuilder page = new StringBuilder(head("lockstep", "Keep a folder the same on several servers"));
         page.append(INTRODUCTION);
         String group = "";
         for (HelpTexts.Topic topic : commands()) {
@@ -79,7 +80,8 @@ final class ManPages {
                 .toList();
     }
 
-    /// Without hyphenation and justification, which would tear options and paths apart.
+    /// Returns the header of a page. The header turns off hyphenation and justification, which would split
+    /// options and paths.
     private static String head(String name, String summary) {
         return ".TH %s 1 \"\" \"Lockstep %s\" \"Lockstep Manual\"\n.nh\n.ad l\n.SH NAME\n%s \\- %s\n"
                 .formatted(name.toUpperCase(Locale.ROOT), Build.VERSION, escaped(name), escaped(summary));
@@ -103,7 +105,7 @@ final class ManPages {
             examples.addAll(HelpTexts.examples(one));
         }
         page.append(".SH EXAMPLES\n.nf\n").append(escaped(String.join("\n", examples)));
-        return page.append("\n.fi\n.SH SEE ALSO\n\\fBlockstep\\fR(1) has the exit statuses.\n")
+        return page.append("\n.fi\n.SH SEE ALSO\n\\fBlockstep\\fR(1) lists the exit statuses.\n")
                 .toString();
     }
 
@@ -120,7 +122,7 @@ final class ManPages {
         return text(String.join(" ", command.usageMessage().description())) + "\n";
     }
 
-    /// The options that many commands share come last.
+    /// Formats the arguments and options of a command. The options that many commands share come last.
     private static String arguments(CommandSpec command) {
         List<ArgSpec> all = new ArrayList<>(command.positionalParameters());
         command.options().stream()
@@ -141,7 +143,8 @@ final class ManPages {
         return value(argument);
     }
 
-    /// Picocli's default label `<httpPort>` becomes `HTTP_PORT`.
+    /// Formats the placeholder for an argument's value. A picocli default label such as `<httpPort>` becomes
+    /// `HTTP_PORT`.
     private static String value(ArgSpec argument) {
         String label = argument.paramLabel();
         if (label.startsWith("<")) {
@@ -158,12 +161,13 @@ final class ManPages {
         return "\\fB" + escaped(text) + "\\fR";
     }
 
-    /// Text between backquotes becomes bold.
+    /// Escapes a text for roff, and makes the parts between backticks bold.
     private static String text(String text) {
         return escaped(text).replaceAll("`([^`]*)`", "\\\\fB$1\\\\fR");
     }
 
-    /// So that each character is printed as it is typed, and no line is taken for a request.
+    /// Escapes a text so that roff prints every character literally and does not treat any line as a formatting
+    /// request.
     private static String escaped(String text) {
         return text.replace("\\", "\\e")
                 .replace("-", "\\-")

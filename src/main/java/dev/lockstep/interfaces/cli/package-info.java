@@ -1,5 +1,6 @@
-/// The program's entry: the list of commands, their help and their completion. In: arguments. Out: text or JSON on
-/// standard output, messages on standard error, an exit status. Each command is one class in a package below.
+/// The entry point of the command line: the list of commands, the help texts, the man pages and tab completion.
+/// The input is the program's arguments. The output is text or JSON on standard output, messages on standard
+/// error, and an exit status. The other commands are in the subpackages, one class for each command.
 ///
 /// May use `cli.admin`, `cli.client`, `cli.config`, `cli.demo`, `cli.files`, `cli.health`, `cli.hooks`, `cli.places`,
 /// `cli.server`, `cli.text`, `cli.volumes` and `query`.

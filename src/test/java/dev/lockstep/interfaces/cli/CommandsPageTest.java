@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class CommandsPageTest {
     @Test
-    void pageOfTheDocumentationHasTheHelpTextsOfToday() throws IOException {
+    void generatedCommandsPageIsUpToDate() throws IOException {
         assertThat(Files.readString(Path.of("docs/commands.md")))
                 .as("run: ./lockstep describe --markdown > docs/commands.md")
                 .isEqualTo(CommandsPage.of(LockstepCommand.withAllCommands()));

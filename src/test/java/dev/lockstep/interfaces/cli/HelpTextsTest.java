@@ -18,7 +18,7 @@ final class HelpTextsTest {
     }
 
     @Test
-    void everyCommandIsListedAndEndsWithExamples() {
+    void everyCommandIsListedAndItsHelpHasExamples() {
         CommandLine program = LockstepCommand.withAllCommands();
 
         assertThat(below(program))
@@ -33,7 +33,7 @@ final class HelpTextsTest {
     }
 
     @Test
-    void everyExampleIsUnderstood() {
+    void everyExampleIsAValidCommandLine() {
         assertThat(HelpTexts.topics().stream().flatMap(topic -> topic.examples().stream()))
                 .allSatisfy(example -> {
                     String[] words = example.replaceAll("^lockstep | >.*", "").split(" ");
@@ -56,7 +56,7 @@ final class HelpTextsTest {
                 "completion f|fish",
                 "tra|trace transfer-leader"
             })
-    void tabOffersCommandsOptionsAndValues(String typed, String offered) throws Exception {
+    void tabCompletionOffersCommandsOptionsAndValues(String typed, String offered) throws Exception {
         assertThat(CompleteCommand.candidates(List.of(typed.split(" ")))).containsExactly(offered.split(" "));
     }
 }

@@ -40,7 +40,7 @@ final class ManPagesTest {
     }
 
     @Test
-    void noTextIsTakenForARequestOrKeepsAPlaceholder() {
+    void pagesContainNoPlaceholdersOrAccidentalRoffRequests() {
         assertThat(pages.values().stream().flatMap(String::lines))
                 .noneMatch(line -> line.contains("${") || line.contains("`"))
                 .filteredOn(line -> line.startsWith(".") || line.startsWith("'"))

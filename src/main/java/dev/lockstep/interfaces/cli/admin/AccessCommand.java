@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "access",
-        description = "List the credentials for this node's API on other machines, or change them.",
+        description = "List or change the credentials that programs on other machines use to access this node's API.",
         subcommands = {AccessCommand.Add.class, AccessCommand.Remove.class})
 public final class AccessCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -49,25 +49,28 @@ public final class AccessCommand implements Callable<Integer> {
 
     @Command(
             name = "add",
-            description = "Create a credential and print its secret, which is not stored. A program sends it as"
-                    + " `Authorization: Bearer SECRET`. Replaces the credential with the same name.")
+            description = "Create a credential and print its secret. The secret is not stored. A program sends the"
+                    + " secret in the header `Authorization: Bearer SECRET`. An existing credential with the same name"
+                    + " is replaced.")
     static final class Add implements Callable<Integer> {
         @Mixin
         private ApiOptions api = new ApiOptions();
 
-        @Parameters(paramLabel = "NAME", description = "Name of the program or person that uses it.")
+        @Parameters(paramLabel = "NAME", description = "Name of the program or person that will use the credential.")
         private String name = "";
 
-        @Option(names = "--role", required = true, description = "Its permissions: read, write or admin.")
+        @Option(names = "--role", required = true, description = "Permissions of the credential: read, write or admin.")
         private String role = "";
 
-        @Option(names = "--all-folders", description = "One secret for all folders that this server has now.")
+        @Option(
+                names = "--all-folders",
+                description = "Use the same secret for all folders that this server currently has.")
         private boolean isForAll;
 
         @Override
         public Integer call() throws InterruptedException {
             return ApiOptions.guarded(() -> {
-                // Nothing changes unless all nodes answer.
+                // Connect to all nodes first, so that nothing is changed if one of them does not respond.
                 List<ApiClient> nodes = new ArrayList<>();
                 for (ApiOptions one : isForAll ? api.ofAllFolders() : List.of(api)) {
                     nodes.add(one.connect());
@@ -81,7 +84,7 @@ public final class AccessCommand implements Callable<Integer> {
             });
         }
 
-        /// @return the secret, which the first node makes
+        /// Adds the credential on each node and returns its secret. The first node generates the secret.
         private String add(List<ApiClient> nodes) throws IOException {
             String secret = "";
             for (ApiClient node : nodes) {
@@ -90,7 +93,7 @@ public final class AccessCommand implements Callable<Integer> {
                 String taken = Objects.requireNonNullElse(added.command(), "");
                 if (!secret.isEmpty() && !secret.equals(taken)) {
                     throw new IOException("the node at " + node.address()
-                            + " is an older build: restart it, then repeat this command");
+                            + " runs an older version: restart the node, then repeat this command");
                 }
                 secret = taken;
             }
@@ -98,7 +101,7 @@ public final class AccessCommand implements Callable<Integer> {
         }
     }
 
-    @Command(name = "remove", description = "Revoke a credential, with immediate effect.")
+    @Command(name = "remove", description = "Revoke a credential immediately.")
     static final class Remove implements Callable<Integer> {
         @Mixin
         private ApiOptions api = new ApiOptions();
@@ -106,7 +109,9 @@ public final class AccessCommand implements Callable<Integer> {
         @Parameters(paramLabel = "NAME", description = "Name of the credential.")
         private String name = "";
 
-        @Option(names = "--all-folders", description = "Revoke it for each folder of this server that has it.")
+        @Option(
+                names = "--all-folders",
+                description = "Revoke the credential in every folder of this server that has it.")
         private boolean isForAll;
 
         @Override

@@ -24,9 +24,9 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "dashboard",
-        description =
-                "Print the address of the dashboard. If other machines can reach it, the address also"
-                        + " signs in one browser, once, within five minutes: for all folders of this server, or for one with --folder, --role or --name.")
+        description = "Print the address of the dashboard. If other machines can reach the dashboard, the address is"
+                + " also a sign-in link, which works once, in one browser, within five minutes. The link is valid for"
+                + " all folders of this server. With --folder, --role or --name, it is valid for only one folder.")
 public final class DashboardCommand implements Callable<Integer> {
     private static final String LINK = "/v1/access/link";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -36,25 +36,26 @@ public final class DashboardCommand implements Callable<Integer> {
 
     @Option(
             names = "--role",
-            description =
-                    "Permissions of the browser that it signs in: read, write or admin (default: ${DEFAULT-VALUE}).")
+            description = "Permissions that the sign-in link grants: read, write or admin (default: ${DEFAULT-VALUE}).")
     private String role = "admin";
 
     @Option(
             names = "--name",
-            description = "Of the person at that browser, for the journal (default: ${DEFAULT-VALUE}).")
+            description = "Name under which the journal records changes made in that browser (default:"
+                    + " ${DEFAULT-VALUE}).")
     private String name = "browser";
 
     @Option(
             names = "--all-folders",
-            description =
-                    "Print a line for each folder of this server: its path and an address that signs in for all of them.")
+            description = "Print one line for each folder of this server, with the path of the folder and a sign-in"
+                    + " link that is valid for all folders.")
     private boolean isForAll;
 
     @Spec
     private @Nullable CommandSpec command;
 
-    /// @param secret empty if the folder has no address for other machines, and so no sign-in
+    /// @param secret the sign-in token. It is empty if other machines cannot reach the folder's dashboard,
+    ///     because no sign-in is needed in that case.
     private record Link(String folder, String page, String secret) {}
 
     @Override
@@ -78,13 +79,15 @@ public final class DashboardCommand implements Callable<Integer> {
                     .forEach(link -> LogFormat.tell(
                             link.secret().isEmpty()
                                     ? link.folder()
-                                            + " has no https address, so other machines cannot open its page; see docs/folders.md"
-                                    : "the link also signs in for " + link.folder()));
+                                            + " has no https address, so other machines cannot open its dashboard; see"
+                                            + " docs/folders.md"
+                                    : "the sign-in link is also valid for " + link.folder()));
         }
         return code;
     }
 
-    /// Such a link is handed on, so it covers further folders only on request.
+    /// Returns whether the link is probably meant for another person. Such a link covers the server's other
+    /// folders only if `--all-folders` is given.
     private boolean isForSomebodyElse() {
         ParseResult typed = Objects.requireNonNull(command).commandLine().getParseResult();
         return typed.hasMatchedOption("--role") || typed.hasMatchedOption("--name");
@@ -103,7 +106,8 @@ public final class DashboardCommand implements Callable<Integer> {
             LogFormat.tell(String.valueOf(refused.getMessage()));
             return ExitCode.FAILED;
         }
-        // The first folder's link does not wait for the status of a busy node.
+        // The status is requested only if the folder's path will be printed, so that a busy node does not delay
+        // the link of the first folder.
         String folder = isForAll || !links.isEmpty() ? node.status().folder() : "";
         int query = link.indexOf('?');
         links.add(
@@ -113,7 +117,8 @@ public final class DashboardCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /// Its own secret comes first, because a node of an older build reads only that one.
+    /// Builds a link that contains the secrets of all folders. The folder's own secret comes first, because a
+    /// node of an older version reads only the first secret.
     private static String address(Link own, List<Link> all) {
         return own.secret().isEmpty()
                 ? own.page()

@@ -18,18 +18,21 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "members",
-        description = "List the members, or change them, one at a time and on any member.",
+        description = "List or change the members of the cluster. You can make changes on any member, but only one"
+                + " change at a time.",
         subcommands = {
             MembersCommand.Remove.class,
             MembersCommand.Replace.class,
             MembersCommand.At.class,
         })
 public final class MembersCommand implements Callable<Integer> {
+    /// The end of the message that confirms a removal. Scripts match this text.
     public static final String REMOVED = " is no member any more";
 
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
 
-    private static final String FORCE = "Go on even if the majority or the last copies of files are lost with NODE.";
+    private static final String FORCE = "Continue even if, without NODE, the cluster loses its majority or the last"
+            + " copy of a file.";
 
     @Mixin
     private ApiOptions api = new ApiOptions();
@@ -41,7 +44,7 @@ public final class MembersCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return api.run(client -> {
             if (isJson) {
-                // The node then asks the members for their builds.
+                // This request makes the node ask the members for their versions, which the JSON output includes.
                 var _ = client.get("/v1/cluster");
             }
             ApiClient.Answer response = client.get("/v1/members");
@@ -67,8 +70,8 @@ public final class MembersCommand implements Callable<Integer> {
 
     @Command(
             name = "remove",
-            description =
-                    "Remove NODE from the cluster, once the others hold its files. Its folder is left unchanged and no longer replicated.")
+            description = "Remove NODE from the cluster, after the other members have copies of its files. The folder"
+                    + " on NODE is left unchanged and is no longer replicated.")
     static final class Remove implements Callable<Integer> {
         @Mixin
         private ApiOptions api = new ApiOptions();
@@ -87,7 +90,8 @@ public final class MembersCommand implements Callable<Integer> {
 
     @Command(
             name = "replace",
-            description = "Replace the lost state of NODE, so that it can return with an empty state directory.")
+            description = "Replace NODE after it has lost its state, so that it can rejoin with an empty state"
+                    + " directory.")
     static final class Replace implements Callable<Integer> {
         @Mixin
         private ApiOptions api = new ApiOptions();
@@ -104,16 +108,15 @@ public final class MembersCommand implements Callable<Integer> {
                     "/v1/members/replace",
                     new RequestBodies.Dismiss(node, isForced),
                     CHANGE_TIMEOUT,
-                    "the old store of " + node + " is out; start " + node
-                            + " with its usual command and it joins again");
+                    "the old store of " + node + " has been dropped; start " + node
+                            + " with its usual command to make it rejoin");
         }
     }
 
     @Command(
             name = "address",
-            description =
-                    "Set the address of NODE. Needed only if NODE cannot reach any member: normally it announces its"
-                            + " address when it starts.")
+            description = "Set the address of NODE. This is needed only if NODE cannot reach any member, because a"
+                    + " node normally announces its address when it starts.")
     static final class At implements Callable<Integer> {
         @Mixin
         private ApiOptions api = new ApiOptions();
@@ -121,7 +124,7 @@ public final class MembersCommand implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node.")
         private String node = "";
 
-        @Parameters(index = "1", paramLabel = "HOST:PORT", description = "Its new address.")
+        @Parameters(index = "1", paramLabel = "HOST:PORT", description = "New address of the node.")
         private String address = "";
 
         @Override

@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "owners",
-        description = "Show whether the cluster replicates owners by name or by number, or switch to numbers for good.")
+        description = "Show whether the cluster replicates file owners by name or by number, or switch permanently to"
+                + " numbers.")
 public final class OwnersCommand implements Callable<Integer> {
     private static final Duration AGREE_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration CONVERT_TIMEOUT = Duration.ofHours(12);
@@ -29,13 +30,14 @@ public final class OwnersCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "KIND",
-            description = "numbers: root stays root, and directories keep their setgid and sticky bits.")
+            description = "Specify `numbers` to switch to numeric user and group ids. Files of root then remain owned"
+                    + " by root, and directories keep their setgid and sticky bits.")
     private String kind = "";
 
     @Option(
             names = "--convert",
-            description =
-                    "With numbers: give older files everywhere the owners and bits that they have on this server.")
+            description = "With `numbers`: also convert the existing files. On all servers, they get the owners and"
+                    + " mode bits that they have on this server.")
     private boolean isConverting;
 
     @Override
@@ -43,7 +45,8 @@ public final class OwnersCommand implements Callable<Integer> {
         return ApiOptions.guarded(() -> {
             boolean isNumbers = !kind.isEmpty() && OwnerKinds.isNumbers(kind);
             if (isConverting && !isNumbers) {
-                throw new IllegalArgumentException("--convert needs numbers: lockstep owners numbers --convert");
+                throw new IllegalArgumentException(
+                        "--convert requires the argument numbers: lockstep owners numbers --convert");
             }
             return isNumbers ? agree(api.connect()) : show(api.connect());
         });
@@ -72,8 +75,9 @@ public final class OwnersCommand implements Callable<Integer> {
                 + (isConverting ? "; entries converted: " + answer.converted() : ""));
         long left = Objects.requireNonNullElse(answer.left(), 0L);
         if (left > 0) {
-            System.err.println("lockstep: warning: entries not converted: " + left + ". They are being changed, or"
-                    + " lack their owner here (see lockstep status): repeat the command, here or on another server");
+            System.err.println("lockstep: warning: entries not converted: " + left + ". These entries are being"
+                    + " changed, or this server could not set their owner (see lockstep status). Repeat the command"
+                    + " here or on another server");
         }
         return ExitCode.OK;
     }

@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "resume",
-        description =
-                "End the halt on a server where too many files are missing, or whose folder was restored to an older state.")
+        description = "Resume replication on a server that halted because too many files are missing, or because its"
+                + " folder was restored to an older state.")
 public final class ResumeCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -26,17 +26,18 @@ public final class ResumeCommand implements Callable<Integer> {
 
     @Option(
             names = "--deletions",
-            description = "The missing files were deleted on purpose: delete them on all servers.")
+            description = "Confirm that the missing files were deleted on purpose, and delete them on all servers.")
     private boolean isDeletions;
 
     @Option(
             names = "--restore",
-            description = "Take the missing and outdated files again from the other servers. Local edits are kept.")
+            description = "Fetch the missing and outdated files again from the other servers. Local edits are kept.")
     private boolean isRestore;
 
     @Option(
             names = "--rollback",
-            description = "The folder was restored on purpose: give all servers its files, and delete newer ones.")
+            description = "Confirm that the folder was restored on purpose. All servers get the files of this folder,"
+                    + " and newer files are deleted.")
     private boolean isRollback;
 
     @Override
@@ -46,7 +47,8 @@ public final class ResumeCommand implements Callable<Integer> {
                         .count()
                 != 1) {
             LogFormat.tell(
-                    "say what becomes of the missing files: either --restore or --deletions, or --rollback for a restored folder");
+                    "specify exactly one option: --restore to fetch the missing files again, --deletions to delete"
+                            + " them on all servers, or --rollback to apply a restored folder to all servers");
             return ExitCode.WRONG_USAGE;
         }
         return api.runOnAll(nodes -> {
@@ -57,7 +59,7 @@ public final class ResumeCommand implements Callable<Integer> {
             }
             for (ClusterView.Row other : nodes.getFirst().cluster().nodes()) {
                 if (other.halted()) {
-                    LogFormat.tell("nothing is halted here: type this command on " + other.node());
+                    LogFormat.tell("this server is not halted: run this command on " + other.node());
                     return ExitCode.FAILED;
                 }
             }
@@ -68,10 +70,12 @@ public final class ResumeCommand implements Callable<Integer> {
     private int resume(ApiClient node) throws IOException {
         if (isRollback) {
             return post(
-                    node, "rollback", "all servers get the files of this folder; the newer ones stay in the history");
+                    node,
+                    "rollback",
+                    "all servers will get the files of this folder; newer files remain in the history");
         }
         return isRestore
-                ? post(node, "restore", "the missing files are placed again; lockstep status shows how far")
+                ? post(node, "restore", "the missing files are being restored; lockstep status shows the progress")
                 : post(node, "resume", "deletions go on");
     }
 

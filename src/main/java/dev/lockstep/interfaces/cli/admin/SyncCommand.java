@@ -23,44 +23,44 @@ import picocli.CommandLine.Parameters;
 @Command(name = "sync", description = "Wait until all changes made in the node's folder so far are committed.")
 public final class SyncCommand implements Callable<Integer> {
     private static final Duration FIRST_ROUND = Duration.ofSeconds(5);
-    /// In a shorter round the servers could not even answer.
+    /// The minimum duration of another round. In a shorter round, the servers would not have time to respond.
     private static final Duration LAST_ROUND_MIN = Duration.ofMillis(500);
-    /// Beyond its timeout, the node waits for signs of life and for late answers.
+    /// The extra time to wait for a response. After a request's own timeout, the node still checks which peers
+    /// are alive and waits for late replies.
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
-    /// The API's limit for one request.
+    /// The longest timeout that the API accepts for one request.
     private static final Duration ROUND_MAX = Duration.ofHours(1);
 
     @Mixin
     private ApiOptions api = new ApiOptions();
 
-    @Option(names = "--all", description = "Also wait until every node has written them.")
+    @Option(names = "--all", description = "Also wait until every node has written the changes to its folder.")
     private boolean isEverywhere;
 
     @Option(
             names = "--up",
-            description =
-                    "Also wait until every server that answers has written them. The others are listed, and follow when"
-                            + " they are back; so are files that a server cannot write.")
+            description = "Also wait until every server that responds has written the changes to its folder. Servers"
+                    + " that do not respond are listed, and catch up when they return. Files that a server cannot"
+                    + " write are listed, too.")
     private boolean isUp;
 
     @Option(
             names = "--from-all",
-            description =
-                    "Instead, wait until this folder has what every server that answers has saved at PATH or below it."
-                            + " The others are listed.")
+            description = "Wait for incoming changes instead: wait until this folder has everything that was saved at"
+                    + " or below PATH on the servers that respond. Servers that do not respond are listed.")
     private boolean isFromAll;
 
     @Parameters(
             arity = "0..1",
             paramLabel = "PATH",
-            description =
-                    "With --from-all: a directory or a file, which need not exist yet (default: the whole folder).")
+            description = "With --from-all: the directory or file to wait for. It does not have to exist yet (default:"
+                    + " the whole folder).")
     private @Nullable String path;
 
     @Option(
             names = "--scan",
-            description =
-                    "Compare the whole folder first, to find changes without events, such as writes through mmap.")
+            description = "Scan the whole folder first, to find changes that cause no file system events, such as"
+                    + " writes through mmap.")
     private boolean isScan;
 
     @Option(
@@ -77,14 +77,15 @@ public final class SyncCommand implements Callable<Integer> {
         if (isFromAll ? isEverywhere || isUp : path != null) {
             System.err.println(
                     isFromAll
-                            ? "lockstep: --from-all waits for this folder, --all and --up for the others: give one of them"
-                            : "lockstep: a path is for --from-all: add that, or leave out " + path);
+                            ? "lockstep: --from-all cannot be combined with --all or --up: give one of them"
+                            : "lockstep: a path requires --from-all: add that option, or omit " + path);
             return ExitCode.WRONG_USAGE;
         }
         return api.run(isFromAll ? this::gather : this::commit);
     }
 
-    /// Asks in rounds of doubling length, and prints the awaited files after each.
+    /// Implements `--from-all`. Sends requests whose timeouts double in each round, and prints the files that are
+    /// still pending after each round.
     private int gather(ApiClient client) throws IOException {
         String uri = "/v1/gather/" + (path == null ? "" : PathArgument.uri(path, client));
         long deadline = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
@@ -94,10 +95,11 @@ public final class SyncCommand implements Callable<Integer> {
             ApiClient.Answer response =
                     client.post(uri, new RequestBodies.Gather(isScan, millis), round.plus(ANSWER_MAX));
             if (response.statusCode() == 404) {
-                throw new IOException("the node runs an older build, which lacks --from-all: restart it with this one");
+                throw new IOException("the node runs an older build, which lacks --from-all: restart the node with"
+                        + " the current version");
             }
             GatherReport report = response.as(GatherReport.class);
-            // An early failure is one that waiting does not mend.
+            // If the request failed before its timeout, waiting longer will not fix the failure.
             boolean isEarly = Duration.ofNanos(System.nanoTime() - begun).toMillis() < millis;
             if (report.done() || isEarly || deadline - System.nanoTime() < LAST_ROUND_MIN.toNanos()) {
                 return gathered(response, report);
@@ -114,15 +116,17 @@ public final class SyncCommand implements Callable<Integer> {
         if (isJson) {
             System.out.println(response.text());
         } else if (report.done()) {
-            System.out.println((path == null ? "the folder" : path) + " is here up to log index " + report.index()
-                    + ", from every server that answers");
+            System.out.println((path == null ? "the folder" : path) + " is up to date as of log index " + report.index()
+                    + ", with the changes of every server that responds");
         }
         for (String server : report.absent()) {
-            System.err.println("lockstep: " + server + " does not answer: what it has not sent yet is missing here");
+            System.err.println("lockstep: " + server + " does not answer: changes that it has not sent yet are missing"
+                    + " from this folder");
         }
         for (String server : report.older()) {
             System.err.println(
-                    "lockstep: " + server + " runs an older build, so the wait is for all changes in its folder");
+                    "lockstep: " + server + " runs an older build, so the command waits for all changes in its"
+                            + " folder");
         }
         return settled(report.done(), report.unsettled());
     }
@@ -138,7 +142,7 @@ public final class SyncCommand implements Callable<Integer> {
             System.out.println("committed up to log index " + report.index() + where(isEverywhere, isUp, report));
         }
         for (String server : report.absent()) {
-            System.err.println("lockstep: " + server + " does not answer, and gets it when it is back");
+            System.err.println("lockstep: " + server + " does not answer, and will get the changes when it returns");
         }
         for (String server : report.joining()) {
             System.err.println("lockstep: " + server + " is still joining, and was not waited for");
@@ -149,13 +153,13 @@ public final class SyncCommand implements Callable<Integer> {
         }
         for (SyncReport.Unplaced file : report.unplaced()) {
             System.err.println("lockstep: " + file.node() + " cannot write "
-                    + (file.path().isEmpty() ? "a file" : file.path()) + ", and tries again: "
+                    + (file.path().isEmpty() ? "a file" : file.path()) + ", and will retry: "
                     + file.reason());
         }
         return settled(report.done(), report.unsettled());
     }
 
-    /// The folders that have the changes, as the end of a sentence.
+    /// Returns the end of the success message, which says which servers have the changes in their folders.
     static String where(boolean isEverywhere, boolean isUp, SyncReport report) {
         List<String> skipped = new ArrayList<>(report.joining());
         if (isEverywhere) {

@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "trace",
-        description = "Show the stages that the last edits of a file passed on each node, with their durations.")
+        description = "Show the stages that the most recent edits of a file went through on each node, and how long"
+                + " each stage took.")
 public final class TraceCommand implements Callable<Integer> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
 
@@ -42,7 +43,8 @@ public final class TraceCommand implements Callable<Integer> {
             printServers(client);
             if (stages.isEmpty()) {
                 System.err.println(
-                        "lockstep: no node remembers an edit of " + path + ": only the last thousands are kept");
+                        "lockstep: no node has a trace of " + path + ": nodes keep only the last few thousand trace"
+                                + " records");
                 return ExitCode.NOT_FOUND;
             }
             if (isJson) {
@@ -63,7 +65,8 @@ public final class TraceCommand implements Callable<Integer> {
         });
     }
 
-    /// On standard error, so that scripts read the table alone.
+    /// Prints the state of the file on each server. The lines go to standard error, so that scripts that read
+    /// standard output get only the table.
     private void printServers(ApiClient client) throws IOException {
         try {
             client.get("/v1/state/" + PathArgument.uri(path, client))
@@ -71,7 +74,7 @@ public final class TraceCommand implements Callable<Integer> {
                     .servers()
                     .forEach(server -> System.err.println(server.line()));
         } catch (ApiClient.Refused olderNode) {
-            // A node of version 1.0 has only the table.
+            // A node of version 1.0 does not have this route, so only the table is printed.
         }
     }
 }

@@ -11,7 +11,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "transfer-leader", description = "Make NODE the leader, until the next election or for good.")
+@Command(
+        name = "transfer-leader",
+        description = "Make NODE the leader until the next election, or permanently with --pin.")
 public final class TransferLeaderCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
@@ -19,16 +21,18 @@ public final class TransferLeaderCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "NODE", description = "Name of the new leader.")
     private String node = "";
 
-    @Option(names = "--pin", description = "Let NODE lead whenever it is there and up to date.")
+    @Option(names = "--pin", description = "Make NODE the leader whenever it is online and up to date.")
     private boolean isPinned;
 
-    @Option(names = "--unpin", description = "Without NODE: let the cluster choose its leader again.")
+    @Option(
+            names = "--unpin",
+            description = "Remove the pin, so that the cluster chooses its leader again. Do not specify NODE.")
     private boolean isUnpinned;
 
     @Override
     public Integer call() throws InterruptedException {
         if (isUnpinned ? isPinned || !node.isEmpty() : node.isEmpty()) {
-            LogFormat.tell("name the NODE that is to lead, or give --unpin alone");
+            LogFormat.tell("specify the NODE that should become the leader, or only --unpin");
             return ExitCode.WRONG_USAGE;
         }
         if (isUnpinned) {
@@ -36,7 +40,7 @@ public final class TransferLeaderCommand implements Callable<Integer> {
                     "/v1/leader/unpin",
                     new RequestBodies.Empty(),
                     Duration.ofSeconds(40),
-                    "the cluster chooses its leader");
+                    "no node is pinned; the cluster chooses its leader");
         }
         return api.submit(
                 isPinned ? "/v1/leader/pin" : "/v1/leader/transfer",

@@ -20,7 +20,8 @@ import picocli.CommandLine.Option;
 @Command(name = "verify", description = "Compare the catalogs and folders of all nodes and list the differences.")
 public final class VerifyCommand implements Callable<Integer> {
     private static final Duration STEP = Duration.ofSeconds(2);
-    /// The node limits each step of the comparison itself, by the size of the folder.
+    /// The client's timeout is generous, because the node applies its own timeout to each step of the comparison,
+    /// based on the size of the folder.
     private static final Duration ANSWER_MAX = Duration.ofHours(4);
 
     @Mixin
@@ -31,7 +32,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
     @Option(
             names = "--deep",
-            description = "Also read all files again on every node, and restore those that the disk has damaged.")
+            description = "Also read all files again on every node, and restore the files that are corrupted on disk.")
     private boolean isDeep;
 
     @Override
@@ -47,7 +48,8 @@ public final class VerifyCommand implements Callable<Integer> {
         });
     }
 
-    /// Repeats the request until all nodes have read all contents.
+    /// Runs a deep verification. Repeats the request, and prints the progress, until all nodes have read all
+    /// files.
     private static ApiClient.Answer deep(ApiClient client) throws IOException, InterruptedException {
         for (boolean isContinued = false; ; isContinued = true) {
             RequestBodies.Verify asked = new RequestBodies.Verify(true, isContinued, STEP.toMillis());

@@ -20,17 +20,16 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "wait",
-        description =
-                "Wait until this server's folder has all changes up to a log index that `lockstep sync` has printed."
-                        + " Files that it cannot write are listed.")
+        description = "Wait until this server's folder has all changes up to a log index that `lockstep sync` has"
+                + " printed. Files that the server cannot write are listed.")
 public final class WaitCommand implements Callable<Integer> {
-    /// Less than the API's own limit for one request.
+    /// The longest wait in one request. It is below the limit that the API sets for one request.
     private static final int STEP_SECONDS_MAX = 20;
 
     @Mixin
     private ApiOptions api = new ApiOptions();
 
-    @Parameters(index = "0", paramLabel = "INDEX", description = "A log index.")
+    @Parameters(index = "0", paramLabel = "INDEX", description = "The log index to wait for.")
     private long index;
 
     @Parameters(
@@ -39,7 +38,7 @@ public final class WaitCommand implements Callable<Integer> {
             description = "Wait for these files or directories, and fail if this server cannot write them in time.")
     private List<String> paths = new ArrayList<>();
 
-    @Option(names = "--strict", description = "Fail if this server cannot write any one file in time.")
+    @Option(names = "--strict", description = "Fail if there is any file that this server cannot write in time.")
     private boolean isStrict;
 
     @Option(
@@ -75,7 +74,7 @@ public final class WaitCommand implements Callable<Integer> {
     private static void list(ApiClient client) throws IOException {
         for (PathProblem file : client.status().unplaceable()) {
             System.err.println(
-                    "lockstep: this server cannot write " + file.path() + ", and tries again: " + file.reason());
+                    "lockstep: this server cannot write " + file.path() + ", and will retry: " + file.reason());
         }
     }
 }

@@ -1,5 +1,6 @@
-/// The commands about the cluster: members, access, waiting and verifying. In: arguments. Out: requests to a node,
-/// and their answers as text.
+/// The commands that administer the cluster. They change members, the leader and credentials, resume a halted
+/// server, and wait for, trace or verify replication. The input is command-line arguments. The output is requests
+/// to a node and the results as text or JSON.
 ///
 /// May use `api.json`, `cli.client`, `cli.config`, `cli.text`, `node.status`, `overview` and `verify`.
 @NullMarked

@@ -39,7 +39,7 @@ public final class ApiClient {
             List.of(new Address("127.0.0.1", 9001), new Address("127.0.0.1", 9002), new Address("127.0.0.1", 9003));
     private static final Pattern URL = Pattern.compile("^http://|/$");
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
-    /// The node may have to fetch the content from another one first.
+    /// The timeout for downloads is long because the node may first have to fetch the content from another node.
     private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Duration RETRY = Duration.ofMillis(500);
@@ -49,7 +49,8 @@ public final class ApiClient {
     private final Address address;
     private final SocketAddress node;
 
-    /// The response to a request. Whoever reads an error gets [Refused], so that no command takes it for data.
+    /// The response to a request. Reading the body of an error response throws [Refused], so that no command can
+    /// mistake an error for data.
     public static final class Answer {
         private final int statusCode;
         private final Bytes bytes;
@@ -63,13 +64,13 @@ public final class ApiClient {
             this.revision = revision;
         }
 
-        /// The body of a successful answer, without a conversion.
+        /// Returns the body of a successful response as raw bytes.
         Bytes bytes() throws Refused {
             requireSuccess();
             return bytes;
         }
 
-        /// Of the file in the body; empty for other answers.
+        /// Returns the revision of the file in the body, or an empty string if the response is not a file.
         String revision() {
             return revision;
         }
@@ -78,18 +79,21 @@ public final class ApiClient {
             return statusCode;
         }
 
-        /// @param type the record that the node's handler sends
+        /// Parses the JSON body of a successful response.
+        ///
+        /// @param type the record class that the node's handler sends
         public <T extends Record> T as(Class<T> type) throws IOException {
             return RecordJson.read(parse(this), type);
         }
 
-        /// The body of a successful answer, as the node has sent it.
+        /// Returns the body of a successful response as text, exactly as the node sent it.
         public String text() throws Refused {
             requireSuccess();
             return body;
         }
 
-        /// The report of a barrier that has timed out counts as a success.
+        /// Throws [Refused] if the response is an error. A timeout response that contains the report of a barrier
+        /// (such as `sync`) is treated as a success, so that the caller can print the report.
         public void requireSuccess() throws Refused {
             boolean isReport = statusCode == HttpURLConnection.HTTP_GATEWAY_TIMEOUT
                     && tree(body).has("done");
@@ -98,13 +102,13 @@ public final class ApiClient {
             }
         }
 
-        /// For an answer whose status the command cannot go on with.
+        /// Returns the exception for a response whose status code the command cannot handle.
         public Refused refusal() {
             return new Refused(statusCode, body);
         }
     }
 
-    /// The node has answered with an error. The message is its reason.
+    /// Signals that the node responded with an error. The message is the reason that the node gave.
     public static final class Refused extends IOException {
         private final int statusCode;
         private final String body;
@@ -117,7 +121,7 @@ public final class ApiClient {
         @Override
         public String getMessage() {
             String reason = read(body, Responses.Failure.class).error();
-            return reason.isEmpty() ? "the node answered " + statusCode : reason;
+            return reason.isEmpty() ? "the node responded with HTTP status " + statusCode : reason;
         }
 
         public String body() {
@@ -129,12 +133,12 @@ public final class ApiClient {
         }
     }
 
-    /// Connects to a node that answers, which may differ between calls.
+    /// Connects to a node that responds. Different calls may connect to different nodes.
     @FunctionalInterface
     public interface Connection {
         ApiClient open() throws IOException, InterruptedException;
 
-        /// Like [ApiClient#patiently], and also waits while no node answers.
+        /// Sends a GET request like [ApiClient#patiently], but also keeps retrying while no node responds.
         default Answer patiently(String path) throws InterruptedException {
             for (boolean isTold = false; ; isTold = true) {
                 try {
@@ -153,18 +157,20 @@ public final class ApiClient {
         this.node = node;
     }
 
-    /// Does not connect yet.
+    /// Creates a client for a TCP address. No connection is opened until the first request.
     public static ApiClient at(Address address) {
         return new ApiClient(address, new InetSocketAddress(address.host(), address.port()));
     }
 
-    /// @param socket  of the node
-    /// @param address of the same node, for messages
+    /// Creates a client for a Unix socket.
+    ///
+    /// @param socket the API socket of the node
+    /// @param address the TCP address of the same node, which is shown in messages
     static ApiClient at(Path socket, Address address) {
         return new ApiClient(address, UnixDomainSocketAddress.of(socket));
     }
 
-    /// No node answers. The message contains both parts.
+    /// Signals that no node responds. The message consists of the problem (`fact`) and the remedy (`wayOut`).
     public static final class Unreachable extends IOException {
         private final String fact;
         private final String wayOut;
@@ -184,11 +190,11 @@ public final class ApiClient {
         }
     }
 
-    /// Connects to the first node that answers.
+    /// Connects to the first node that responds.
     ///
-    /// @param given  address of the node, null to search on this machine
-    /// @param data   data directory of a demo, null for the default
-    /// @param config configuration file of the node, null for any node
+    /// @param given the address of the node, or null to search for a node on this machine
+    /// @param data the data directory of a demo, or null for the default directory
+    /// @param config the configuration file of the node, or null to accept any node
     public static ApiClient connect(@Nullable String given, @Nullable Path data, @Nullable Path config)
             throws IOException {
         List<Candidate> candidates = candidates(given, data, config);
@@ -201,9 +207,9 @@ public final class ApiClient {
         throw unreachable(candidates, wayOut(given, data, config));
     }
 
-    /// Connects to all nodes of this machine that answer, or to the given one.
+    /// Connects to all nodes on this machine that respond, or only to the node that the arguments select.
     ///
-    /// @return not empty
+    /// @return at least one client
     static List<ApiClient> connectAll(@Nullable String given, @Nullable Path data, @Nullable Path config)
             throws IOException {
         List<Candidate> candidates = candidates(given, data, config);
@@ -224,7 +230,7 @@ public final class ApiClient {
             throws IOException {
         String named = given != null ? given : System.getenv("LOCKSTEP_API");
         if (named != null) {
-            // Also accepts a URL, which nodes print and browsers show.
+            // A URL is accepted too, because nodes print their address as a URL and browsers show it as one.
             return List.of(Candidate.named(Address.typed(URL.matcher(named).replaceAll(""), USUAL.getFirst())));
         }
         if (config != null) {
@@ -233,8 +239,8 @@ public final class ApiClient {
         List<Candidate> announced = Candidate.announced(data == null ? Path.of("data") : data);
         if (data != null && announced.isEmpty()) {
             throw new IOException(
-                    "no nodes have run with " + data.toAbsolutePath().normalize()
-                            + ": --data names the directory that `lockstep demo` was started with");
+                    "no demo nodes have run in " + data.toAbsolutePath().normalize()
+                            + ": --data must be the directory that `lockstep demo` was started with");
         }
         Path usual = Candidate.usualConfiguration();
         boolean isNamed = System.getenv("LOCKSTEP_CONFIG") != null;
@@ -256,22 +262,22 @@ public final class ApiClient {
 
     private static String wayOut(@Nullable String given, @Nullable Path data, @Nullable Path config) {
         if (given != null) {
-            return "check the address, and that the node runs there";
+            return "check the address, and that the node is running there";
         }
         if (data != null) {
-            return "start them: lockstep demo --data " + data;
+            return "start the demo: lockstep demo --data " + data;
         }
         FolderSwitch wanted = new FolderSwitch(config == null ? Candidate.usualConfiguration() : config);
         if (wanted.isOff()) {
             return wanted.wayOut();
         }
         if (config != null && Folders.isFurther(config, Candidate.usualConfiguration())) {
-            return "start it: lockstep folders start " + Folders.name(config);
+            return "start the node: lockstep folders start " + Folders.name(config);
         }
         String start = InstalledService.howToStart();
         return start == null
-                ? "start one (lockstep demo) or name it (--api HOST:PORT, --data DIR)"
-                : "start it: " + start;
+                ? "start a node (lockstep demo), or specify a running one (--api HOST:PORT, --data DIR)"
+                : "start the node: " + start;
     }
 
     public boolean answers() {
@@ -283,13 +289,13 @@ public final class ApiClient {
     }
 
     public Answer get(String path) throws IOException {
-        // Waiting for changes is no work.
+        // A long poll for changes is idle waiting, so it gets no progress line.
         try (ProgressLine _ = path.startsWith("/v1/changes") ? null : new ProgressLine(this::work)) {
             return quietly(path);
         }
     }
 
-    /// Like [#get], and asks again for as long as the node is busy or lacks a majority.
+    /// Sends a GET request like [#get], and retries for as long as the node is busy or has no majority.
     public Answer patiently(String path) throws IOException, InterruptedException {
         for (boolean isTold = false; ; isTold = true) {
             Answer answer = get(path);
@@ -302,17 +308,17 @@ public final class ApiClient {
 
     private static void pause(IOException cause, boolean isTold) throws InterruptedException {
         if (!isTold) {
-            System.err.println("lockstep: " + cause.getMessage() + "; waiting for it");
+            System.err.println("lockstep: " + cause.getMessage() + "; retrying");
         }
         Thread.sleep(RETRY);
     }
 
-    /// Like [#get], without a line of progress.
+    /// Sends a GET request like [#get], but does not show a progress line.
     public Answer quietly(String path) throws IOException {
         return whole(send("GET", path, "", "", ANSWER_TIMEOUT));
     }
 
-    /// The work that the nodes have left, in a few words.
+    /// Returns a short summary of the work that the nodes still have to do, for a progress line.
     public String work() {
         try {
             String left = quietly("/v1/cluster").as(ClusterView.class).nodes().stream()
@@ -320,7 +326,7 @@ public final class ApiClient {
                     .map(member ->
                             member.node() + ": " + member.why() + (member.note() == null ? "" : ", " + member.note()))
                     .collect(Collectors.joining("; "));
-            return left.isEmpty() ? "the node is working on it" : left;
+            return left.isEmpty() ? "the node is processing the request" : left;
         } catch (IOException silent) {
             return "waiting for the node at " + address;
         }
@@ -341,10 +347,11 @@ public final class ApiClient {
                 .toList();
     }
 
-    /// A node that has left still has its lines in the journal.
+    /// Checks a node name that the user typed. The name of a former member is valid too, as long as the journal
+    /// has records from that node.
     ///
-    /// @param name null for any
-    /// @throws IllegalArgumentException if neither the cluster nor its journal has a node of this name
+    /// @param name the name to check, or null to skip the check
+    /// @throws IllegalArgumentException if neither the cluster nor its journal has a node with this name
     public void requireKnown(@Nullable String name) throws IOException {
         List<String> members = name == null ? List.of() : members();
         if (name != null
@@ -354,42 +361,43 @@ public final class ApiClient {
                         .changes()
                         .isEmpty()) {
             throw new IllegalArgumentException(
-                    "no node is called " + name + "; the members are " + String.join(", ", members));
+                    "there is no node named " + name + "; the members are " + String.join(", ", members));
         }
     }
 
-    /// @param asked one of [RequestBodies]
+    /// @param asked the request body, which is one of the records in [RequestBodies]
     public Answer post(String path, Record asked, Duration timeout) throws IOException {
         return post(path, asked, timeout, null);
     }
 
-    /// Waits until the changes so far are in the folder of every server that answers.
+    /// Waits until all changes made so far are in the folder of every server that responds.
     public Answer sync(Duration patience) throws IOException {
         return post(
                 "/v1/sync", new RequestBodies.Sync(false, true, false, patience.toMillis()), patience.multipliedBy(2));
     }
 
-    /// @return must be closed by the caller
+    /// Sends a GET request and returns the response body as a stream, which the caller must close.
     public InputStream open(String path) throws IOException {
         return content(send("GET", path, "", "", OPEN_TIMEOUT));
     }
 
-    /// @param fields header fields, each with its line end
+    /// @param fields additional HTTP header fields, each terminated by CRLF
     Answer put(String path, String fields, byte[] content) throws IOException {
         return whole(send("PUT", path, fields, content, ANSWER_TIMEOUT));
     }
 
-    /// @param fields header fields, each with its line end
+    /// @param fields additional HTTP header fields, each terminated by CRLF
     Answer delete(String path, String fields) throws IOException {
         return whole(send("DELETE", path, fields, "", OPEN_TIMEOUT));
     }
 
-    /// Sends a POST request whose response is read while it arrives.
+    /// Sends a POST request and returns the response body as a stream, so that the caller can read it as it
+    /// arrives.
     InputStream openPost(String path, Record asked) throws IOException {
         return content(send("POST", path, JSON, RecordJson.write(asked), OPEN_TIMEOUT));
     }
 
-    /// @param ifMatch required current revision, null for any
+    /// @param ifMatch the revision that must be the current one, or null to restore unconditionally
     public Answer restore(String path, @Nullable String ifMatch, Duration timeout) throws IOException {
         return post(path, new RequestBodies.Timed(timeout.toMillis()), timeout, ifMatch);
     }
@@ -408,7 +416,7 @@ public final class ApiClient {
 
     private OpenAnswer send(String method, String path, String fields, byte[] content, Duration timeout)
             throws IOException {
-        // The node requires a loopback name in Host, also on the Unix socket.
+        // The node requires a loopback name in the Host header, even for requests on the Unix socket.
         String host = node instanceof UnixDomainSocketAddress ? "localhost" : address.toString();
         String head = method + " " + URI.create(path) + " HTTP/1.1\r\nHost: " + host + "\r\n" + fields
                 + "Content-Length: " + content.length + "\r\n\r\n";
@@ -434,18 +442,18 @@ public final class ApiClient {
         }
     }
 
-    /// The fields of an answer, also those that this build does not know.
+    /// Parses a response as a JSON tree, which includes the fields that this version of Lockstep does not know.
     ///
-    /// @throws Refused if the answer is an error
+    /// @throws Refused if the response is an error
     public static JsonNode parse(Answer answer) throws IOException {
         JsonNode data = tree(answer.text());
         if (!data.isObject()) {
-            throw new IOException("the answer is no JSON: check that the address is that of a node's API");
+            throw new IOException("the response is not JSON: check that the address points to a node's API");
         }
         return data;
     }
 
-    /// Reads a text that may be cut off, or no JSON at all: the record then has no values.
+    /// Parses JSON into a record. If the text is truncated or is not JSON, all fields of the record are empty.
     public static <T extends Record> T read(String text, Class<T> type) {
         return RecordJson.read(tree(text), type);
     }

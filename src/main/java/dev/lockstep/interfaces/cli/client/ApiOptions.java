@@ -17,9 +17,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// Options that select the node to ask.
+/// The command-line options that select the node to which a command sends its requests.
 public final class ApiOptions {
-    @Option(names = "--api", description = "Address of the node to ask, HOST:PORT (default: a node of this machine).")
+    @Option(
+            names = "--api",
+            description = "Address of the node to ask, as HOST:PORT (default: a node on this machine).")
     private @Nullable String api;
 
     @Option(names = "--data", description = "Data directory of the demo to ask (default: data).")
@@ -31,8 +33,8 @@ public final class ApiOptions {
     @Option(
             names = "--folder",
             paramLabel = "DIR",
-            description =
-                    "The folder, on a server with several (default: the one of the path, or of the current directory).")
+            description = "The folder to use, if this server has several (default: the folder that contains the given"
+                    + " path or the current directory).")
     private @Nullable Path folder;
 
     @Spec(Spec.Target.MIXEE)
@@ -42,7 +44,8 @@ public final class ApiOptions {
         return ApiClient.connect(api, data, selected());
     }
 
-    /// Connects to the node that is selected now, also after the folders of this server have changed.
+    /// Returns a connection to the node that is selected at the time of this call. The selection does not change
+    /// if folders are later added to or removed from this server.
     public ApiClient.Connection connection() throws IOException {
         Path selected = selected();
         return () -> ApiClient.connect(api, data, selected);
@@ -52,51 +55,54 @@ public final class ApiOptions {
         return ApiClient.connectAll(api, data, selected());
     }
 
-    /// The configuration file of the selected node, which may be missing.
+    /// Returns the path of the selected node's configuration file. The file may not exist.
     public Path configuration() {
         return meant().orElse(first());
     }
 
-    /// The configuration file of the first folder.
+    /// Returns the configuration file of this server's first folder, or the value of `--config` if it was given.
     public Path first() {
         return config == null ? Candidate.usualConfiguration() : config;
     }
 
-    /// The value of `--folder`.
+    /// Returns the value of `--folder`, or null if the option was not given.
     public @Nullable Path folder() {
         return folder;
     }
 
-    /// @return null for any node of this machine
+    /// Returns the configuration file of the selected node, or null if any node on this machine is acceptable.
     private @Nullable Path selected() throws MeantPath.Outside {
         Optional<Path> meant = meant();
         if (folder != null && meant.isEmpty()) {
             List<Path> known = Folders.all(first()).stream()
                     .flatMap(file -> Folders.folder(file).stream())
                     .toList();
-            throw new MeantPath.Outside(folder + " is no folder of this server"
-                    + (known.isEmpty() ? "; name the node by --api, --data or --config" : ", which has " + known));
+            throw new MeantPath.Outside(folder + " is not a folder of this server"
+                    + (known.isEmpty() ? "; specify the node with --api, --data or --config" : ", which has " + known));
         }
         return meant.orElse(config);
     }
 
-    /// Once the first folder is removed, the next one takes its place.
+    /// Returns the configuration file of the folder that the user selected. If the user selected no folder and
+    /// the server's first folder was removed, returns the file of the next folder.
     private Optional<Path> meant() {
         return named().or(
                         () -> isFirstMissed() ? Folders.files(first()).stream().findFirst() : Optional.empty());
     }
 
-    /// Whether the command would be about the first folder, and that was removed.
+    /// Returns whether the command defaults to the server's first folder although that folder was removed.
     public boolean isFirstMissed() {
         return !isOneNamed() && Folders.isVacant(first()) && named().isEmpty();
     }
 
-    /// Whether the user has named one folder or node, so that the others do not count.
+    /// Returns whether the user explicitly selected one folder or node. The command then ignores the server's
+    /// other folders.
     public boolean isOneNamed() {
         return api != null || data != null || folder != null || System.getenv("LOCKSTEP_API") != null;
     }
 
-    /// The configuration file of the folder that `--folder`, an argument or the current directory is in.
+    /// Returns the configuration file of the folder that contains the `--folder` value, a path argument or the
+    /// current directory.
     private Optional<Path> named() {
         if (folder != null) {
             return Folders.containing(folder, first());
@@ -113,7 +119,7 @@ public final class ApiOptions {
                 .findFirst();
     }
 
-    /// The configuration files of this server's folders that the command is not about.
+    /// Returns the configuration files of all folders of this server except the selected folder.
     public List<Path> otherFolders() {
         Path own = configuration();
         return api != null || data != null
@@ -123,7 +129,8 @@ public final class ApiOptions {
                         .toList();
     }
 
-    /// Options that select each folder that counts, beginning with the selected one.
+    /// Returns one set of options for each folder of this server, beginning with the selected folder. If the user
+    /// explicitly selected one folder or node, returns only these options.
     public List<ApiOptions> ofAllFolders() {
         if (isOneNamed()) {
             return List.of(this);
@@ -132,7 +139,7 @@ public final class ApiOptions {
                 .toList();
     }
 
-    /// Equivalent to the option `--config` alone.
+    /// Returns the options that result from passing only `--config`.
     public static ApiOptions of(Path config) {
         ApiOptions options = new ApiOptions();
         options.config = config;
@@ -164,7 +171,8 @@ public final class ApiOptions {
         int run() throws IOException, InterruptedException;
     }
 
-    /// Prints the failure of a command, and returns its exit status.
+    /// Runs a command and returns its exit status. If the command throws, prints the error and returns the
+    /// matching status.
     public static int guarded(Guarded work) throws InterruptedException {
         try {
             return work.run();
@@ -189,27 +197,30 @@ public final class ApiOptions {
         }
     }
 
-    /// Prints why a node has refused a request.
+    /// Prints the reason why a node refused a request, and returns the matching exit status.
     public static int refused(ApiClient.Refused refused) {
         System.err.println("lockstep: " + refused.getMessage());
         return ExitCode.of(refused.statusCode());
     }
 
-    /// The same for commands with the option `--local`.
+    /// Reports a refused read request like [#refused], but suggests `--local` if the cluster has no majority.
+    /// Only commands that have this option call this method.
     public static int unread(ApiClient.Refused refused) {
         if (refused.statusCode() != HttpURLConnection.HTTP_UNAVAILABLE) {
             return refused(refused);
         }
-        System.err.println("lockstep: no majority of the nodes answers; --local shows what this node knows");
+        System.err.println("lockstep: no majority of the nodes answers; add --local to read this node's own state,"
+                + " which may be out of date");
         return ExitCode.of(refused.statusCode());
     }
 
-    /// Sends a POST request and prints the result by [#print].
+    /// Sends a POST request and prints the result with [#print].
     public int submit(String path, Record asked, Duration timeout, String done) throws InterruptedException {
         return run(client -> print(client.post(path, asked, timeout), done));
     }
 
-    /// Prints the result of an action: the command for another server that the node returns, or else `done`.
+    /// Prints the result of an action. If the node returned a text, such as a command to run on another server,
+    /// that text is printed. Otherwise `done` is printed.
     public static int print(ApiClient.Answer answer, String done) throws IOException {
         try {
             Responses.Done result = answer.as(Responses.Done.class);

@@ -17,13 +17,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A node of this machine that a command may use.
+/// A node on this machine to which a command can try to connect.
 ///
-/// @param address last or configured address of its API
-/// @param state   its private directory; null to accept any node at the address
-/// @param socket  of its API; null if the user named the address
-/// @param isNamed whether the user named the address; then the owner of the port is not checked
-/// @param folder  that the node must have; null unless the machine has several, whose ports may be mixed up
+/// @param address the last known or the configured address of the node's API
+/// @param state the node's state directory, or null to accept any node at the address
+/// @param socket the Unix socket of the node's API, or null if only the address is known
+/// @param isNamed whether the user specified the address, in which case the owner of the port is not checked
+/// @param folder the folder that the node must have. It is set only if the machine has several folders, because
+///     the node of another folder may have taken the port.
 public record Candidate(
         Address address,
         @Nullable Path state,
@@ -42,9 +43,9 @@ public record Candidate(
         return new Candidate(address, null, null, false);
     }
 
-    /// The nodes of a demo.
+    /// Returns the nodes of a demo, sorted by port.
     ///
-    /// @param data its data directory
+    /// @param data the data directory of the demo
     static List<Candidate> announced(Path data) throws IOException {
         List<Candidate> found = new ArrayList<>();
         Path states = data.resolve(".lockstep");
@@ -63,14 +64,14 @@ public record Candidate(
         return found;
     }
 
-    /// The configuration file of this user's node, or of this machine's if the user has none.
+    /// Returns the current user's configuration file, or the system-wide file if the user has none.
     public static Path usualConfiguration() {
         Path own = ConfigFile.usual();
         boolean isMissing = System.getenv("LOCKSTEP_CONFIG") == null && !Files.exists(own);
         return isMissing && Files.exists(ConfigFile.OF_MACHINE) ? ConfigFile.OF_MACHINE : own;
     }
 
-    /// The node that a file configures.
+    /// Returns the node that a configuration file describes.
     public static Candidate configured(Path config) throws IOException {
         try {
             NodeOptions options = NodeOptions.ofFile(config);
@@ -87,8 +88,8 @@ public record Candidate(
         }
     }
 
-    /// @return null if the node does not answer
-    /// @throws IOException if the process of another user listens at its address
+    /// @return a client for the node, or null if the node does not respond
+    /// @throws IOException if a process of another user is listening at the node's address
     public @Nullable ApiClient connect() throws IOException {
         if (socket != null && PortOwner.isTrusted(socket)) {
             ApiClient local = ApiClient.at(socket, address);
@@ -100,7 +101,7 @@ public record Candidate(
             PortOwner.requireTrusted(address);
         }
         ApiClient client = ApiClient.at(address);
-        // Another node may use its port now.
+        // The node may have exited, and another node may have taken its port.
         boolean isRight = client.answers() && (state == null || isAlive(state) || isMeant(client, state));
         return isRight && hasFolder(client) ? client : null;
     }
@@ -112,13 +113,13 @@ public record Candidate(
         return Folders.real(Path.of(client.status().folder())).equals(Folders.real(folder));
     }
 
-    /// Why the node has ended, if it cannot run without help.
+    /// Returns the reason why the node exited, if the node cannot run without an administrator's help.
     Optional<String> lastWords() {
         return state == null ? Optional.empty() : LastWords.of(state);
     }
 
-    /// Whether the last process of the node is still running. False for a node in a container, which has another
-    /// process id outside.
+    /// Returns whether the process in the node's pid file is still running. The result is false for a node in a
+    /// container, because its process has a different id outside the container.
     private static boolean isAlive(Path state) {
         return ProcessHandle.of(pid(state)).map(ProcessHandle::isAlive).orElse(false);
     }

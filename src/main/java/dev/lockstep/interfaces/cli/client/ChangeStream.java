@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/// Reads changes from a node in order. Retries while no node answers, without missing a change.
+/// Reads changes from a node in order. While no node responds, the stream retries, and it never skips a change.
 public final class ChangeStream {
     private static final int WAIT_SECONDS = 20;
 
@@ -16,12 +16,12 @@ public final class ChangeStream {
     private final String question;
     private String since;
 
-    /// @param index log index up to which all changes are included
+    /// @param index the log index up to which all changes have been delivered, including this page
     public record Page(String index, List<Received> changes) {}
 
-    /// @param json as the node has sent it, for programs
+    /// @param json the change exactly as the node sent it, for machine-readable output
     public record Received(Responses.ChangeLine line, JsonNode json) {
-        /// @param page of changes, or of the journal
+        /// @param page a response of `/v1/changes` or `/v1/journal`
         public static List<Received> in(JsonNode page) {
             return page.path("changes")
                     .valueStream()
@@ -30,9 +30,9 @@ public final class ChangeStream {
         }
     }
 
-    /// @param path     in the API's form
-    /// @param patterns as in `.lockstepignore`
-    /// @param since    a log index, or a time in the API's form
+    /// @param path the percent-encoded path whose changes are read
+    /// @param patterns the patterns that changed paths must match, in the syntax of `.lockstepignore`
+    /// @param since the starting point, as a log index or an ISO 8601 time
     public ChangeStream(
             ApiClient.Connection connection, String path, List<String> patterns, boolean isAgreed, String since) {
         this.connection = connection;
@@ -44,16 +44,16 @@ public final class ChangeStream {
         this.since = since;
     }
 
-    /// The node's current log index.
+    /// Returns the node's current log index.
     public static String now(ApiClient client) throws IOException {
         return Long.toString(
                 client.get("/v1/changes").as(Responses.KnownRange.class).index());
     }
 
-    /// Waits for further changes, up to the given time.
+    /// Returns the next changes, and waits up to the given time if there are none yet.
     ///
-    /// @throws ApiClient.Refused if retrying is useless; with 410 if changes are missing, or the log is that of
-    ///     another cluster
+    /// @throws ApiClient.Refused if a retry cannot succeed. The status is 410 if some changes are no longer
+    ///     available, or if the log belongs to another cluster.
     public Page next(int waitSeconds) throws IOException, InterruptedException {
         JsonNode told = ApiClient.parse(
                 connection.patiently(question + since + "&wait=" + Math.min(waitSeconds, WAIT_SECONDS)));

@@ -16,8 +16,8 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/// Sends one HTTP/1.1 request to a node, over TCP or a Unix socket, and reads the response (RFC 9112). The JDK's
-/// HTTP clients do not support Unix sockets. One thread.
+/// Sends one HTTP/1.1 request to a node, over TCP or a Unix socket, and reads the response (RFC 9112). This class
+/// exists because the JDK's HTTP clients do not support Unix sockets. It is not thread-safe.
 final class HttpCall extends InputStream {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final int BUFFER_BYTES = 64 << 10;
@@ -28,10 +28,10 @@ final class HttpCall extends InputStream {
     private final Selector selector;
     private final Duration timeout;
     private final ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES).flip();
-    /// Unread bytes of the content, or of its current chunk.
+    /// The number of unread bytes in the response body, or in the current chunk if the body is chunked.
     private long restBytes;
     private boolean isChunked;
-    /// The content ends when the connection is closed.
+    /// Whether the response body has no declared length and ends when the connection is closed.
     private boolean isOpenEnded;
 
     private String revision = "";
@@ -42,7 +42,7 @@ final class HttpCall extends InputStream {
         this.timeout = timeout;
     }
 
-    /// @param timeout for each wait after connecting
+    /// @param timeout the maximum time that each read or write may block after the connection is established
     static HttpCall open(SocketAddress node, Duration timeout) throws IOException {
         if (node instanceof InetSocketAddress address && address.isUnresolved()) {
             throw new UnknownHostException(address.getHostString());
@@ -67,8 +67,8 @@ final class HttpCall extends InputStream {
         }
     }
 
-    /// @param head request line and header fields
-    /// @return the status; read the content from this stream
+    /// @param head the request line and the header fields
+    /// @return the HTTP status code. The caller then reads the response body from this stream.
     int send(String head, byte[] content) throws IOException {
         ByteBuffer[] request = {ByteBuffer.wrap(head.getBytes(StandardCharsets.ISO_8859_1)), ByteBuffer.wrap(content)};
         while (request[0].hasRemaining() || request[1].hasRemaining()) {
@@ -93,11 +93,11 @@ final class HttpCall extends InputStream {
             isOpenEnded = !hasLength && !isChunked;
             return status;
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException foreign) {
-            throw new IOException("the answer is not HTTP", foreign);
+            throw new IOException("the response is not valid HTTP", foreign);
         }
     }
 
-    /// The `ETag` of the response without its quotes; empty if it has none.
+    /// Returns the `ETag` of the response without its quotes, or an empty string if the response has none.
     String revision() {
         return revision;
     }
@@ -135,7 +135,7 @@ final class HttpCall extends InputStream {
         try {
             restBytes = Long.parseLong(line().split(";", 2)[0].strip(), HEX);
         } catch (NumberFormatException foreign) {
-            throw new IOException("the answer is not HTTP", foreign);
+            throw new IOException("the response is not valid HTTP", foreign);
         }
         if (restBytes == 0) {
             isChunked = false;
@@ -157,10 +157,10 @@ final class HttpCall extends InputStream {
             }
             line.append(next);
         }
-        throw new IOException("the answer is not HTTP");
+        throw new IOException("the response is not valid HTTP");
     }
 
-    /// @return false at the end of a content without a length
+    /// Refills the buffer. Returns false at the end of a response body that has no declared length.
     private boolean fill() throws IOException {
         received.clear();
         int count = channel.read(received);
@@ -170,7 +170,7 @@ final class HttpCall extends InputStream {
         }
         received.flip();
         if (count < 0 && !isOpenEnded) {
-            throw new EOFException("the node ended the connection in the middle of its answer");
+            throw new EOFException("the node closed the connection in the middle of its response");
         }
         return count > 0;
     }
@@ -180,7 +180,7 @@ final class HttpCall extends InputStream {
         selector.selectedKeys().clear();
         int ready = selector.select(longest.toMillis());
         if (ready == 0 && Thread.currentThread().isInterrupted()) {
-            throw new InterruptedIOException("stopped while waiting for the node's answer");
+            throw new InterruptedIOException("interrupted while waiting for the node's response");
         }
         if (ready == 0) {
             throw new SocketTimeoutException("no answer within " + longest.toSeconds() + " s");

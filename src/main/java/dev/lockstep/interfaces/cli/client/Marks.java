@@ -16,15 +16,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Names of moments, in an ordinary file at the top of the folder. Each line has a name, a log index and the time at
-/// which it was written; people may edit it.
+/// Reads and adds marks, which are names for points in time. The marks are stored in an ordinary file in the root
+/// of the folder, which users may edit. Each line has a name, a log index and the time at which the line was
+/// written.
 public final class Marks {
     public static final String FILE = ".lockstepmarks";
     private static final Pattern LINE = Pattern.compile("(\\S+)\\s+(\\d{1,18})(\\s.*)?");
 
     private final ApiClient client;
     private final List<String> lines = new ArrayList<>();
-    /// Null if there is no file.
+    /// The revision of the marks file that was read, or null if the file does not exist.
     private @Nullable String revision;
 
     private Marks(ApiClient client) {
@@ -60,7 +61,7 @@ public final class Marks {
         return lines;
     }
 
-    /// Log indexes by name.
+    /// Returns the log index of each mark, by the name of the mark.
     public Map<String, Long> all() {
         Map<String, Long> all = new LinkedHashMap<>();
         lines.stream()
@@ -70,7 +71,7 @@ public final class Marks {
         return all;
     }
 
-    /// The log index of a mark.
+    /// Returns the log index of a mark, if the mark exists.
     public Optional<String> find(String name) {
         return lines.stream()
                 .map(LINE::matcher)
@@ -79,7 +80,8 @@ public final class Marks {
                 .findFirst();
     }
 
-    /// @return false if somebody else has changed the marks meanwhile: read them again
+    /// Adds a mark. Returns false if the file was changed concurrently, in which case the caller has to read the
+    /// marks again and retry.
     public boolean add(String name, String logIndex) throws IOException {
         lines.add(name + " " + logIndex + " " + Instant.now().truncatedTo(ChronoUnit.SECONDS));
         String condition = revision == null ? "If-None-Match: *\r\n" : "If-Match: \"" + revision + "\"\r\n";

@@ -12,24 +12,25 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Resolves a typed path as other commands would: with the folder's path in front, or relative to the current
-/// directory in the folder. If the same path exists relative to the root of the folder, that one takes precedence,
-/// for compatibility.
+/// Converts a path that the user typed into a path relative to the root of the folder. As with other shell
+/// commands, the path may be absolute or relative to the current directory. A relative path may also start at the
+/// root of the folder. For backward compatibility, that interpretation takes precedence if both paths exist.
 public final class MeantPath {
     private static final Pattern FROM_HERE = Pattern.compile("\\.{0,2}(/|$)");
 
     private MeantPath() {}
 
-    /// The path is outside the folder.
+    /// Signals that a path is outside the folder.
     static final class Outside extends IOException {
         Outside(String message) {
             super(message);
         }
     }
 
-    /// @param current directory to which `typed` may be relative
-    /// @return relative to the root of the folder, without `.`, `..` and empty names; empty for the folder itself
-    /// @throws Outside if the path cannot be one in the folder
+    /// @param current the directory to which `typed` may be relative
+    /// @return the path relative to the root of the folder, without `.`, `..` or empty components. The result is
+    ///     empty for the folder itself.
+    /// @throws Outside if the path is not inside the folder
     public static String find(String typed, Path current, ApiClient client) throws IOException {
         boolean isFromHere = FROM_HERE.matcher(typed).lookingAt();
         String top = typed.startsWith("/") ? null : plain(typed);
@@ -57,12 +58,13 @@ public final class MeantPath {
         }
         if (isKnown(inside, folder, client)) {
             System.err.println(
-                    "lockstep: " + top + " is taken from the top of " + folder + "; the one here is ./" + typed);
+                    "lockstep: " + top + " is interpreted relative to " + folder + "; for the path in the current"
+                            + " directory, write ./" + typed);
         }
         return top;
     }
 
-    /// @return null if the path leads out of the directory where it starts
+    /// Normalizes a relative path. Returns null if `..` leads out of the directory in which the path starts.
     private static @Nullable String plain(String typed) {
         List<String> names = new ArrayList<>();
         for (String name : typed.split("/", -1)) {
@@ -77,7 +79,7 @@ public final class MeantPath {
         return String.join("/", names);
     }
 
-    /// Resolves symlinks except for the last name.
+    /// Resolves the symlinks in all components of the path except the last.
     private static Path real(Path path) throws IOException {
         Path parent = path.getParent();
         Path name = path.getFileName();
@@ -86,7 +88,7 @@ public final class MeantPath {
                 : parent.toRealPath().resolve(name);
     }
 
-    /// The folder that contains a path, found by its marker.
+    /// Returns the nearest directory at or above the path that has a folder marker, or null if there is none.
     private static @Nullable Path marked(Path path) {
         for (Path each = path; each != null; each = each.getParent()) {
             if (Files.isDirectory(each) && FolderMarker.isIn(each)) {
@@ -96,7 +98,9 @@ public final class MeantPath {
         return null;
     }
 
-    /// @param marked a folder that contains the path, possibly of another member on this machine
+    /// Returns the path relative to the root of the folder, or null if the path is outside the folder.
+    ///
+    /// @param marked the folder that contains the path, which may belong to another member on this machine
     private static @Nullable String inside(Path path, @Nullable Path marked, Path folder) throws IOException {
         Path top = Files.exists(folder) ? folder.toRealPath() : folder;
         if (path.startsWith(top)) {
@@ -107,7 +111,7 @@ public final class MeantPath {
                 : null;
     }
 
-    /// Whether the path exists or has a history.
+    /// Returns whether the path exists in the folder or has a history.
     private static boolean isKnown(String path, Path folder, ApiClient client) throws IOException {
         if (Files.exists(folder.resolve(path))) {
             return true;

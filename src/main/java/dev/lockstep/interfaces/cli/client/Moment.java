@@ -17,8 +17,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Parses a log index or a time as people write it: `13:00`, `2h`, `yesterday`, `2026-12-21` or
-/// `2026-12-21T13:00`.
+/// Parses and formats points in time. Users may write a log index, or a time such as `13:00`, `2h`, `yesterday`,
+/// `2026-12-21` or `2026-12-21T13:00`.
 public final class Moment {
     private static final Pattern INDEX = Pattern.compile("\\d{1,18}");
 
@@ -30,9 +30,8 @@ public final class Moment {
 
     private Moment() {}
 
-    /// Formats a time of the API as one word that [#parse] reads.
-    ///
-    /// @return `-` for null
+    /// Formats a timestamp from the API as a single word that [#parse] accepts. Returns `-` if the timestamp is
+    /// null.
     public static String whole(@Nullable String time, ZoneId zone) {
         return time != null
                 ? Instant.parse(time)
@@ -42,9 +41,9 @@ public final class Moment {
                 : "-";
     }
 
-    /// Also accepts the name of a mark.
+    /// Parses a point in time like [#parse], but also accepts the name of a mark.
     ///
-    /// @return as [#parse]
+    /// @return a log index or an ISO 8601 time
     public static String of(String text, ApiClient client) throws IOException {
         try {
             return parse(text, HERE);
@@ -61,14 +60,14 @@ public final class Moment {
         }
     }
 
-    /// @return a log index, or a time in ISO 8601, in the API's form
-    /// @throws IllegalArgumentException for invalid text, with examples in the message
+    /// @return a log index or an ISO 8601 time, which are the forms that the API accepts
+    /// @throws IllegalArgumentException if the text is invalid. The message contains valid examples.
     static String parse(String text, Clock clock) {
         String typed = text.strip().replaceFirst("^(\\d{4}-\\d\\d-\\d\\d) +", "$1T");
         return INDEX.matcher(typed).matches() ? typed : time(typed, clock).toString();
     }
 
-    /// Formats a time of the API for people: without the date if it is today.
+    /// Formats a timestamp from the API for display. The date is omitted if it is today.
     public static String shown(@Nullable String time) {
         if (time == null) {
             return "-";
@@ -77,7 +76,7 @@ public final class Moment {
         return (at.toLocalDate().equals(LocalDate.now(HERE)) ? TIME : DATE_AND_TIME).format(at);
     }
 
-    /// Formats a time for a terminal, in a form that [#parse] reads.
+    /// Formats a time for a terminal, in a form that [#parse] accepts.
     public static String local(Instant time) {
         return DATE_AND_TIME.format(time.atZone(HERE.getZone()));
     }
@@ -109,8 +108,8 @@ public final class Moment {
             return now.toInstant().minusSeconds(Amount.seconds(typed, 0));
         } catch (DateTimeParseException | IllegalArgumentException malformed) {
             throw new IllegalArgumentException(
-                    "not a moment: " + typed + "; write it like 184221, 13:00, 2h, yesterday or 2026-12-21T13:00, or"
-                            + " name one with `lockstep mark`",
+                    "not a point in time: " + typed + "; write it like 184221, 13:00, 2h, yesterday or"
+                            + " 2026-12-21T13:00, or use a name that was created with `lockstep mark`",
                     malformed);
         }
     }

@@ -7,16 +7,17 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// An argument `PATH` or `PATH@REV`. Single bytes can be written as `\xNN`, as all commands print them. Append `@`
-/// to a path that itself looks like one with a revision.
+/// A command-line argument of the form `PATH` or `PATH@REV`. Individual bytes can be written as `\xNN`, which is
+/// how all commands print them. If a file name itself ends in something like `@1.2`, the user appends another
+/// `@`.
 ///
-/// @param uri      path relative to the root of the folder, percent-encoded
-/// @param revision empty if none was given
+/// @param uri the percent-encoded path, relative to the root of the folder
+/// @param revision the revision, or empty if the user gave none
 public record PathArgument(String uri, Optional<String> revision) {
     private static final Pattern WITH_REVISION = Pattern.compile("(.*)@(\\d+\\.\\d+)", Pattern.DOTALL);
     private static final String PLAIN = "-._~/";
 
-    /// Resolves a typed path relative to the root of the folder.
+    /// Converts a path that the user typed into a path relative to the root of the folder.
     @FunctionalInterface
     interface Meaning {
         String of(String path) throws IOException;
@@ -31,12 +32,12 @@ public record PathArgument(String uri, Optional<String> revision) {
         return new PathArgument(encode(meaning.of(path)), Optional.empty());
     }
 
-    /// Resolves the path by [MeantPath].
+    /// Parses an argument, and resolves its path with [MeantPath].
     public static PathArgument parse(String text, ApiClient client) throws IOException {
         return parse(text, path -> MeantPath.find(path, Path.of(""), client));
     }
 
-    /// Encodes a path without a revision for the API.
+    /// Resolves a path that has no revision suffix, and percent-encodes it for the API.
     public static String uri(String text, ApiClient client) throws IOException {
         return encode(MeantPath.find(text, Path.of(""), client));
     }
@@ -59,7 +60,7 @@ public record PathArgument(String uri, Optional<String> revision) {
         return Character.toUpperCase(Character.forDigit(value, 16));
     }
 
-    /// The query parameters for the revision and, if `isLocal`, for a local read.
+    /// Returns the query string that selects the revision and, if `isLocal` is set, requests a local read.
     public String query(boolean isLocal) {
         String asked = revision.map(value -> "revision=" + value).orElse("");
         String local = isLocal ? "consistency=local" : "";

@@ -10,25 +10,25 @@ import java.nio.file.Path;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/// Checks which user's process listens at a node's address. While the node is down, any local user could take its
-/// port and answer instead.
+/// Checks which user owns the process that listens at a node's address. While the node is down, any local user
+/// could bind its port and impersonate it.
 final class PortOwner {
     private static final String SERVICE = "lockstep:";
     private static final int ID = 2;
 
     private PortOwner() {}
 
-    /// @throws IOException with a remedy, if the process belongs neither to root, nor to the service, nor to this
-    ///     user
+    /// @throws IOException if the listening process does not belong to root, the `lockstep` service user or the
+    ///     current user
     static void requireTrusted(Address address) throws IOException {
         OptionalInt user = new SocketTable(Machine.real()).listener(address.port());
         if (user.isPresent() && !isTrusted(user.getAsInt())) {
-            throw new IOException("a process of user " + user.getAsInt() + " listens at " + address
-                    + ", who is neither root nor the service nor you; to ask it all the same: --api " + address);
+            throw new IOException("the process listening at " + address + " belongs to user " + user.getAsInt()
+                    + ", who is not root, the service user or you; to connect anyway, add --api " + address);
         }
     }
 
-    /// Whether the socket exists and belongs to root, the service or this user.
+    /// Returns whether the socket exists and belongs to root, the `lockstep` service user or the current user.
     static boolean isTrusted(Path socket) {
         try {
             return isTrusted((int) Files.getAttribute(socket, "unix:uid", LinkOption.NOFOLLOW_LINKS));

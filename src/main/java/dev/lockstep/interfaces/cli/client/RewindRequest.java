@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Asks a node to plan a rewind, then to make it as planned.
+/// Asks a node to plan a rewind, and then to carry out that plan.
 ///
-/// @param path in the API's form
-/// @param to   a log index, a time in the API's form, or `deletion`
-/// @param node whose changes are undone; empty for all
+/// @param path the percent-encoded path to rewind
+/// @param to the target, which is a log index, an ISO 8601 time or the word `deletion`
+/// @param node the node whose changes are reverted, or an empty string for all nodes
 public record RewindRequest(ApiClient client, String path, String to, String node, boolean isKeepingNew) {
     private static final Duration PLAN_TIMEOUT = Duration.ofHours(6);
     private static final Duration PLACING_MAX = Duration.ofSeconds(30);
@@ -30,13 +30,14 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
                 "/v1/rewind/" + path, new RequestBodies.Revert(to, node, isKeepingNew, true, null), PLAN_TIMEOUT);
     }
 
-    /// Makes the rewind as planned: later changes stay as they are, even if somebody has thought about it for long.
+    /// Carries out the rewind that the plan describes. Changes that were made after the plan was computed are
+    /// kept, however long the user took to confirm.
     ///
-    /// @param shown the path for people; empty for the folder itself
+    /// @param shown the path to show to the user, or an empty string for the whole folder
     public int make(Responses.Preview plan, String shown, boolean isJson) throws IOException {
         long begunNanos = System.nanoTime();
         InputStream lines;
-        try (ProgressLine _ = new ProgressLine(() -> "making the first changes")) {
+        try (ProgressLine _ = new ProgressLine(() -> "starting the rewind")) {
             lines = client.openPost(
                     "/v1/rewind/" + path, new RequestBodies.Revert(to, node, isKeepingNew, false, plan.now()));
         } catch (ApiClient.Refused refused) {
@@ -45,7 +46,8 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
         String last = last(lines);
         Responses.Rewound result = ApiClient.read(last, Responses.Rewound.class);
         if (result.undo() != null) {
-            // Whoever reads the files next expects them in the folder.
+            // Wait for the restored files, because the user may read them from the folder as soon as the command
+            // exits.
             var _ = client.sync(PLACING_MAX);
         }
         if (isJson) {
@@ -54,8 +56,8 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
         if (result.undo() == null) {
             System.err.println("lockstep: interrupted after " + result.done() + " of "
                     + result.of() + " changes: "
-                    + Objects.toString(result.error(), "the node ended the connection")
-                    + "; the same command goes on from there");
+                    + Objects.toString(result.error(), "the node closed the connection")
+                    + "; run the same command again to continue");
             return ExitCode.NOT_IN_TIME;
         }
         if (!isJson) {
@@ -69,7 +71,7 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
         return ExitCode.OK;
     }
 
-    /// The last line that arrived.
+    /// Reads a streamed response to its end while showing progress, and returns the last line that was received.
     static String last(InputStream answer) {
         AtomicReference<String> last = new AtomicReference<>("{}");
         try (ProgressLine _ = new ProgressLine(() -> progress(Objects.requireNonNull(last.get())));
@@ -78,20 +80,20 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
                 last.set(line);
             }
         } catch (IOException ended) {
-            // The last line says how far it got.
+            // The error can be ignored, because the last line that was received reports how far the rewind got.
         }
         return Objects.requireNonNull(last.get());
     }
 
     private static String progress(String line) {
         Responses.Rewound made = ApiClient.read(line, Responses.Rewound.class);
-        return made.done() + " of " + (made.of() == 0 ? "all" : made.of()) + " changes are made";
+        return made.done() + " of " + (made.of() == 0 ? "all" : made.of()) + " changes applied";
     }
 
     static void showLeft(Responses.Rewound result) {
         int count = result.of() - result.done();
         if (count > 0) {
-            System.out.println(count + (count == 1 ? " stays" : " stay") + " as now:");
+            System.out.println(count + (count == 1 ? " path was" : " paths were") + " left unchanged:");
         }
         int shown = 0;
         for (PathProblem left : Objects.requireNonNullElse(result.left(), List.<PathProblem>of())) {

@@ -24,12 +24,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// The requests of volumes, sent to a node by HTTP. Each connects anew, because the node may have restarted.
+/// Implements the node operations that volumes need, using the node's HTTP API. Each operation connects again,
+/// because the node may have restarted.
 public final class VolumeNode implements NodeApi {
     private static final Duration ASK_AGAIN = Duration.ofMillis(250);
-    /// Beyond its timeout, the node waits for signs of life and for late answers.
+    /// The extra time to wait for a response. After a request's own timeout, the node still checks which peers
+    /// are alive and waits for late replies.
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
-    /// The most entries in one answer of a node.
+    /// The maximum number of entries that a node returns in one response.
     private static final int PAGE = 10_000;
 
     private final ApiClient.Connection connection;
@@ -95,7 +97,7 @@ public final class VolumeNode implements NodeApi {
                 .toList();
     }
 
-    /// @return empty also if there is no such directory
+    /// Returns all entries of a directory, or an empty list if the directory does not exist.
     public List<Listing.ListedEntry> entries(String directory, Reading reading) throws IOException {
         List<Listing.ListedEntry> entries = new ArrayList<>();
         for (String after = "";
@@ -160,7 +162,7 @@ public final class VolumeNode implements NodeApi {
         boolean isUnexplained = !report.done() && report.unsettled().isEmpty();
         return new Gathered(
                 report.index(),
-                report.done() ? List.of() : isUnexplained ? List.of("not in time") : report.unsettled());
+                report.done() ? List.of() : isUnexplained ? List.of("the request timed out") : report.unsettled());
     }
 
     @Override
@@ -170,12 +172,12 @@ public final class VolumeNode implements NodeApi {
             Responses.Rewound result = ApiClient.read(RewindRequest.last(lines), Responses.Rewound.class);
             if (result.undo() == null) {
                 throw new IOException("interrupted after " + result.done() + " of " + result.of() + " changes: "
-                        + Objects.toString(result.error(), "the node ended the connection")
-                        + "; the same command continues from there");
+                        + Objects.toString(result.error(), "the node closed the connection")
+                        + "; run the same command again to continue");
             }
             RewindRequest.showLeft(result);
         } catch (ApiClient.Refused refused) {
-            // The volume had no directory.
+            // Status 404 means that the volume had no directory, so there is nothing to restore.
             if (refused.statusCode() != HTTP_NOT_FOUND) {
                 throw refused;
             }

@@ -10,21 +10,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The option that makes a command's path one in a volume.
+/// The option `--volume`, which makes a command's path relative to a volume.
 public final class VolumeOption {
     @Option(
             names = "--volume",
             paramLabel = "NAME",
-            description = "PATH is in this volume; for a claim, NAMESPACE/CLAIM.")
+            description = "Interpret PATH relative to this volume. For a Kubernetes claim, write NAMESPACE/CLAIM.")
     private @Nullable String volume;
 
-    /// @return the path as it would be typed without the option
+    /// Prefixes a path with the directory of the volume. Returns the path unchanged if the option was not given.
     public String resolve(String path, ApiClient client) throws IOException {
         if (volume == null) {
             return path;
         }
         if (List.of(path.split("/")).contains("..")) {
-            throw new IllegalArgumentException(path + " may lead out of the volume: write it without ..");
+            throw new IllegalArgumentException(path + " may lead out of the volume: write the path without '..'");
         }
         Volumes volumes = new Volumes(new VolumeNode(() -> client));
         String directory =
@@ -32,9 +32,9 @@ public final class VolumeOption {
         return path.isEmpty() ? directory : directory + "/" + path;
     }
 
-    /// Finds a volume by its name, or by that of its claim.
+    /// Finds a volume by its own name or by the name of its Kubernetes claim.
     ///
-    /// @param preferred the state that decides between volumes of claims with one name
+    /// @param preferred the state to prefer if several volumes were created for claims with the same name
     public static VolumeName meant(String typed, Volumes volumes, Volume.State preferred) throws IOException {
         VolumeName name = new VolumeName(typed);
         if (volumes.find(name).isPresent()) {
@@ -50,7 +50,8 @@ public final class VolumeOption {
         List<VolumeName> names =
                 (fitting.isEmpty() ? all : fitting).stream().map(Volume::name).toList();
         if (names.size() > 1) {
-            throw new IllegalArgumentException("several claims were called " + typed + "; name one of " + names);
+            throw new IllegalArgumentException("several claims have had the name " + typed + "; specify one of the"
+                    + " volumes " + names);
         }
         return names.stream().findFirst().orElseThrow(() -> VolumeRefused.unknown(name));
     }

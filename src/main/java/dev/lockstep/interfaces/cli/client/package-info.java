@@ -1,4 +1,5 @@
-/// Finds a node and sends it requests. In: options and paths as people type them. Out: the records of the API.
+/// The client side of the HTTP API. It finds a node, sends requests to it, and parses the responses. The input is
+/// the options, paths and times that users type. The output is the records of the API.
 ///
 /// May use `api.json`, `cli.config`, `cli.text`, `members`, `node.status`, `overview`, `query`, `state`, `verify`
 /// and `volumes`.

@@ -23,15 +23,21 @@ public final class CatCommand implements Callable<Integer> {
     @Mixin
     private VolumeOption volume = new VolumeOption();
 
-    @Parameters(paramLabel = "PATH[@REV]", description = "Path in the folder; without REV, the current revision.")
+    @Parameters(
+            paramLabel = "PATH[@REV]",
+            description = "Path in the folder. Without REV, the current revision is printed.")
     private String path = "";
 
-    @Option(names = "--at", paramLabel = "MOMENT", description = "Write it as it was at an earlier moment.")
+    @Option(
+            names = "--at",
+            paramLabel = "MOMENT",
+            description = "Print the file as it was at an earlier point in time.")
     private @Nullable String at;
 
     @Option(
             names = "--local",
-            description = "Read the state of this node alone: works without a majority, and may be out of date.")
+            description = "Read only this node's own state. This works without a majority, but the result may be out"
+                    + " of date.")
     private boolean isLocal;
 
     @Override
@@ -40,14 +46,14 @@ public final class CatCommand implements Callable<Integer> {
             path = volume.resolve(path, client);
             PathArgument asked = PathArgument.parse(path, client);
             if (at != null && asked.revision().isPresent()) {
-                System.err.println("lockstep: give a revision or --at, not both");
+                System.err.println("lockstep: specify either a revision or --at, not both");
                 return ExitCode.WRONG_USAGE;
             }
             String query = at == null
                     ? asked.query(isLocal)
                     : "?at=" + Moment.of(at, client) + (isLocal ? "&consistency=local" : "");
             InputStream body;
-            try (ProgressLine _ = new ProgressLine(() -> "finding and checking its bytes")) {
+            try (ProgressLine _ = new ProgressLine(() -> "locating and verifying the file's content")) {
                 body = client.open("/v1/files/" + asked.uri() + query);
             } catch (ApiClient.Refused refused) {
                 return ApiOptions.unread(refused);

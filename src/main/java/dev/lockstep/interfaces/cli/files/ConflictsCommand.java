@@ -55,42 +55,47 @@ public final class ConflictsCommand implements Callable<Integer> {
 
     @Command(
             name = "settle",
-            description = "Settle all conflicts, or those at and below PATH. Versions that lose stay in the history.")
+            description = "Resolve all conflicts, or only the conflicts at or below PATH. The discarded versions"
+                    + " remain in the history.")
     static final class Settle implements Callable<Integer> {
 
         private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-        /// The node puts settlements that arrive together into one entry of the log.
+        /// The number of concurrent requests. The node batches requests that arrive together into one log entry.
         private static final int AT_ONCE = 16;
 
         @Mixin
         private ApiOptions api = new ApiOptions();
 
-        @Parameters(paramLabel = "PATH", arity = "0..1", description = "A file, its copy, or a directory.")
+        @Parameters(paramLabel = "PATH", arity = "0..1", description = "A file, its conflict copy, or a directory.")
         private @Nullable String path;
 
         @Option(
                 names = "--keep",
                 required = true,
-                description = "file: delete the copy. copy: it replaces the file. both: it gets an ordinary name.")
+                description = "Which version to keep. `file` deletes the conflict copy. `copy` replaces the file with"
+                        + " the conflict copy. `both` gives the conflict copy an ordinary name.")
         private String keep = "";
 
-        @Option(names = "--node", description = "Only the copies with the changes of this node.")
+        @Option(
+                names = "--node",
+                description = "Resolve only the conflicts whose copy contains the changes of this node.")
         private @Nullable String node;
 
-        @Option(names = "--dry-run", description = "Only list the copies.")
+        @Option(names = "--dry-run", description = "Only list the conflict copies, and change nothing.")
         private boolean isTrial;
 
         @Override
         public Integer call() throws InterruptedException {
             if (!CHOICES.contains(keep)) {
-                LogFormat.tell("--keep is one of " + String.join(", ", CHOICES));
+                LogFormat.tell("--keep must be one of " + String.join(", ", CHOICES));
                 return ExitCode.WRONG_USAGE;
             }
             return api.run(this::settle);
         }
 
-        /// Lists again after each round: a file with several copies changes with each of them.
+        /// Settles the conflicts in rounds. The conflicts are listed again after each round, because settling one
+        /// conflict copy can change the revision of a file that has further copies.
         private int settle(ApiClient client) throws IOException, InterruptedException {
             String top = path == null ? "" : MeantPath.find(path, Path.of(""), client);
             client.requireKnown(node);
@@ -119,7 +124,8 @@ public final class ConflictsCommand implements Callable<Integer> {
                     .toList();
         }
 
-        /// @return a line for each conflict that stays
+        /// Tries to settle each conflict once, and returns an error message for each conflict that was not
+        /// settled.
         private List<String> round(List<Conflict> conflicts, ApiClient client)
                 throws IOException, InterruptedException {
             List<Callable<Optional<String>>> calls = new ArrayList<>();
@@ -137,7 +143,7 @@ public final class ConflictsCommand implements Callable<Integer> {
                 }
                 return refusals;
             } catch (IOException failed) {
-                throw new IOException("the node has stopped answering: repeat this command", failed);
+                throw new IOException("the node stopped responding: repeat this command", failed);
             }
         }
 
@@ -148,7 +154,7 @@ public final class ConflictsCommand implements Callable<Integer> {
             return answer.statusCode() == HttpURLConnection.HTTP_OK
                     ? Optional.empty()
                     : Optional.of(
-                            conflict.copy() + " stays: " + answer.refusal().getMessage());
+                            conflict.copy() + " was not settled: " + answer.refusal().getMessage());
         }
     }
 }

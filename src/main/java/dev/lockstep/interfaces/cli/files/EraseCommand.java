@@ -32,11 +32,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 @Command(
         name = "erase",
-        description =
-                "Remove the old versions of a file or directory permanently from all members. Shows its plan first, and"
-                        + " never touches a current file.")
+        description = "Permanently remove the old versions of a file or directory from all members. The command shows"
+                + " its plan first, and never changes a current file.")
 public final class EraseCommand implements Callable<Integer> {
-    /// For a deletion that was typed just before this command.
+    /// How long to wait for pending changes to be committed, such as a deletion that the user made just before
+    /// running this command.
     private static final Duration SYNC_MAX = Duration.ofSeconds(5);
 
     private static final Duration ANSWER_MAX = Duration.ofHours(1);
@@ -54,16 +54,17 @@ public final class EraseCommand implements Callable<Integer> {
     @Option(
             names = "--older-than",
             paramLabel = "MOMENT",
-            description = "Only versions that were replaced or deleted before a moment, such as 7d or 2026-12-21.")
+            description = "Erase only the versions that were replaced or deleted before this point in time, such as 7d"
+                    + " or 2026-12-21.")
     private @Nullable String olderThan;
 
     @Option(names = "--dry-run", description = "Only show what would be erased.")
     private boolean isDry;
 
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean isAgreed;
 
-    @Option(names = "--json", description = "Print the plan as JSON; with --yes, together with the result.")
+    @Option(names = "--json", description = "Print the plan as JSON. With --yes, the JSON also includes the result.")
     private boolean isJson;
 
     @Option(
@@ -75,10 +76,11 @@ public final class EraseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        // An unset variable in a script must not mean the whole folder.
+        // An empty path must not select the whole folder, because it may come from an unset variable in a script.
         if (path.isBlank()) {
             System.err.println(
-                    "lockstep: the path is empty; name a file or directory, or the folder itself to erase everything old");
+                    "lockstep: the path is empty; specify a file or directory, or the folder itself to erase all old"
+                            + " versions");
             return ExitCode.WRONG_USAGE;
         }
         if (!isDry && !isAgreed && !isJson && !Consent.canAsk()) {
@@ -118,18 +120,20 @@ public final class EraseCommand implements Callable<Integer> {
             System.out.println(result);
         } else if (unfinished.isEmpty()) {
             System.out.println(
-                    "Erased on every member. Backups, removed servers and free disk blocks are out of reach.");
+                    "Erased on every member. Copies in backups, on removed servers and in free disk blocks are not"
+                            + " erased.");
         }
         if (unfinished.isEmpty()) {
             return ExitCode.OK;
         }
         System.err.println(
                 "lockstep: the erasure is not finished on " + String.join(", ", unfinished)
-                        + "; it continues by itself, also on a member that returns later, and lockstep status lists it until then");
+                        + "; the erasure continues automatically, also on members that return later, and"
+                        + " lockstep status lists it until it is finished");
         return ExitCode.NOT_IN_TIME;
     }
 
-    /// @return the members that have not finished in time
+    /// Waits until all members have finished erasing, and returns the members that did not finish in time.
     private List<String> awaitMembers(ApiClient client) throws InterruptedException {
         AtomicReference<List<String>> unfinished = new AtomicReference<>(List.of("any member"));
         try (ProgressLine _ =
@@ -143,7 +147,8 @@ public final class EraseCommand implements Callable<Integer> {
         }
     }
 
-    /// @return empty while the node does not answer, for example during a restart
+    /// Returns the members that are still erasing. The `Optional` is empty if the node does not respond, for
+    /// example during a restart.
     private static Optional<List<String>> erasing(ApiClient client) {
         try {
             return Optional.of(
@@ -166,11 +171,11 @@ public final class EraseCommand implements Callable<Integer> {
             lines.add("  and more");
         }
         if (plan.current() > 0) {
-            lines.add(count(plan.current(), "current file") + (plan.current() == 1 ? " stays." : " stay.")
+            lines.add(count(plan.current(), "current file") + (plan.current() == 1 ? " is kept." : " are kept.")
                     + " To erase a current version, change or delete its file first.");
         }
         if (!plan.shared().isEmpty()) {
-            lines.add("These paths have the same content now or in their history, and keep it:");
+            lines.add("The same content is also in these files or in their history, and is not erased there:");
             plan.shared().forEach(one -> lines.add("  " + one));
         }
         if (plan.hasMoreShared()) {

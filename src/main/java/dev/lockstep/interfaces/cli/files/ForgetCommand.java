@@ -13,12 +13,12 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "forget",
-        description = "Stop replicating ignored files that the cluster already has; they stay on every node.")
+        description = "Stop replicating ignored files that the cluster already has. The files remain on every node.")
 public final class ForgetCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
 
-    @Parameters(paramLabel = "PATH", description = "Path in the folder; includes everything below a directory.")
+    @Parameters(paramLabel = "PATH", description = "Path in the folder. A directory includes everything below it.")
     private String path = "";
 
     @Option(
@@ -34,7 +34,7 @@ public final class ForgetCommand implements Callable<Integer> {
             String uri = "/v1/forget/" + PathArgument.parse(path, client).uri();
             return ApiOptions.print(
                     client.post(uri, new RequestBodies.Timed(timeout.toMillis()), timeout.plusSeconds(5)),
-                    "not replicated any more");
+                    "the files are no longer replicated");
         });
     }
 }

@@ -17,9 +17,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "ignored",
-        description =
-                "Show whether paths are ignored, and the deciding line of .lockstepignore. The exit status is 0 if all"
-                        + " are ignored, else 1. The paths need not exist.")
+        description = "Show whether each path is ignored, and which line of .lockstepignore applies. The paths do not"
+                + " have to exist. The exit status is 0 if all paths are ignored, and 1 otherwise.")
 public final class IgnoredCommand implements Callable<Integer> {
     private static final String FILE = ".lockstepignore";
 
@@ -29,7 +28,8 @@ public final class IgnoredCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "PATH",
             arity = "1..*",
-            description = "Path in the folder; a missing path with a / at the end is treated as a directory.")
+            description = "Path in the folder. A path that does not exist is treated as a directory if it ends with a"
+                    + " slash.")
     private List<String> paths = new ArrayList<>();
 
     @Option(names = "--json", description = "Print the API's JSON, one line for each path.")
@@ -69,6 +69,7 @@ public final class IgnoredCommand implements Callable<Integer> {
         if (answer.ignored() || isExcepted) {
             return path + ": " + (isExcepted ? "not " : "") + "ignored by " + rule;
         }
-        return path + ": replicated since before " + rule + "; to end that: lockstep forget " + path;
+        return path + ": still replicated, because it was added before the rule " + rule + "; to stop replicating it:"
+                + " lockstep forget " + path;
     }
 }

@@ -29,7 +29,8 @@ public final class JournalCommand implements Callable<Integer> {
             List.of("created", "edited", "moved", "attributes", "conflict", "deleted", "forgotten", "erased");
 
     private static final int PAGE = 1_000;
-    /// Deletions that may go on at the same time.
+    /// The number of preceding rows into which a deletion may be merged. This limits how many concurrent
+    /// directory deletions are recognized.
     private static final int JOINED_MAX = 10;
 
     @Mixin
@@ -44,25 +45,29 @@ public final class JournalCommand implements Callable<Integer> {
     @Option(
             names = "--since",
             paramLabel = "MOMENT",
-            description = "Only changes after a log index, or since a time such as 13:00, 2h or yesterday.")
+            description = "Show only changes after a log index, or since a time such as 13:00, 2h or yesterday.")
     private @Nullable String since;
 
     @Option(
             names = "--what",
-            description =
-                    "Only one kind: created, edited, moved, attributes, conflict, deleted, forgotten, dropped, undone or erased.")
+            description = "Show only one kind of change: created, edited, moved, attributes, conflict, deleted,"
+                    + " forgotten, dropped, undone or erased.")
     private @Nullable String what;
 
-    @Option(names = "--node", description = "Only changes made on this node.")
+    @Option(names = "--node", description = "Show only changes that were made on this node.")
     private @Nullable String node;
 
     @Option(
             names = "--who",
             paramLabel = "NAME",
-            description = "Only changes by this user of the API, or of files that this user owns.")
+            description = "Show only changes that this user made through the API, and changes to files that this user"
+                    + " owns.")
     private @Nullable String who;
 
-    @Option(names = "-n", paramLabel = "COUNT", description = "Number of lines (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "-n",
+            paramLabel = "COUNT",
+            description = "Maximum number of lines to print (default: ${DEFAULT-VALUE}).")
     private int count = 50;
 
     @Option(names = "--json", description = "Print one JSON object for each change.")
@@ -117,7 +122,8 @@ public final class JournalCommand implements Callable<Integer> {
         System.out.print(table);
     }
 
-    /// Joins the deletion of a directory with those of its entries. Of one commit, they may come before it.
+    /// Adds a row for a change. The deletions of a directory's entries are merged into the row for the deletion
+    /// of the directory. Within one commit, the entries may be listed before the directory.
     private void add(List<Row> rows, ChangeStream.Received change) {
         Row row = new Row(change);
         if (!isJson) {
@@ -131,7 +137,8 @@ public final class JournalCommand implements Callable<Integer> {
         rows.add(row);
     }
 
-    /// A change, or the deletion of a directory with everything in it.
+    /// One row of the output: either a single change, or the deletion of a directory together with everything in
+    /// it.
     private static final class Row {
         private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
 

@@ -20,10 +20,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "ls", description = "List a directory as the cluster has agreed on it.")
+@Command(name = "ls", description = "List the committed contents of a directory.")
 public final class ListCommand implements Callable<Integer> {
 
-    /// The most entries in one answer of a node.
+    /// The maximum number of entries that a node returns in one response.
     private static final int PAGE = 10_000;
 
     @Mixin
@@ -35,7 +35,7 @@ public final class ListCommand implements Callable<Integer> {
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
     private String path = "";
 
-    @Option(names = "--deleted", description = "Also list deleted files below it that can be restored.")
+    @Option(names = "--deleted", description = "Also list the deleted files below the directory that can be restored.")
     private boolean isDeleted;
 
     @Option(
@@ -43,7 +43,10 @@ public final class ListCommand implements Callable<Integer> {
             description = "Show the size and time of deleted files even if the output is not a terminal.")
     private boolean isLong;
 
-    @Option(names = "--at", paramLabel = "MOMENT", description = "List it as it was at an earlier moment.")
+    @Option(
+            names = "--at",
+            paramLabel = "MOMENT",
+            description = "List the directory as it was at an earlier point in time.")
     private @Nullable String at;
 
     @Option(names = "--json", description = "Print the API's JSON.")
@@ -51,7 +54,8 @@ public final class ListCommand implements Callable<Integer> {
 
     @Option(
             names = "--local",
-            description = "Read the state of this node alone: works without a majority, and may be out of date.")
+            description = "Read only this node's own state. This works without a majority, but the result may be out"
+                    + " of date.")
     private boolean isLocal;
 
     @Override
@@ -118,7 +122,8 @@ public final class ListCommand implements Callable<Integer> {
         return text.toString();
     }
 
-    /// Scripts match the short form, and an older node sends no other.
+    /// Formats the deleted files. Sizes and times are shown only on a terminal or with `--long`, because scripts
+    /// match the short form. A node of an older version sends only the paths.
     private String deleted(Listing listing) {
         StringBuilder text = new StringBuilder();
         if ((isLong || Screen.OUT.isTerminal()) && !listing.deletedFiles().isEmpty()) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "log", description = "Show the revisions of a file, newest first; also of a deleted one.")
+@Command(name = "log", description = "Show the revisions of a file, newest first. This also works for a deleted file.")
 public final class LogCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
@@ -35,7 +35,8 @@ public final class LogCommand implements Callable<Integer> {
 
     @Option(
             names = "--local",
-            description = "Read the state of this node alone: works without a majority, and may be out of date.")
+            description = "Read only this node's own state. This works without a majority, but the result may be out"
+                    + " of date.")
     private boolean isLocal;
 
     @Override
@@ -87,7 +88,8 @@ public final class LogCommand implements Callable<Integer> {
 
     private static String unreached(PathHistory history) {
         List<String> unreached = history.unreached();
-        return unreached.isEmpty() ? "" : "not asked what they hold: " + String.join(", ", unreached);
+        return unreached.isEmpty() ? "" : "these nodes were not reached, so their copies are not counted: "
+                + String.join(", ", unreached);
     }
 
     private static String notes(PathHistory.Line line, Function<List<String>, String> shown) {

@@ -23,8 +23,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 @Command(
         name = "mark",
-        description = "Name the present moment, for all commands that take one; without NAME, list the names. They are"
-                + " in the file .lockstepmarks.")
+        description = "Give the current point in time a name, which you can then use in any command that accepts a"
+                + " MOMENT. Without NAME, list the existing marks. Marks are stored in the file .lockstepmarks.")
 public final class MarkCommand implements Callable<Integer> {
     private static final Pattern NAME = Pattern.compile("(?![/#-])[^\\s\\p{Cc}]{1,100}");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -32,10 +32,16 @@ public final class MarkCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
 
-    @Parameters(paramLabel = "NAME", arity = "0..1", description = "Such as release-42; without spaces.")
+    @Parameters(
+            paramLabel = "NAME",
+            arity = "0..1",
+            description = "Name of the mark, such as release-42. It must not contain spaces.")
     private String name = "";
 
-    @Option(names = "--at", paramLabel = "MOMENT", description = "Name an earlier moment.")
+    @Option(
+            names = "--at",
+            paramLabel = "MOMENT",
+            description = "Mark an earlier point in time instead of the current one.")
     private String at = "";
 
     @Option(names = "--json", description = "Print names and log indexes as JSON.")
@@ -51,8 +57,8 @@ public final class MarkCommand implements Callable<Integer> {
                 return ExitCode.OK;
             }
             if (!NAME.matcher(name).matches() || Moment.isMoment(name)) {
-                System.err.println("lockstep: not a name for a moment: " + name
-                        + "; use one without spaces that is no time, such as release-42");
+                System.err.println("lockstep: invalid name for a mark: " + name
+                        + "; use a name that has no spaces and does not look like a time, such as release-42");
                 return ExitCode.WRONG_USAGE;
             }
             String index = at.isEmpty() ? now(client) : index(client);
@@ -60,8 +66,8 @@ public final class MarkCommand implements Callable<Integer> {
                 Marks marks = Marks.read(client);
                 Optional<String> known = marks.find(name);
                 if (known.isPresent()) {
-                    System.err.println("lockstep: " + name + " is log index " + known.get()
-                            + " already; to use the name again, delete its line in " + Marks.FILE);
+                    System.err.println("lockstep: the mark " + name + " already exists at log index " + known.get()
+                            + "; to reuse the name, delete its line in " + Marks.FILE);
                     return ExitCode.CONFLICT;
                 }
                 if (marks.add(name, index)) {
@@ -75,16 +81,16 @@ public final class MarkCommand implements Callable<Integer> {
         });
     }
 
-    /// A log index with everything that is in the folder of the node.
+    /// Waits until all changes in the node's folder are committed, and returns a log index that includes them.
     private static String now(ApiClient client) throws IOException {
         ApiClient.Answer answer =
                 client.post("/v1/sync", new RequestBodies.Timed(TIMEOUT.toMillis()), TIMEOUT.plusSeconds(5));
         if (answer.statusCode() != 200) {
-            throw new IOException("not everything in the folder is agreed yet: see lockstep sync");
+            throw new IOException("some changes in the folder are not committed yet: run lockstep sync for details");
         }
         SyncReport report = answer.as(SyncReport.class);
         report.changing()
-                .forEach(file -> System.err.println("lockstep: the mark lacks the latest changes of "
+                .forEach(file -> System.err.println("lockstep: the mark does not include the latest changes to "
                         + (file.path().isEmpty() ? "a file" : file.path()) + ": it " + file.reason()));
         return Long.toString(report.index());
     }

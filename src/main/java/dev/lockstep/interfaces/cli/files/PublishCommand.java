@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "publish",
-        description = "Copy a directory into the folder as a new release, and let the link PATH lead to it. Each server"
-                + " follows the link once it has all files of the release.")
+        description = "Copy a directory into the folder as a new release, and point the symlink PATH to that release."
+                + " Each server switches the symlink as soon as it has all files of the release.")
 public final class PublishCommand implements Callable<Integer> {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
@@ -39,22 +39,23 @@ public final class PublishCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "DIRECTORY PATH",
             arity = "1..2",
-            description = "The directory to copy, and the path in the folder at which it is published. With --back only"
-                    + " the path.")
+            description = "The directory to copy, and the path in the folder at which it is published. With --back,"
+                    + " specify only the path.")
     private Path[] paths = {};
 
-    @Option(names = "--back", description = "Publish the release before the current one again.")
+    @Option(names = "--back", description = "Roll back to the release before the current one.")
     private boolean isBack;
 
     @Option(
             names = "--keep",
-            description = "Number of releases to keep; older ones are deleted (default: ${DEFAULT-VALUE}).")
+            description = "Number of releases to keep. Older releases are deleted (default: ${DEFAULT-VALUE}).")
     private int keep = 5;
 
     @Override
     public Integer call() throws InterruptedException {
         if (paths.length != (isBack ? 1 : 2) || keep < 1) {
-            String wrong = keep < 1 ? "--keep needs at least 1" : "name " + (isBack ? "PATH" : "DIRECTORY and PATH");
+            String wrong =
+                    keep < 1 ? "--keep must be at least 1" : "specify " + (isBack ? "PATH" : "DIRECTORY and PATH");
             throw new ParameterException(Objects.requireNonNull(spec).commandLine(), wrong);
         }
         return api.run(client -> {
@@ -62,11 +63,12 @@ public final class PublishCommand implements Callable<Integer> {
             String path = MeantPath.find(paths[paths.length - 1].toString(), Path.of(""), client);
             Path folder = Path.of(status.folder());
             if (path.isEmpty()) {
-                System.err.println("lockstep: the folder itself cannot be a release; name a path in it");
+                System.err.println("lockstep: the folder itself cannot be a release; specify a path inside the folder");
                 return ExitCode.WRONG_USAGE;
             }
             if (!Files.isDirectory(folder)) {
-                System.err.println("lockstep: " + folder + " is not on this machine; publish on " + status.node());
+                System.err.println("lockstep: " + folder + " is not on this machine; run this command on "
+                        + status.node());
                 return ExitCode.FAILED;
             }
             try {
@@ -94,7 +96,8 @@ public final class PublishCommand implements Callable<Integer> {
                     folder.relativize(release) + ": " + made.files() + (made.files() == 1 ? " file" : " files"));
         }
         if (releases.isDirectory()) {
-            // It leaves its name to the link in one step only where the files of the release are.
+            // A server can replace the directory with the symlink in one step only if it already has the files of
+            // the release, so wait until they are replicated.
             var _ = client.sync(ANSWER_MAX);
         }
         releases.publish(release);
@@ -102,21 +105,25 @@ public final class PublishCommand implements Callable<Integer> {
         System.out.println(folder.relativize(releases.link()) + " -> " + folder.relativize(release));
     }
 
-    /// Waits until the servers that answer show the release, and names the others.
+    /// Waits until the servers that respond have switched to the release, and lists the servers that were
+    /// skipped.
     private static int follow(ApiClient client, String path) throws IOException {
         SyncReport report = client.sync(ANSWER_MAX).as(SyncReport.class);
         for (String server : report.absent()) {
-            System.err.println("lockstep: " + server + " does not answer, and follows when it has all files");
+            System.err.println("lockstep: " + server + " does not answer, and will switch to the release when it has"
+                    + " all files");
         }
         for (String server : report.joining()) {
-            System.err.println("lockstep: " + server + " is still joining, and follows when it has all files");
+            System.err.println("lockstep: " + server + " is still joining, and will switch to the release when it has"
+                    + " all files");
         }
         if (report.done()) {
             System.out.println("published on every server that answers"
                     + (report.joining().isEmpty() ? "" : ", except " + String.join(", ", report.joining())));
             return ExitCode.OK;
         }
-        System.err.println("lockstep: some servers do not have all files yet; " + path + " changes there when they do");
+        System.err.println("lockstep: some servers do not have all files yet; " + path + " will switch to the release"
+                + " on each server when its files have arrived");
         return ExitCode.NOT_IN_TIME;
     }
 }

@@ -19,11 +19,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The releases of a directory: a link, and beside it a directory with a copy of each release, named by its time.
-/// Their names are in the order in which they were made, even if the clocks of the servers differ.
+/// The releases of a published directory. A symlink points to the current release. Next to the symlink, a
+/// directory holds one copy for each release, named after the time of its creation. The names sort in the order
+/// of creation, even if the clocks of the servers differ.
 ///
-/// @param link  to the current release
-/// @param clock of this machine
+/// @param link the symlink to the current release
+/// @param clock the clock of this machine
 record Releases(Path link, InstantSource clock) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH.mm.ss").withZone(ZoneOffset.UTC);
@@ -33,10 +34,10 @@ record Releases(Path link, InstantSource clock) {
         this(link, InstantSource.system());
     }
 
-    /// @param files in the release, without directories
+    /// @param files the number of files in the release, not counting directories
     record Made(Path release, long files) {}
 
-    /// The user can solve the problem.
+    /// Signals that a release cannot be published because of a problem that the user can fix.
     static final class Refused extends IOException {
         Refused(String message) {
             super(message);
@@ -54,18 +55,19 @@ record Releases(Path link, InstantSource clock) {
     /// Copies a directory as a new release, and removes the copy if that fails.
     Made copy(Path from) throws IOException, InterruptedException {
         if (!Files.isDirectory(from)) {
-            throw new Refused(from + " is no directory");
+            throw new Refused(from + " is not a directory");
         }
         if (Files.isRegularFile(link, LinkOption.NOFOLLOW_LINKS)) {
-            throw new Refused(link + " is a file; a release needs a path that is free, a link or a directory");
+            throw new Refused(link + " is a file; the path of a release must be a symlink or a directory,"
+                    + " or must not exist");
         }
         Files.createDirectories(directory());
         if (directory().toRealPath().startsWith(from.toRealPath())) {
-            throw new Refused(link + " is in " + from + ": a release cannot have itself in it");
+            throw new Refused(link + " is inside " + from + ": a release cannot contain itself");
         }
         Path release = free(next());
         try {
-            // Keeps times and permissions, and shares the blocks where the file system can.
+            // These options preserve times and permissions, and use reflinks if the file system supports them.
             run("cp", "-a", "--reflink=auto", "-T", "--", from.toString(), release.toString());
             return new Made(release, compare(from, release));
         } catch (IOException | InterruptedException failed) {
@@ -81,7 +83,8 @@ record Releases(Path link, InstantSource clock) {
         }
     }
 
-    /// The present time, or one second after the last release if that is later.
+    /// Returns the time for the name of the next release: the current time, or one second after the latest
+    /// release if that is later.
     private Instant next() throws IOException {
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         Instant last = Instant.MIN;
@@ -92,7 +95,7 @@ record Releases(Path link, InstantSource clock) {
         return last.isBefore(now) ? now : last.plusSeconds(1);
     }
 
-    /// @return null if the name is not a time
+    /// Parses the time in the name of a release. Returns null if the name is not a time.
     private static @Nullable Instant time(Path release) {
         String name = String.valueOf(release.getFileName());
         try {
@@ -111,7 +114,9 @@ record Releases(Path link, InstantSource clock) {
         return path;
     }
 
-    /// @throws Refused if a program has changed the original meanwhile
+    /// Compares the copy with the original directory, and returns the number of files.
+    ///
+    /// @throws Refused if a program changed the original while it was being copied
     private static long compare(Path from, Path copy) throws IOException {
         long[] files = {0};
         Files.walkFileTree(from, new SimpleFileVisitor<>() {
@@ -120,7 +125,7 @@ record Releases(Path link, InstantSource clock) {
                 Path copied = copy.resolve(from.relativize(file));
                 files[0]++;
                 if (!Files.exists(copied, LinkOption.NOFOLLOW_LINKS) || isOther(now, copied)) {
-                    throw new Refused(file + " changed while it was copied; nothing was published");
+                    throw new Refused(file + " changed while it was being copied; nothing was published");
                 }
                 return FileVisitResult.CONTINUE;
             }
@@ -134,13 +139,14 @@ record Releases(Path link, InstantSource clock) {
                 && (now.size() != copy.size() || !now.lastModifiedTime().equals(copy.lastModifiedTime()));
     }
 
-    /// Lets the link lead to a release. A directory in its place becomes a release itself.
+    /// Points the symlink to a release. If a real directory is at the path of the symlink, that directory is kept
+    /// as an earlier release.
     void publish(Path release) throws IOException {
         Path next = directory().resolve(".next");
         Files.deleteIfExists(next);
         Files.createSymbolicLink(next, link.resolveSibling("").relativize(release));
         if (isDirectory()) {
-            // It is older than the new release, whatever its time says.
+            // The directory must sort before the new release, even if its modification time is later.
             Instant changed = Files.getLastModifiedTime(link).toInstant();
             Instant published = time(release);
             Instant until = published != null && changed.isAfter(published) ? published : changed;
@@ -149,13 +155,14 @@ record Releases(Path link, InstantSource clock) {
         Files.move(next, link, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /// The release before the current one.
+    /// Returns the release before the current one.
     Path before() throws IOException {
         Path current = current();
         List<Path> all = all();
         int at = current == null ? -1 : all.indexOf(current);
         if (at < 1) {
-            throw new Refused("no release before the current one of " + link + " is in " + directory());
+            throw new Refused("cannot roll back " + link + ": there is no release before the current one in "
+                    + directory());
         }
         return all.get(at - 1);
     }
@@ -177,7 +184,7 @@ record Releases(Path link, InstantSource clock) {
         }
     }
 
-    /// Removes the oldest releases, but never the current one.
+    /// Removes the oldest releases until `count` are left. The current release is never removed.
     void keep(int count) throws IOException {
         List<Path> all = new ArrayList<>(all());
         all.remove(current());

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "restore",
-        description = "Restore an old revision of a file as its newest one; also of a deleted file. A deleted directory"
-                + " comes back with everything that was deleted in it.")
+        description = "Make an old revision of a file its newest revision. This also works for a deleted file. A"
+                + " deleted directory is restored with everything that was deleted in it.")
 public final class RestoreCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
@@ -33,12 +33,14 @@ public final class RestoreCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "PATH[@REV]",
             arity = "1..*",
-            description =
-                    "Path in the folder; without REV, the revision before the current one, or the last one of a deleted"
-                            + " file.")
+            description = "Path in the folder. Without REV, the command restores the revision before the current one,"
+                    + " or the last revision of a deleted file.")
     private List<String> paths = new ArrayList<>();
 
-    @Option(names = "--if-match", paramLabel = "REV", description = "Restore only if this is the current revision.")
+    @Option(
+            names = "--if-match",
+            paramLabel = "REV",
+            description = "Restore the file only if REV is its current revision.")
     private @Nullable String ifMatch;
 
     @Option(
@@ -83,7 +85,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
     /// Restores everything that was in a deleted directory.
     ///
-    /// @param refusal the response for a file
+    /// @param refusal the error from the attempt to restore the path as a file. It is reported if there is no
+    ///     directory to restore either.
     private int directory(ApiClient client, String path, String uri, ApiClient.Refused refusal) throws IOException {
         RewindRequest request = new RewindRequest(client, uri, "deletion", "", false);
         ApiClient.Answer planned = request.plan();

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "rewind",
-        description = "Return a directory or the whole folder to an earlier moment, on all servers. Shows first what"
-                + " would change, and can be undone.")
+        description = "Revert a directory or the whole folder to an earlier point in time, on all servers. The command"
+                + " first shows what would change. You can undo a rewind.")
 public final class RewindCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
@@ -34,24 +34,28 @@ public final class RewindCommand implements Callable<Integer> {
     @Option(
             names = "--to",
             paramLabel = "MOMENT",
-            description = "The moment: a log index, or a time such as 13:00, 2h or yesterday.")
+            description = "The point in time to revert to: a log index, or a time such as 13:00, 2h or yesterday.")
     private @Nullable String to;
 
-    @Option(names = "--since", paramLabel = "MOMENT", description = "The same, to be read with --node.")
+    @Option(
+            names = "--since",
+            paramLabel = "MOMENT",
+            description = "A synonym for --to that reads better together with --node.")
     private @Nullable String since;
 
     @Option(
             names = "--node",
-            description = "Undo only what this node has changed since then, where no other node changed it later.")
+            description = "Revert only the changes that this node has made since MOMENT. Files that another node"
+                    + " changed afterwards are left unchanged.")
     private @Nullable String node;
 
-    @Option(names = "--keep-new", description = "Keep files that were created since then.")
+    @Option(names = "--keep-new", description = "Keep the files that were created after MOMENT.")
     private boolean isKeepingNew;
 
     @Option(names = "--dry-run", description = "Only show what would change.")
     private boolean isDry;
 
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean isAgreed;
 
     @Option(names = "--json", description = "Print the API's JSON.")
@@ -61,11 +65,13 @@ public final class RewindCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         String moment = to == null ? since : to;
         if (moment == null || (to != null && since != null)) {
-            System.err.println("lockstep: say to which moment: --to 13:00, or a log index of `lockstep journal`");
+            System.err.println("lockstep: specify one point in time, such as --to 13:00 or a log index from"
+                    + " `lockstep journal`");
             return ExitCode.WRONG_USAGE;
         }
         if (!isDry && !isAgreed && !isJson && !Consent.canAsk()) {
-            System.err.println("lockstep: nobody can be asked here: add --dry-run to see what would change, or --yes");
+            System.err.println("lockstep: there is no terminal to ask for confirmation; add --dry-run to see what"
+                    + " would change, or --yes");
             return ExitCode.WRONG_USAGE;
         }
         return api.run(client -> {
@@ -80,7 +86,7 @@ public final class RewindCommand implements Callable<Integer> {
             if (!isJson || !isToDo) {
                 System.out.println(isJson ? answer.text() : new RewindText(path, node).of(plan));
             }
-            if (isToDo && !isAgreed && !Consent.ask("Go on?")) {
+            if (isToDo && !isAgreed && !Consent.ask("Continue?")) {
                 return ExitCode.FAILED;
             }
             return isToDo ? request.make(plan, path, isJson) : ExitCode.OK;

@@ -7,19 +7,23 @@ import java.util.Locale;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Formats the plan of a rewind for people.
+/// Formats the plan of a rewind for display.
 ///
-/// @param path as it was typed; empty for the folder itself
-/// @param node whose changes are undone; null for all
+/// @param path the path as the user typed it, or an empty string for the whole folder
+/// @param node the node whose changes are reverted, or null for all nodes
 record RewindText(String path, @Nullable String node) {
-    @SuppressWarnings("ImmutableEnumChecker") // The functions are accessors of a record.
+    @SuppressWarnings("ImmutableEnumChecker") // The functions are stateless record accessors.
     private enum Section {
         BACK(Responses.Preview::back, "comes back", "come back", ""),
-        OLDER(Responses.Preview::older, "gets older", "get older", ""),
+        OLDER(Responses.Preview::older, "is reverted", "are reverted", ""),
         MOVED(Responses.Preview::moved, "moves back", "move back", ""),
-        GONE(Responses.Preview::gone, "goes", "go", "created since; --keep-new keeps them"),
-        LOST(Responses.Preview::lost, "cannot", "cannot", "no server that answers has the old content"),
-        DISPUTED(Responses.Preview::disputed, "stays", "stay", "changed since by another node");
+        GONE(Responses.Preview::gone, "is deleted", "are deleted", "created later; --keep-new keeps them"),
+        LOST(
+                Responses.Preview::lost,
+                "cannot be restored",
+                "cannot be restored",
+                "no reachable server has the old content"),
+        DISPUTED(Responses.Preview::disputed, "is kept", "are kept", "changed later by another node");
 
         private final ToIntFunction<Responses.Preview> files;
         private final String one;
@@ -50,8 +54,8 @@ record RewindText(String path, @Nullable String node) {
         StringBuilder text = new StringBuilder(
                 isEmpty(plan)
                         ? node == null
-                                ? where + " is as it was after " + moment
-                                : where + " has nothing left of what " + node + " has changed since " + moment
+                                ? where + " is already as it was after " + moment
+                                : where + " has no remaining changes that " + node + " made since " + moment
                         : node == null
                                 ? where + " as it was after " + moment + ":"
                                 : where + " without the changes of " + node + " since " + moment + ":");
@@ -85,7 +89,8 @@ record RewindText(String path, @Nullable String node) {
                 .stripTrailing();
     }
 
-    /// Whether the first paths are directories, which mean everything in them.
+    /// Returns whether the sample paths cover everything. This is the case if there are fewer than three and all
+    /// are directories, because a directory includes everything in it.
     private static boolean isWhole(List<String> some) {
         return some.size() < 3 && some.stream().allMatch(one -> one.endsWith("/"));
     }

@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "search",
-        description =
-                "Find files and directories by parts of their paths, deleted ones too; the best first. Upper case and accents do not matter. The exit status is 5 if nothing is found.")
+        description = "Find files and directories, including deleted ones, by parts of their paths. The best matches"
+                + " are listed first. The search ignores case and accents. The exit status is 5 if nothing is found.")
 public final class SearchCommand implements Callable<Integer> {
     private static final int COUNT_MAX = 999;
 
@@ -34,7 +34,8 @@ public final class SearchCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "WORD",
             arity = "1..*",
-            description = "The path has each of them, and the name at least one.")
+            description = "Words to search for. The path must contain every word, and the file name must contain at"
+                    + " least one.")
     private List<String> words = new ArrayList<>();
 
     @Option(
@@ -57,8 +58,8 @@ public final class SearchCommand implements Callable<Integer> {
             if (found.isEmpty() || found.size() > limit) {
                 LogFormat.tell(
                         found.isEmpty()
-                                ? "no name in the folder has this in it, not even of a deleted file"
-                                : "there are more: add a word, or raise -n");
+                                ? "no current or deleted file in the folder matches the search"
+                                : "there are more results: add a word, or increase -n");
             }
             return found.isEmpty() ? ExitCode.NOT_FOUND : ExitCode.OK;
         });

@@ -31,7 +31,7 @@ public final class UsageCommand implements Callable<Integer> {
     @Option(
             names = "-n",
             paramLabel = "COUNT",
-            description = "Number of entries (default and maximum: ${DEFAULT-VALUE}).")
+            description = "Number of entries to list (default and maximum: ${DEFAULT-VALUE}).")
     private int count = 10_000;
 
     @Option(names = "--json", description = "Print the API's JSON.")
@@ -39,7 +39,8 @@ public final class UsageCommand implements Callable<Integer> {
 
     @Option(
             names = "--local",
-            description = "Use the catalog of this node, which needs no majority and may be out of date.")
+            description = "Read only this node's own state. This works without a majority, but the result may be out"
+                    + " of date.")
     private boolean isLocal;
 
     @Override
@@ -68,7 +69,7 @@ public final class UsageCommand implements Callable<Integer> {
         add(
                 table,
                 report.total(),
-                !isDirectory ? report.path() : report.isWhole() ? "total" : "total, with smaller entries");
+                !isDirectory ? report.path() : report.isWhole() ? "total" : "total, including entries not listed");
         return table.toString();
     }
 

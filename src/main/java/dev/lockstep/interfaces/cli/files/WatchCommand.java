@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "watch",
-        description = "Print every change once, as soon as it is in this server's folder, until stopped.")
+        description = "Print every change once, as soon as it is in this server's folder. The command runs until it is"
+                + " stopped.")
 public final class WatchCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
@@ -34,7 +35,10 @@ public final class WatchCommand implements Callable<Integer> {
             description = "Start after a log index, or at a time such as 13:00, 2h or yesterday (default: now).")
     private @Nullable String since;
 
-    @Option(names = "--agreed", description = "Print changes as soon as they are committed.")
+    @Option(
+            names = "--agreed",
+            description = "Print changes as soon as they are committed, even if they are not yet in this server's"
+                    + " folder.")
     private boolean isAgreed;
 
     @Option(names = "--json", description = "Print one JSON object for each change.")
@@ -43,7 +47,8 @@ public final class WatchCommand implements Callable<Integer> {
     @Option(
             names = "--run",
             paramLabel = "COMMAND",
-            description = "Run a command after changes instead of printing them, like a hook of `lockstep hooks`.")
+            description = "Instead of printing the changes, run COMMAND after them, like a hook"
+                    + " (see `lockstep hooks`).")
     private @Nullable String command;
 
     @Override
@@ -60,7 +65,7 @@ public final class WatchCommand implements Callable<Integer> {
         });
     }
 
-    /// Returns when the reader of the output has gone.
+    /// Prints changes until standard output is closed, for example because the reader of a pipe has exited.
     private void follow(ChangeStream stream) throws IOException, InterruptedException {
         while (!System.out.checkError()) {
             for (ChangeStream.Received change : stream.next(Integer.MAX_VALUE).changes()) {

@@ -18,11 +18,13 @@ public final class Amount {
 
     private Amount() {}
 
-    /// @param bare unit in seconds of a number without a unit; 0 if a unit is required
+    /// Parses a duration and returns it in seconds.
+    ///
+    /// @param bare the unit, in seconds, of a number that has no unit, or 0 if a unit is required
     public static long seconds(String text, long bare) {
         if (text.strip().endsWith("M")) {
             throw new IllegalArgumentException(
-                    "M may be minutes or months: " + text + "; write it like 90min or 6 months");
+                    "the unit M is ambiguous (minutes or months): " + text + "; write it like 90min or 6 months");
         }
         return parse(text, "a duration", "30d, 12h or 4w", unit -> switch (unit) {
             case "" -> bare;
@@ -37,9 +39,9 @@ public final class Amount {
         });
     }
 
-    /// Units are powers of 1024, also when written as `G` or `GB`.
+    /// Parses a size and returns it in bytes. Units are powers of 1024, even if they are written as `G` or `GB`.
     ///
-    /// @param bare unit in bytes of a number without a unit
+    /// @param bare the unit, in bytes, of a number that has no unit
     public static long bytes(String text, long bare) {
         return parse(text, "a size", "500M, 10G or 1T", unit -> switch (unit) {
             case "" -> bare;
@@ -52,11 +54,13 @@ public final class Amount {
         });
     }
 
-    /// A rate in bytes a second. Bits are counted in powers of 1000, as the rates of lines are.
+    /// Parses a transfer rate and returns it in bytes per second. Units of bits are powers of 1000, as is usual
+    /// for network bandwidth.
     public static long rate(String text) {
         String amount = text.strip().replaceFirst("(?i)\\s*/\\s*s(ec)?$", "");
         if (amount.matches(".*[\\d\\s][kKMG]b")) {
-            throw new IllegalArgumentException("b may be bits or bytes: " + text + "; write it like 8Mbit or 1MB");
+            throw new IllegalArgumentException("the unit b is ambiguous (bits or bytes): " + text
+                    + "; write it like 8Mbit or 1MB");
         }
         return parse(amount, "a rate", "8Mbit, 500kbit or 1MB", unit -> switch (unit) {
             case "" -> amount.equals("0") ? 1 : 0;
@@ -74,13 +78,14 @@ public final class Amount {
         return parse(text, "a number", "100000", unit -> unit.isEmpty() ? 1 : 0);
     }
 
-    /// @param factors returns 0 for unknown units
+    /// @param factors returns the multiplier for a unit, or 0 if the unit is unknown
     private static long parse(String text, String what, String examples, ToLongFunction<String> factors) {
         Matcher matcher = FORM.matcher(text.strip());
         long factor = matcher.matches() ? factors.applyAsLong(matcher.group(3).toLowerCase(Locale.ROOT)) : 0;
         String fraction = factor == 0 ? null : matcher.group(2);
         if (factor == 0 || (fraction != null && (fraction.length() == 3 || factor == 1))) {
-            // With three digits after it, the separator may mean thousands.
+            // A fraction of exactly three digits is rejected, because its separator could be a thousands
+            // separator.
             throw new IllegalArgumentException("not " + what + ": " + text + "; write it like " + examples);
         }
         String digits = matcher.group(1).replaceAll("\\D", "") + (fraction == null ? "" : "." + fraction);
@@ -94,7 +99,7 @@ public final class Amount {
         }
     }
 
-    /// For options in seconds that also accept a duration with a unit.
+    /// Converts the value of an option to seconds. The value is a number of seconds, or a duration with a unit.
     public static final class Seconds implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {
@@ -102,7 +107,7 @@ public final class Amount {
         }
     }
 
-    /// For options in MiB that also accept a size with a unit.
+    /// Converts the value of an option to MiB. The value is a number of MiB, or a size with a unit.
     public static final class Mebibytes implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {

@@ -4,25 +4,26 @@ import java.io.Console;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Asks the user before a command with the option `--yes` continues.
+/// Asks the user for confirmation. Commands that have the option `--yes` use this class when the option is not
+/// given.
 public final class Consent {
     private Consent() {}
 
-    /// Whether there is a terminal to ask on.
+    /// Returns whether there is a terminal on which the user can be asked.
     public static boolean canAsk() {
         return terminal().isPresent();
     }
 
     private static Optional<Console> terminal() {
-        // Without a terminal, Java 25 returns null, and earlier versions a console that is not a terminal.
+        // Without a terminal, Java 25 returns null, but earlier versions return a console that is not a terminal.
         return Optional.ofNullable(System.console()).filter(Console::isTerminal);
     }
 
-    /// False without a terminal.
+    /// Asks a yes/no question and returns whether the user agreed. Returns false if there is no terminal.
     public static boolean ask(String question) {
         Optional<Console> terminal = terminal();
         if (terminal.isEmpty()) {
-            LogFormat.tell("nobody is there to agree to this: run the command in a terminal, or add --yes");
+            LogFormat.tell("cannot ask for confirmation: run the command in a terminal, or add --yes");
             return false;
         }
         String answer = terminal.get().readLine("%s [y/N] ", question);

@@ -4,11 +4,13 @@ import java.io.PrintStream;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// Standard output or standard error, on which text cannot control the terminal: whoever names a file, a mark or a
-/// hook would otherwise write escape sequences to the administrator's screen. Control characters other than line
-/// breaks and tabs are printed as `\xNN`. Bytes pass unchanged, for `lockstep cat`.
+/// Wraps standard output or standard error so that printed text cannot control the terminal. Otherwise anyone who
+/// can name a file, a mark or a hook could send escape sequences to the administrator's screen. Control
+/// characters other than line breaks and tabs are printed as `\xNN`. Raw bytes are written unchanged, which
+/// `lockstep cat` needs.
 public final class EscapingStream extends PrintStream {
-    /// Begins the program's own escape sequences. Half of a surrogate pair, which no decoded text contains.
+    /// The placeholder that the program uses for ESC in its own escape sequences. It is an unpaired surrogate, so
+    /// it cannot occur in decoded text.
     static final char ESCAPE = '\udb7f';
 
     EscapingStream(PrintStream out) {
@@ -20,7 +22,7 @@ public final class EscapingStream extends PrintStream {
         System.setErr(new EscapingStream(System.err));
     }
 
-    /// In a subclass, `println` and `printf` call this method, too.
+    /// Prints escaped text. In a subclass of `PrintStream`, `println` and `printf` also call this method.
     @Override
     public void print(@Nullable String text) {
         super.print(plain(String.valueOf(text)));
@@ -40,7 +42,8 @@ public final class EscapingStream extends PrintStream {
             } else if (!Character.isISOControl(point) || point == '\n' || point == '\t') {
                 plain.appendCodePoint(point);
             } else {
-                // JSON leaves those above the space unescaped, and has to stay valid.
+                // JSON output contains the control characters above the space unescaped. They get a JSON escape
+                // here, so that the output remains valid JSON.
                 plain.append(point < ' ' ? "\\x" : "\\u00")
                         .append(HexFormat.of().toHexDigits((byte) point));
             }

@@ -10,43 +10,47 @@ import java.util.List;
 public final class ExitCode {
     public static final int OK = 0;
     public static final int FAILED = 1;
-    /// Also used by the argument parser.
+    /// The command line is invalid. The argument parser uses the same status.
     public static final int WRONG_USAGE = 2;
     public static final int UNREACHABLE = 3;
-    /// A timeout, which is also the result of a missing majority.
+    /// The command timed out. Commands also exit with this status if the cluster has no majority.
     public static final int NOT_IN_TIME = 4;
     public static final int NOT_FOUND = 5;
     /// The current revision is not the expected one.
     public static final int CONFLICT = 6;
     /// The node cannot run without an administrator's help: neither the service nor a container restarts it.
     public static final int NEEDS_SOMEBODY = 7;
-    /// The state of the cluster needs attention. Only with the option `--check`.
+    /// The cluster has a problem that needs attention but is not urgent. Only commands run with `--check` use
+    /// this status.
     static final int LATER = 8;
-    /// The same, but it cannot wait.
+    /// The cluster has an urgent problem. Only commands run with `--check` use this status.
     static final int NOW = 9;
 
     private ExitCode() {}
 
-    /// @param cause reason why a node did not start or cannot continue
+    /// Returns the exit status for a node that failed.
+    ///
+    /// @param cause the reason why the node did not start or cannot continue
     public static int of(Throwable cause) {
         boolean isLasting = cause instanceof StartRefused refused ? !refused.isForNow() : cause instanceof LostStore;
         return isLasting ? NEEDS_SOMEBODY : FAILED;
     }
 
     public static int of(ClusterView cluster) {
-        // The tone of a member also counts failing hooks.
+        // The tone (severity) of each member is included because, unlike the verdict, it reflects failing hooks.
         List<String> tones = new ArrayList<>(List.of(cluster.verdict().tone()));
         cluster.nodes().forEach(node -> tones.add(node.tone()));
         return tones.contains("now") ? NOW : tones.contains("later") ? LATER : OK;
     }
 
-    /// The status of the folder that needs somebody most.
+    /// Returns the more severe of two exit statuses. Commands that act on several folders use this to combine
+    /// results.
     public static int worse(int one, int other) {
         List<Integer> rising = List.of(OK, LATER, NOT_IN_TIME, FAILED, UNREACHABLE, NOW, WRONG_USAGE);
         return one == OK || (other != OK && rising.indexOf(other) > rising.indexOf(one)) ? other : one;
     }
 
-    /// @param status of an HTTP response
+    /// Returns the exit status that corresponds to an HTTP status code.
     public static int of(int status) {
         return switch (status) {
             case 200 -> OK;

@@ -3,14 +3,14 @@ package dev.lockstep.interfaces.cli.text;
 import java.util.Locale;
 import org.slf4j.LoggerFactory;
 
-/// The format of a node's log. Choose it before the first logger is created.
+/// Selects the format of a node's log, text or JSON. Call [#choose] before the first logger is created.
 public final class LogFormat {
     public static final String TEXT = "text";
     static final String JSON = "json";
     public static final String PREFIX = "lockstep: ";
-    /// Begins the only line of a command that had nothing to do. Scripts look for it.
+    /// The prefix of the single line that a command prints if it had nothing to do. Scripts match this text.
     public static final String UNCHANGED = "nothing changed: ";
-    /// Used by `logback.xml`.
+    /// The system property from which `logback.xml` reads the format.
     private static final String PROPERTY = "lockstep.log.format";
 
     private LogFormat() {}
@@ -19,7 +19,7 @@ public final class LogFormat {
     public static String parse(String text) {
         String format = text.strip().toLowerCase(Locale.ROOT);
         if (!format.equals(TEXT) && !format.equals(JSON)) {
-            throw new IllegalArgumentException("not a format: " + text + "; write text or json");
+            throw new IllegalArgumentException("not a log format: " + text + "; write text or json");
         }
         return format;
     }
@@ -28,7 +28,8 @@ public final class LogFormat {
         System.setProperty(PROPERTY, format);
     }
 
-    /// Prints a line for the user who started the program. With the JSON format, the line is a log record.
+    /// Prints a message for the user who started the program. If the log format is JSON, the message is written
+    /// as a log record.
     public static void tell(String line) {
         if (System.getProperty(PROPERTY, TEXT).equals(JSON)) {
             LoggerFactory.getLogger("dev.lockstep.cli.Lockstep").info(line);

@@ -4,11 +4,12 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One line on a terminal that says how far some work is, once it has taken two seconds. It is removed at the end.
+/// Shows the progress of an operation in a single terminal line, once the operation has taken two seconds.
+/// Closing this object erases the line.
 public final class ProgressLine implements AutoCloseable {
     private static final Duration AFTER = Duration.ofSeconds(2);
     private static final Duration EVERY = Duration.ofSeconds(1);
-    /// To the first column, and erase the line.
+    /// The escape sequences that move the cursor to the first column and erase the line.
     private static final String CLEAR = EscapingStream.ESCAPE + "[G" + EscapingStream.ESCAPE + "[K";
 
     private final long begunNanos = System.nanoTime();
@@ -17,7 +18,7 @@ public final class ProgressLine implements AutoCloseable {
     private boolean isShown;
     private boolean isClosed;
 
-    /// @param text is called on another thread, and may block
+    /// @param text supplies the progress text. It is called on another thread and may block.
     public ProgressLine(Supplier<String> text) {
         this.text = text;
         this.thread = Screen.ERR.isCapable()

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/// Standard output or standard error, if a person reads it. For programs the commands print plain text, in the columns
-/// that they have always had.
+/// Detects whether standard output or standard error is a terminal, and colours text if it is. When the output is
+/// not a terminal, commands print plain text in columns that remain stable between releases.
 public enum Screen {
     OUT(1),
     ERR(2);
@@ -35,7 +35,7 @@ public enum Screen {
             this.code = code;
         }
 
-        /// @param tone as the API names it
+        /// @param tone the severity, as the API reports it in the field `tone`
         public static Colour ofTone(String tone) {
             return switch (tone) {
                 case "ok" -> GREEN;
@@ -45,7 +45,7 @@ public enum Screen {
             };
         }
 
-        /// @param kind of a change, as the API names it
+        /// @param kind the kind of change, as the API reports it
         public static Colour ofChange(String kind) {
             return switch (kind) {
                 case "created" -> GREEN;
@@ -66,7 +66,7 @@ public enum Screen {
         }
     }
 
-    /// Whether the terminal understands escape sequences.
+    /// Returns whether the stream is a terminal that supports escape sequences.
     boolean isCapable() {
         return isTerminal()
                 && !Objects.requireNonNullElse(System.getenv("TERM"), "dumb").equals("dumb");
@@ -80,7 +80,7 @@ public enum Screen {
                 : text;
     }
 
-    /// Java has no call for the size of a terminal.
+    /// Returns the width of the terminal. It runs `stty`, because Java has no API for the terminal size.
     static int columns() {
         try {
             Process stty = new ProcessBuilder("stty", "-F", "/dev/tty", "size").start();

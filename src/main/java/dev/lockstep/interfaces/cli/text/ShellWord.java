@@ -4,10 +4,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/// Quotes any text as one word of a command that the user copies from the terminal into a shell.
+/// Quotes arbitrary text as a single shell word, for commands that the user copies from the terminal into a
+/// shell.
 public final class ShellWord {
     private static final Pattern PLAIN = Pattern.compile("[\\w/.:+-]+");
-    /// Without the characters that are invisible or reorder a line, and the backslash, which fish reads within quotes.
+    /// Matches text that is safe in single quotes. It excludes characters that are invisible or change the text
+    /// direction, and the backslash, which fish interprets even inside single quotes.
     private static final Pattern VISIBLE = Pattern.compile("[ \\p{L}\\p{M}\\p{N}\\p{P}\\p{S}&&[^\\\\]]*");
 
     private ShellWord() {}
@@ -19,7 +21,8 @@ public final class ShellWord {
         if (VISIBLE.matcher(text).matches()) {
             return "'" + text.replace("'", "'\\''") + "'";
         }
-        // ANSI-C quoting, as in bash(1). The text has no quote that could end it in a shell that lacks this form.
+        // Use the ANSI-C quoting of bash(1). Quotes are hex-escaped too, so the word cannot end early in a shell
+        // that does not support this syntax.
         StringBuilder word = new StringBuilder("$'");
         for (byte one : text.getBytes(StandardCharsets.UTF_8)) {
             String letter = Character.toString(Byte.toUnsignedInt(one));

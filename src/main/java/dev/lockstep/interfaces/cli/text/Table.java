@@ -9,19 +9,19 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
-/// Lines for a terminal, whose columns are as wide as their contents. Columns without any are left out.
+/// Formats a table for a terminal. Each column is as wide as its widest cell, and empty columns are omitted.
 public final class Table {
     private final Set<Integer> numbers;
     private final List<List<Cell>> rows = new ArrayList<>();
 
     public record Cell(String text, Colour colour) {}
 
-    /// @param numbers the columns that are aligned to the right
+    /// @param numbers the indexes of the columns that are right-aligned
     public Table(Integer... numbers) {
         this.numbers = Set.of(numbers);
     }
 
-    /// @param cells each a [Cell] or a text
+    /// @param cells the cells of one row, each either a [Cell] or an object that is printed as plain text
     public void add(Object... cells) {
         rows.add(Arrays.stream(cells)
                 .map(one -> one instanceof Cell cell ? cell : new Cell(one.toString(), Colour.NONE))
@@ -52,16 +52,16 @@ public final class Table {
         StringJoiner line = new StringJoiner("  ");
         for (int i = 0; i < widths.length; i++) {
             Cell cell = row.get(i);
-            String room = " ".repeat(widths[i] - cell.text().length());
+            String padding = " ".repeat(widths[i] - cell.text().length());
             String text = Screen.OUT.paint(cell.colour(), cell.text());
             if (widths[i] > 0) {
-                line.add(numbers.contains(i) ? room + text : text + room);
+                line.add(numbers.contains(i) ? padding + text : text + padding);
             }
         }
         return line.toString().stripTrailing();
     }
 
-    /// In bits, as the rates of lines are given.
+    /// Formats a transfer rate in Mbit/s, the usual unit for network bandwidth.
     public static String rate(long bytesPerSecond) {
         double megabits = bytesPerSecond / 125_000.0;
         return String.format(Locale.ROOT, megabits < 1 ? "%.2f" : megabits < 10 ? "%.1f" : "%.0f", megabits)

@@ -6,7 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/// Reads the texts that are part of the program.
+/// Reads text resources that are bundled with the program, such as `help.txt`.
 public final class Texts {
     private Texts() {}
 

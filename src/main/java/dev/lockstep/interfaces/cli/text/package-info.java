@@ -1,4 +1,5 @@
-/// Text for and from the terminal: tables, amounts, questions, messages and exit statuses.
+/// Terminal input and output that the commands share: tables, colours, progress lines, confirmation prompts,
+/// messages and exit statuses. The package also parses the durations and sizes that users type.
 ///
 /// May use `overview` and `state`.
 @NullMarked

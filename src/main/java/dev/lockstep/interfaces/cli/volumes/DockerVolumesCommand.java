@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "docker",
-        description = "Serve volumes to the Docker engine of this machine, as the driver lockstep, until this command"
-                + " is stopped. The service lockstep-volumes runs it.")
+        description = "Run the Docker volume driver `lockstep` for this machine until the command is stopped. The"
+                + " service lockstep-volumes runs this command.")
 final class DockerVolumesCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
@@ -27,14 +27,15 @@ final class DockerVolumesCommand implements Callable<Integer> {
     @Option(
             names = "--socket",
             paramLabel = "FILE",
-            description = "Socket for the engine (default: /run/docker/plugins/lockstep.sock).")
+            description = "Socket on which the Docker engine reaches the driver (default:"
+                    + " /run/docker/plugins/lockstep.sock).")
     private Path socket = Path.of("/run/docker/plugins/lockstep.sock");
 
     @Option(
             names = "--state",
             paramLabel = "DIR",
-            description =
-                    "Directory for the list of mounts; a reboot has to empty it (default: /run/lockstep-volumes).")
+            description = "Directory that stores the list of mounts. It must be a directory that is emptied on reboot"
+                    + " (default: /run/lockstep-volumes).")
     private Path state = Path.of("/run/lockstep-volumes");
 
     @Override
@@ -51,11 +52,12 @@ final class DockerVolumesCommand implements Callable<Integer> {
             System.out.println("serving volumes at " + socket);
             throw new IllegalStateException(defects.take());
         } catch (AccessDeniedException denied) {
-            throw new IOException("no access to " + denied.getFile() + ": run this as root", denied);
+            throw new IOException("permission denied for " + denied.getFile() + ": run this command as root", denied);
         }
     }
 
-    /// Empty if the node is named by its address.
+    /// Returns the folder from the node's configuration file. The result is empty if the user selected the node
+    /// by its address or by a demo's data directory.
     private Optional<Path> configuredFolder() {
         return api.isOneNamed() && api.folder() == null
                 ? Optional.empty()

@@ -14,7 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// The requests of the driver for Kubernetes, sent to the node of its pod by HTTP.
+/// Implements the node operations that the Kubernetes driver needs, using the HTTP API of the node in the same
+/// pod.
 record KubernetesNode(ApiClient.Connection connection, Path folder, Path state) implements PodNode {
     private static final Duration ORDER_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration COMMIT_PATIENCE = Duration.ofSeconds(20);

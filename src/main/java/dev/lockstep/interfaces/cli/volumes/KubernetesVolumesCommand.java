@@ -16,11 +16,11 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// The paths are those of the Helm chart and of `container.sh`.
+/// Runs the Kubernetes volume driver. The fixed paths below must match the Helm chart and `container.sh`.
 @Command(
         name = "kubernetes",
-        description = "Form the cluster, make volumes for claims, and mount them for the kubelet. The Helm chart runs"
-                + " this beside each node.")
+        description = "Run the Kubernetes volume driver. The driver forms the cluster, creates volumes for claims, and"
+                + " mounts them for the kubelet. The Helm chart runs this command alongside each node.")
 final class KubernetesVolumesCommand implements Callable<Integer> {
     private static final Path FOLDER = Path.of("/srv/shared");
     private static final Path PRIVATE = Path.of("/srv/.lockstep");
@@ -41,7 +41,8 @@ final class KubernetesVolumesCommand implements Callable<Integer> {
         return ApiOptions.guarded(this::serve);
     }
 
-    /// The usual advice, such as `lockstep init`, would be wrong in a pod.
+    /// Connects to the node in this pod. A failure is wrapped in another exception, because the usual advice,
+    /// such as running `lockstep init`, would be wrong in a pod.
     private static ApiClient connect() throws PodNode.NotRunning {
         try {
             return ApiClient.connect(null, null, PRIVATE.resolve("lockstep.toml"));
@@ -63,7 +64,7 @@ final class KubernetesVolumesCommand implements Callable<Integer> {
                         defects::offer)) {
             Runtime.getRuntime().addShutdownHook(new Thread(driver::close));
             driver.start();
-            throw new IllegalStateException("a loop of the driver has ended", defects.take());
+            throw new IllegalStateException("a background loop of the driver failed", defects.take());
         }
     }
 }

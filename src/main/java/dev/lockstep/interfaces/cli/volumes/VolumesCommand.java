@@ -33,7 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 @Command(
         name = "volumes",
-        description = "List the volumes of containers, with their sizes and users.",
+        description = "List the container volumes, with the size of each volume and the containers that use it.",
         subcommands = {
             VolumesCommand.Restore.class,
             VolumesCommand.Remove.class,
@@ -78,7 +78,7 @@ public final class VolumesCommand implements Callable<Integer> {
         });
     }
 
-    /// @return by path
+    /// Returns the size of each volume, keyed by the path of the volume's directory.
     private static Map<String, Size> sizes(List<Volume> volumes, VolumeNode node, ApiClient client) throws IOException {
         Map<String, Size> sizes = new HashMap<>();
         List<String> parents = volumes.stream()
@@ -98,7 +98,8 @@ public final class VolumesCommand implements Callable<Integer> {
         return sizes;
     }
 
-    /// A list has no totals for a large directory.
+    /// Adds up the files of a directory on the client side, because a listing has no totals for a large
+    /// directory.
     private static Size counted(String path, ApiClient client) throws IOException {
         long files = 0;
         long bytes = 0;
@@ -123,8 +124,8 @@ public final class VolumesCommand implements Callable<Integer> {
                         : volume.uses().stream()
                                 .map(use -> use.user() + " on " + use.node())
                                 .collect(Collectors.joining(", "));
-            case REMOVING -> "nobody; it is being removed";
-            case REMOVED -> "nobody; it is removed";
+            case REMOVING -> "nobody; the volume is being removed";
+            case REMOVED -> "nobody; the volume was removed";
         };
     }
 
@@ -141,12 +142,14 @@ public final class VolumesCommand implements Callable<Integer> {
         return json;
     }
 
-    @Command(name = "restore", description = "Bring a removed volume back, with the files that it had.")
+    @Command(name = "restore", description = "Restore a removed volume, together with the files that it had.")
     static final class Restore implements Callable<Integer> {
         @Mixin
         private ApiOptions api = new ApiOptions();
 
-        @Parameters(paramLabel = "NAME", description = "The volume; for a claim, NAMESPACE/CLAIM.")
+        @Parameters(
+                paramLabel = "NAME",
+                description = "Name of the volume. For a Kubernetes claim, write NAMESPACE/CLAIM.")
         private String typed = "";
 
         @Override
@@ -156,21 +159,29 @@ public final class VolumesCommand implements Callable<Integer> {
                 VolumeName name = VolumeOption.meant(typed, volumes, Volume.State.REMOVED);
                 boolean isLive = is(Volume.State.LIVE, name, volumes);
                 volumes.restore(name);
-                System.out.println(isLive ? "nothing changed: " + name + " is not removed" : name + " is back");
+                System.out.println(isLive ? "nothing changed: " + name + " has not been removed" : name
+                        + " was restored");
                 return ExitCode.OK;
             });
         }
     }
 
-    @Command(name = "remove", description = "Delete a volume on all machines. Its files stay in the history.")
+    @Command(
+            name = "remove",
+            description = "Delete a volume on all machines. The files of the volume remain in the history.")
     static final class Remove implements Callable<Integer> {
         @Mixin
         private ApiOptions api = new ApiOptions();
 
-        @Parameters(paramLabel = "NAME", description = "The volume; for a claim, NAMESPACE/CLAIM.")
+        @Parameters(
+                paramLabel = "NAME",
+                description = "Name of the volume. For a Kubernetes claim, write NAMESPACE/CLAIM.")
         private String typed = "";
 
-        @Option(names = "--force", description = "Also if it is listed as used, as by a machine that is off.")
+        @Option(
+                names = "--force",
+                description = "Remove the volume even if it is listed as in use, for example by a machine that is"
+                        + " offline.")
         private boolean isForced;
 
         @Override
@@ -186,8 +197,8 @@ public final class VolumesCommand implements Callable<Integer> {
                 }
                 System.out.println(
                         isRemoved
-                                ? "nothing changed: " + name + " is removed already"
-                                : name + " is removed. To undo this: lockstep volumes restore " + name);
+                                ? "nothing changed: " + name + " has already been removed"
+                                : name + " has been removed. To undo this: lockstep volumes restore " + name);
                 return ExitCode.OK;
             });
         }

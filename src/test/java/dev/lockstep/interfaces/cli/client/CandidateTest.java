@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How commands reach a node of this machine: by its socket, else at its address.
+/// Tests how commands connect to a node on this machine: through its Unix socket if possible, and otherwise over
+/// TCP.
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
 final class CandidateTest {
     @TempDir
@@ -79,7 +80,7 @@ final class CandidateTest {
     }
 
     @Test
-    void socketComesFirst() throws IOException {
+    void unixSocketIsPreferredOverTcp() throws IOException {
         try (ServerSocketChannel node = listen()) {
             assertThat(whoAnswers()).isEqualTo("unix");
             assertThat(node.isOpen()).isTrue();
@@ -87,9 +88,10 @@ final class CandidateTest {
     }
 
     @Test
-    void nodeWithoutSocketIsAskedAtItsAddress() throws IOException {
+    void clientFallsBackToTcpIfSocketIsMissingOrStale() throws IOException {
         assertThat(whoAnswers()).isEqualTo("tcp");
-        // As a killed node leaves it. Nobody accepts: a channel with a waiting thread would close only later.
+        // Create a stale socket file, as a killed node leaves behind. No thread calls accept() here, because a
+        // channel with a blocked thread would not close immediately.
         ServerSocketChannel.open(StandardProtocolFamily.UNIX)
                 .bind(UnixDomainSocketAddress.of(ApiSocket.in(state)))
                 .close();
@@ -98,8 +100,8 @@ final class CandidateTest {
     }
 
     @Test
-    void socketOfAnotherUserIsNotUsed() throws Exception {
-        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give files away");
+    void socketOwnedByAnotherUserIsNotUsed() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can change the owner of a file");
         try (ServerSocketChannel node = listen()) {
             assertThat(node.isOpen()).isTrue();
             Files.setAttribute(ApiSocket.in(state), "unix:uid", 65_534);
@@ -108,8 +110,8 @@ final class CandidateTest {
     }
 
     @Test
-    void portOfAnotherUserIsRefused() throws Exception {
-        assumeTrue(System.getProperty("user.name").equals("root"), "only root can be somebody else");
+    void clientRefusesPortOnWhichAnotherUserListens() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can run a process as another user");
         Process stranger = new ProcessBuilder(
                         "setpriv",
                         "--reuid=nobody",
@@ -125,7 +127,7 @@ final class CandidateTest {
             Files.writeString(state.resolve("api"), "127.0.0.1:" + port);
             assertThatThrownBy(this::whoAnswers)
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("neither root nor the service nor you");
+                    .hasMessageContaining("not root, the service user or you");
         } finally {
             stranger.destroy();
         }

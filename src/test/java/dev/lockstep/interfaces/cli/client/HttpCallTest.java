@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Answers as servers may send them, by a Unix socket.
+/// Tests how the client reads various valid and invalid HTTP responses, which a fake server sends over a Unix
+/// socket.
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
 final class HttpCallTest {
     @TempDir
@@ -44,9 +45,9 @@ final class HttpCallTest {
         node.close();
     }
 
-    /// Answers one request with these bytes, then closes the connection.
+    /// Responds to one request with the given text, and then closes the connection.
     ///
-    /// @return the request
+    /// @return the text of the request that was received
     private CompletableFuture<String> answer(String text) {
         return CompletableFuture.supplyAsync(() -> {
             try (SocketChannel client = node.accept()) {
@@ -69,13 +70,13 @@ final class HttpCallTest {
     }
 
     @Test
-    void contentEndsWhereItsLengthSays() throws Exception {
+    void bodyEndsAfterContentLengthBytes() throws Exception {
         CompletableFuture<String> request = answer("HTTP/1.1 200 OK\r\ncontent-length: 4\r\n\r\nfourrest");
         assertThat(client().get("/v1/status").text()).isEqualTo("four");
         assertThat(request.get()).startsWith("GET /v1/status HTTP/1.1\r\nHost: localhost\r\n");
     }
 
-    /// Callers repeat a request after a timeout, and would never stop.
+    /// Callers retry a request after a timeout, so they would never stop if an interrupt looked like a timeout.
     @Test
     void interruptIsNotReportedAsATimeout() {
         Thread.currentThread().interrupt();
@@ -89,7 +90,7 @@ final class HttpCallTest {
     }
 
     @Test
-    void chunksAreJoined() throws Exception {
+    void chunkedBodyIsReassembled() throws Exception {
         CompletableFuture<String> request = answer(
                 "HTTP/1.1 404 Not Found\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nfour\r\nB;x=y\r\n and eleven\r\n0\r\n\r\n");
         assertThat(client().get("/").refusal())
@@ -99,14 +100,14 @@ final class HttpCallTest {
     }
 
     @Test
-    void contentWithoutLengthEndsWithTheConnection() throws Exception {
+    void bodyWithoutLengthEndsWhenTheConnectionCloses() throws Exception {
         CompletableFuture<String> request = answer("HTTP/1.1 200 OK\r\n\r\nall of it");
         assertThat(client().get("/").text()).isEqualTo("all of it");
         assertThat(request.get()).startsWith("GET ");
     }
 
     @Test
-    void postSendsItsContentAndCondition() throws Exception {
+    void postSendsContentLengthAndIfMatchHeaders() throws Exception {
         CompletableFuture<String> request = answer("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
         client().restore("/v1/restore/a", "12-0", Duration.ofSeconds(1));
         assertThat(request.get())
@@ -126,7 +127,7 @@ final class HttpCallTest {
                 "+OK POP3 ready\r\n\r\n",
                 "garbage\r\n",
             })
-    void answerThatIsCutOffOrNotHttpIsAnError(String text) throws Exception {
+    void truncatedOrMalformedResponseIsAnError(String text) throws Exception {
         CompletableFuture<String> request = answer(text);
         assertThatThrownBy(() -> client().get("/")).isInstanceOf(IOException.class);
         assertThat(request.get()).startsWith("GET ");

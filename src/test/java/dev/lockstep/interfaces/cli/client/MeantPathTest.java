@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A path is the one that the same words name for any other command, or the one from the top of the folder.
+/// Tests that a typed path is resolved either as the shell would resolve it, or relative to the root of the
+/// folder.
 class MeantPathTest {
     private static final String MARKER =
             "cluster 1b4e28ba-2fa1-11d2-883f-0016d3cca427\nnode node1\nstore " + "0123456789abcdef".repeat(2) + "\n";
@@ -31,7 +32,7 @@ class MeantPathTest {
     private HttpServer node;
     private ApiClient client;
 
-    /// The folder has `a/b`, `docs/a/b` and `docs/c`, and once had `gone`.
+    /// Creates a folder that contains `a/b`, `docs/a/b` and `docs/c`. The path `gone` exists only in the history.
     @BeforeEach
     void start() throws IOException {
         home = home.toRealPath();
@@ -72,7 +73,7 @@ class MeantPathTest {
 
     @ParameterizedTest
     @CsvSource({
-        // from elsewhere: the top of the folder
+        // Outside the folder, relative paths start at the root of the folder.
         "elsewhere, a/b, a/b",
         "elsewhere, ./a/b, a/b",
         "elsewhere, a/b/, a/b",
@@ -85,11 +86,11 @@ class MeantPathTest {
         "elsewhere, HOME/link/docs/../a, a",
         "elsewhere, HOME/node2/docs/c, docs/c",
         "elsewhere, ../shared/docs/c, docs/c",
-        // from the directory that the folder is in
+        // The current directory is the parent of the folder.
         "., shared/docs/c, docs/c",
         "., node2/docs/c, docs/c",
         "., other/docs/c, other/docs/c",
-        // in the folder
+        // The current directory is inside the folder.
         "shared, docs/c, docs/c",
         "shared, ., ''",
         "shared/docs, ., docs",
@@ -99,13 +100,13 @@ class MeantPathTest {
         "shared/docs, ./a/b, docs/a/b",
         "shared/docs, ../a/b, a/b",
         "shared/docs, docs/c, docs/c",
-        // two meanings: what is or was at the top comes first
+        // If a path is ambiguous, a current or deleted file relative to the root of the folder takes precedence.
         "shared/docs, a/b, a/b",
         "shared/docs, gone, gone",
         "node2/docs, a/b, a/b",
         "other/docs, c, c",
     })
-    void pathIsFoundFromWhereItIsTyped(String current, String typed, String path) throws Exception {
+    void typedPathIsResolvedDependingOnTheCurrentDirectory(String current, String typed, String path) throws Exception {
         Files.createDirectories(home.resolve("elsewhere"));
         assertThat(MeantPath.find(typed.replace("HOME", home.toString()), home.resolve(current), client))
                 .isEqualTo(path);
@@ -113,7 +114,7 @@ class MeantPathTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"HOME/other/docs/c", "./c", "./docs", ".", "HOME/sharedx", "/etc/passwd", "../x", ".."})
-    void pathOutsideIsRefusedWithTheFolder(String typed) {
+    void errorForPathOutsideTheFolderNamesTheFolder(String typed) {
         assertThatThrownBy(() -> MeantPath.find(typed.replace("HOME", home.toString()), home.resolve("other"), client))
                 .isInstanceOf(MeantPath.Outside.class)
                 .hasMessageContainingAll(
@@ -121,24 +122,24 @@ class MeantPathTest {
                         home.resolve("shared").toString());
     }
 
-    /// The file here is meant, not one of that name in the folder.
+    /// `./a` refers to the file in the current directory, not to the entry with the same name in the folder.
     @Test
-    void fileBesideTheFolderIsNotTakenForOneInIt() throws Exception {
+    void fileOutsideTheFolderIsNotMistakenForAnEntryWithTheSameName() throws Exception {
         Files.createFile(home.resolve("a"));
         assertThatThrownBy(() -> MeantPath.find("./a", home, client)).isInstanceOf(MeantPath.Outside.class);
         assertThat(MeantPath.find("a", home, client)).isEqualTo("a");
     }
 
-    /// With the current directory before it, no system call takes it.
+    /// With the current directory as a prefix, this path would be too long for any system call.
     @Test
-    void longestPathIsTakenFromTheTop() throws Exception {
+    void pathOfMaximumLengthIsResolvedFromTheFolderRoot() throws Exception {
         String longest = "\u6587".repeat(85).concat("/").repeat(16).substring(0, 16 * 86 - 1);
         assertThat(MeantPath.find(longest, home, client)).isEqualTo(longest);
     }
 
-    /// As after `lockstep ls` printed it.
+    /// `lockstep ls` prints bytes that are not valid UTF-8 in this form, and users paste it into other commands.
     @Test
-    void bytesThatAreNoTextStay() throws Exception {
+    void escapedBytesInAPathArePreserved() throws Exception {
         assertThat(MeantPath.find("docs/\\xff", home.resolve("shared"), client)).isEqualTo("docs/\\xff");
     }
 }

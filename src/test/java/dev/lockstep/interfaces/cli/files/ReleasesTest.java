@@ -36,7 +36,7 @@ final class ReleasesTest {
     }
 
     @Test
-    void linkLeadsToTheNewestReleaseOrTheOneBefore() throws Exception {
+    void symlinkPointsToNewestReleaseAndCanBeRolledBack() throws Exception {
         publish("one");
         publish("two");
         publish("three");
@@ -50,7 +50,7 @@ final class ReleasesTest {
     }
 
     @Test
-    void releaseOfAServerWithItsClockBehindComesAfterTheOthers() throws Exception {
+    void newReleaseSortsLastEvenIfTheClockIsBehind() throws Exception {
         publish("one");
         releases = new Releases(site, () -> Instant.now().minus(Duration.ofDays(3)));
         publish("two");
@@ -67,7 +67,7 @@ final class ReleasesTest {
     }
 
     @Test
-    void directoryInThePlaceOfTheLinkBecomesARelease() throws Exception {
+    void existingDirectoryAtThePublishedPathBecomesARelease() throws Exception {
         Files.writeString(Files.createDirectory(site).resolve("old"), "old");
         publish("new");
         assertThat(site.resolve("css/a.css")).hasContent("new");
@@ -76,7 +76,7 @@ final class ReleasesTest {
     }
 
     @Test
-    void oldReleasesGoButNotTheCurrentOne() throws Exception {
+    void pruningRemovesOldReleasesButKeepsTheCurrentRelease() throws Exception {
         for (int i = 0; i < 5; i++) {
             publish("release " + i);
         }
@@ -87,11 +87,11 @@ final class ReleasesTest {
     }
 
     @Test
-    void nothingIsLeftOfARefusedRelease() throws Exception {
+    void refusedReleaseLeavesNoFilesBehind() throws Exception {
         publish("one");
         List<String> before = names();
-        assertThatThrownBy(() -> releases.copy(home.resolve("nowhere"))).hasMessageContaining("is no directory");
-        assertThatThrownBy(() -> releases.copy(home)).hasMessageContaining("cannot have itself in it");
+        assertThatThrownBy(() -> releases.copy(home.resolve("nowhere"))).hasMessageContaining("is not a directory");
+        assertThatThrownBy(() -> releases.copy(home)).hasMessageContaining("cannot contain itself");
         assertThat(names()).isEqualTo(before);
         Files.delete(site);
         Files.writeString(site, "a file");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// No command takes an error of the node for data.
+/// Tests that no command mistakes an error response from the node for data.
 final class BusyNodeTest {
     private static final String REASON = "the node did not answer in time";
 
@@ -31,7 +31,7 @@ final class BusyNodeTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final AtomicInteger errorsLeft = new AtomicInteger(Integer.MAX_VALUE);
     private volatile String error = "{\"error\":\"" + REASON + "\"}";
-    /// Further fields of every answer that is no error.
+    /// Additional JSON fields that the fake node appends to every successful response.
     private volatile String more = "";
 
     @TempDir
@@ -107,12 +107,13 @@ final class BusyNodeTest {
                 "dashboard",
                 "invite"
             })
-    void commandFailsWithTheReasonOfTheNode(String command) {
+    void commandFailsAndPrintsTheErrorMessageFromTheNode(String command) {
         assertThat(run(command)).as(said()).isIn(ExitCode.FAILED, ExitCode.NOT_IN_TIME);
         assertThat(said()).contains(REASON).doesNotContain("Exception");
     }
 
-    /// As from an older node, a newer one, or for a guest.
+    /// Responses have missing or unknown fields if the node runs an older or newer version, or if the caller is a
+    /// guest.
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -136,7 +137,7 @@ final class BusyNodeTest {
                 "owners numbers",
                 "invite"
             })
-    void missingAndUnknownFieldsEndNoCommand(String command) {
+    void missingAndUnknownFieldsDoNotCrashAnyCommand(String command) {
         errorsLeft.set(0);
         more = Stream.of(
                         "nodes",
@@ -165,21 +166,22 @@ final class BusyNodeTest {
     }
 
     @Test
-    void errorPageOfAProxyIsOneLine() {
+    void htmlErrorPageFromAProxyIsReportedInOneLine() {
         error = "<html>Service Unavailable</html>";
 
         assertThat(run("members")).isEqualTo(ExitCode.NOT_IN_TIME);
-        assertThat(said()).isEqualTo("lockstep: the node answered 503\n");
+        assertThat(said()).isEqualTo("lockstep: the node responded with HTTP status 503\n");
     }
 
-    /// The file is refused only because the real answer names the folder that it is in.
+    /// The hooks file is rejected because it is inside the folder. The command learns the folder's path only from
+    /// a successful response, so the rejection proves that the command retried.
     @Test
-    void hooksWaitForTheRealAnswer() throws IOException {
+    void hooksCommandRetriesUntilTheBusyNodeResponds() throws IOException {
         Files.writeString(home.resolve("hooks.toml"), "[reload]\nrun = \"true\"\n");
         errorsLeft.set(3);
 
         assertThat(run("hooks run --file HOME/hooks.toml --state HOME/state")).isEqualTo(ExitCode.NEEDS_SOMEBODY);
-        assertThat(said()).contains(REASON + "; waiting for it", "is in the folder");
+        assertThat(said()).contains(REASON + "; retrying", "is in the folder");
         assertThat(errorsLeft).hasValueLessThan(0);
     }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Whether a service manager starts the node again.
+/// Tests the exit statuses. They determine, among other things, whether a service manager restarts the node.
 class ExitCodeTest {
     private static final DurableFiles FILES = new DurableFiles();
 
@@ -51,7 +51,7 @@ class ExitCodeTest {
     }
 
     @Test
-    void stateInUseIsTriedAgain() throws Exception {
+    void lockedStateDirectoryIsARetryableFailure() throws Exception {
         NodeConfig config = config("folder");
         try (StateDirectory _ = StateDirectory.open(config.home(), Machine.real(), FILES)) {
             assertThat(code(() -> StateDirectory.open(config.home(), Machine.real(), FILES)))
@@ -60,7 +60,7 @@ class ExitCodeTest {
     }
 
     @Test
-    void takenPortIsTriedAgain() throws Exception {
+    void portInUseIsARetryableFailure() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Address address = new Address("127.0.0.1", taken.getLocalPort());
             assertThat(code(() -> PortCheck.requireFree(PortPurpose.HTTP, address)))
@@ -68,9 +68,10 @@ class ExitCodeTest {
         }
     }
 
-    /// On it are the directory of the folder, folder and state, or the folder alone.
+    /// Covers three cases of what is on the unmounted disk: the parent directory of the folder, both the folder
+    /// and the state directory, or only the folder.
     @Test
-    void diskThatIsMountedLateIsWaitedFor() throws Exception {
+    void diskThatIsNotMountedYetIsARetryableFailure() throws Exception {
         NodeConfig config = config("folder");
         assertThat(code(() -> config("disk/folder").check(Machine.real()))).isEqualTo(ExitCode.FAILED);
         assertThat(code(() -> LocalStore.open(config.home(), FILES).member())).isEqualTo(ExitCode.FAILED);
@@ -83,7 +84,7 @@ class ExitCodeTest {
     }
 
     @Test
-    void whatOnlySomebodyCanMendIsNotTriedAgain() throws Exception {
+    void failureThatNeedsAnAdministratorIsNotRetryable() throws Exception {
         assertThat(code(() -> config("state").check(Machine.real()))).isEqualTo(ExitCode.NEEDS_SOMEBODY);
         assertThat(ExitCode.of(new LostStore("removed"))).isEqualTo(ExitCode.NEEDS_SOMEBODY);
         assertThat(ExitCode.of(new IOException("No space left on device"))).isEqualTo(ExitCode.FAILED);
@@ -95,15 +96,16 @@ class ExitCodeTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0, 0", "0, 8, 8", "8, 3, 3", "3, 9, 9", "1, 8, 1", "0, 5, 5"})
-    void worstFolderDecides(int one, int other, int code) {
+    void combinedExitStatusIsTheMoreSevereStatus(int one, int other, int code) {
         assertThat(List.of(ExitCode.worse(one, other), ExitCode.worse(other, one)))
                 .containsOnly(code);
     }
 
-    /// With `--check`. A failing hook is shown at its server alone, not in the verdict.
+    /// This status is used with `--check`. A failing hook affects only the tone of its own server, not the
+    /// verdict for the cluster.
     @ParameterizedTest
     @CsvSource({"ok, ok, 0", "busy, off, 0", "later, off, 8", "ok, later, 8", "now, off, 9"})
-    void stateOfTheClusterIsAnExitStatus(String verdict, String ofOneServer, int code) {
+    void clusterHealthDeterminesTheExitStatus(String verdict, String ofOneServer, int code) {
         assertThat(ExitCode.of(ApiClient.read("""
                 {"verdict": {"tone": "%s"}, "nodes": [{"tone": "ok"}, {"tone": "%s"}]}
                 """.formatted(verdict, ofOneServer), ClusterView.class)))

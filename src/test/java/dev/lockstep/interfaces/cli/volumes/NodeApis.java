@@ -5,7 +5,7 @@ import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.VolumeNode;
 import dev.lockstep.interfaces.volumes.NodeApi;
 
-/// Gives the tests of other packages the client that the commands for volumes use.
+/// Gives tests in other packages access to the node client that the volume commands use.
 public final class NodeApis {
     private NodeApis() {}
 

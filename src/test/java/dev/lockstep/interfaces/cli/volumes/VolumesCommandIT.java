@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Volumes and their commands on a real node.
+/// Tests volumes and the volume commands against a real node.
 final class VolumesCommandIT {
     private static final VolumeName CLAIM = new VolumeName("shop/uploads-1a2b3c4d");
 
@@ -40,7 +40,7 @@ final class VolumesCommandIT {
         node.close();
     }
 
-    /// @return both streams
+    /// Runs a command, checks its exit status, and returns its standard output and standard error combined.
     private String run(int status, String line) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream usualOut = System.out;
@@ -59,7 +59,7 @@ final class VolumesCommandIT {
     }
 
     @Test
-    void volumeIsListedRewoundRemovedAndRestoredByItsClaim() throws Exception {
+    void volumeCanBeListedRewoundRemovedAndRestoredByClaimName() throws Exception {
         assertThat(run(0, "volumes")).isEqualTo("no volumes\n");
         volumes.create(CLAIM, Map.of());
         volumes.create(CLAIM, Map.of());
@@ -89,14 +89,14 @@ final class VolumesCommandIT {
         assertThat(directory).doesNotExist();
         assertThat(run(0, "volumes --removed --json")).contains("\"state\":\"removed\"");
 
-        assertThat(run(0, "volumes restore shop/uploads")).isEqualTo(CLAIM + " is back\n");
+        assertThat(run(0, "volumes restore shop/uploads")).isEqualTo(CLAIM + " was restored\n");
         assertThat(directory.resolve("photo")).hasContent("second");
         assertThat(directory.resolve("last/words/large")).hasBinaryContent(large);
         assertThat(run(0, "volumes restore shop/uploads")).startsWith("nothing changed");
     }
 
     @Test
-    void emptyVolumeComesBackWithItsMode() throws Exception {
+    void restoredEmptyVolumeKeepsItsPermissions() throws Exception {
         VolumeName name = new VolumeName("cache");
         volumes.create(name, Map.of());
         Path directory = mounts.acquire(name, "id", "container web", Duration.ofMinutes(1), false);
