@@ -1,4 +1,5 @@
-/// Reads, restores, prunes, erases and verifies current and old versions of files.
+/// The parent of the packages that query, edit, rewind, prune, erase and verify current and old versions of
+/// files.
 @NullMarked
 package dev.lockstep.history;
 

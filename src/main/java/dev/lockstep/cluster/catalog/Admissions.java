@@ -12,9 +12,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which stores may join the cluster. An invitation admits the first store, in log order, that presents
-/// its secret. That store may then join, also after a restart.
+/// its secret. The admission is recorded in the catalog, so it remains valid after a restart.
 final class Admissions {
-    /// The limit of open invitations. Beyond it, a new one replaces the one that expires first.
+    /// The maximum number of unused invitations. At this limit, a new invitation replaces the one that expires
+    /// first.
     static final int INVITATIONS_MAX = 64;
 
     private Admissions() {}
@@ -46,7 +47,8 @@ final class Admissions {
         }
     }
 
-    /// Does nothing if the invitation was used.
+    /// Admits a store and consumes its invitation. Returns an empty batch if the invitation is unknown or already
+    /// used.
     static OrderedStore.Batch admit(OrderedStore.Records records, Command.Admit admit) {
         OrderedStore.Batch batch = new OrderedStore.Batch();
         if (invitedUntil(records, admit.secret()).isPresent()) {

@@ -21,17 +21,20 @@ import java.util.Set;
 
 /// The effect of one commit on the catalog.
 ///
-/// @param operation the id of the proposal; empty for other commands and unreadable ones
+/// @param operation the id of the proposal; empty if the command is not a proposal or is unreadable
 /// @param result whether the commit took effect
-/// @param checksum of the command that `outcomes` belong to, see [dev.lockstep.base.model.Receipt]
-/// @param outcomes for [Result#APPLIED], one for each change of the proposal, in order; for [Result#DUPLICATE],
-///     the stored ones, or none if they are no longer stored; otherwise none
-/// @param touched the entries that were created, changed or removed, ascending. Includes parent directories that
-///     were created, entries that were renamed to make room, and entries that the commit both created and removed
-/// @param entries those of `touched` that exist after the commit
-/// @param emptied directories that are gone on the proposer, and of which the commit has deleted only some entries
-/// @param contents the bytes in the command, whatever the result
-/// @param superseded contents that were replaced or deleted, in order; also those that the same commit had added
+/// @param checksum the checksum of the command that produced `outcomes`, see [dev.lockstep.base.model.Receipt]
+/// @param outcomes for [Result#APPLIED], one outcome for each change of the proposal, in order. For
+///     [Result#DUPLICATE], the outcomes of the first application if they are still stored. Otherwise empty
+/// @param touched the ids of the entries that were created, changed or removed, in ascending order. This includes
+///     new parent directories, entries that were renamed because of a conflict, and entries that the commit both
+///     created and removed
+/// @param entries the touched entries that still exist after the commit
+/// @param emptied the directories that the proposer has deleted, but that still exist because this commit deleted
+///     only some of their entries
+/// @param contents the file contents that the command carries, regardless of the result
+/// @param superseded the file contents that were replaced or deleted, in order, including contents that the same
+///     commit had added
 public record Applied(
         long logIndex,
         Optional<OperationId> operation,
@@ -52,8 +55,8 @@ public record Applied(
         superseded = List.copyOf(superseded);
     }
 
-    /// A file content that was replaced by a newer one, or whose entry was deleted.
+    /// A file content that was replaced by a newer content, or whose entry was deleted.
     ///
-    /// @param revision the entry's revision with this content
+    /// @param revision the revision in which the entry had this content
     public record Superseded(EntryId entry, Content.File content, Revision revision) {}
 }

@@ -6,8 +6,8 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 import dev.lockstep.disk.index.LruCache;
 import org.jspecify.annotations.Nullable;
 
-/// Caches the recently read entries of records that do not change. A reader of many files needs the parent
-/// directories of each, and would otherwise read them from the store again for every file. Thread-safe.
+/// Caches recently read entries of an immutable set of records. Code that reads many files needs the parent
+/// directories of each file, and would otherwise read them from the store again every time. Thread-safe.
 final class CachedEntries implements OrderedStore.Records {
     private final OrderedStore.Records records;
     private final LruCache<Bytes, Bytes> entries;

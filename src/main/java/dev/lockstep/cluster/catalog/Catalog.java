@@ -58,19 +58,21 @@ import org.jspecify.annotations.Nullable;
 
 /// The replicated tree of entries. Applies commits and returns their outcomes, which are the same on every node.
 ///
-/// One thread at a time applies, pins and installs; any thread reads. Commits are decided outside the lock, and
-/// only written inside it. All methods throw [java.io.UncheckedIOException] or [IllegalStateException] if the
-/// store fails or is damaged; the node must then stop.
+/// Only one thread at a time (the *applying thread*) may apply commits, pin the state or install a snapshot. Any
+/// thread may read. The effect of a commit is computed outside the lock, and the lock is held only to write it.
+///
+/// All methods throw [java.io.UncheckedIOException] or [IllegalStateException] if the store fails or is damaged.
+/// The node must then stop.
 public final class Catalog implements AutoCloseable {
     private final OrderedStore store;
     private final HistoryLimits limits;
     private final SentContents sent = new SentContents();
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
-    /// Lets [#close] wait for a snapshot that is being loaded. Taken before `lock`.
+    /// Makes [#close] wait while a snapshot is being loaded. It must be acquired before `lock`.
     private final Lock installing = new ReentrantLock();
 
-    /// Written under the write lock, by the applying thread.
+    /// Only the applying thread writes this field, while it holds the write lock.
     private volatile Summary summary;
 
     private volatile boolean hasOwnerNumbers;
@@ -78,12 +80,12 @@ public final class Catalog implements AutoCloseable {
     private HistoryBounds bounds;
     private Journal journal;
 
-    /// Opens the catalog in a store; an empty store is an empty tree. [#close] closes the store, too.
+    /// Opens the catalog in a store. An empty store represents an empty tree. [#close] also closes the store.
     public Catalog(OrderedStore store) {
         this(store, HistoryLimits.DEFAULT);
     }
 
-    /// @param limits the same on all nodes
+    /// @param limits the limits of the history, which must be the same on all nodes
     public Catalog(OrderedStore store, HistoryLimits limits) {
         this.store = store;
         this.limits = limits;
@@ -93,11 +95,11 @@ public final class Catalog implements AutoCloseable {
         readOwnerNumbers();
     }
 
-    /// A consistent state of the catalog. Valid only until the function that it was passed to returns.
+    /// A consistent state of the catalog. A view is valid only until the function that received it returns.
     public interface View {
         long appliedIndex();
 
-        /// The highest format among the commands that were applied; 1 if there was none.
+        /// Returns the highest log format among the applied commands, or 1 if no command was applied.
         int format();
 
         @Nullable
@@ -106,37 +108,39 @@ public final class Catalog implements AutoCloseable {
         @Nullable
         Entry child(EntryId parent, Name name);
 
-        /// In the order of their names.
+        /// Visits the entries of a directory in the order of their names.
         void forEachChild(EntryId parent, Consumer<Entry> action);
 
-        /// The first children, in the order of their names.
+        /// Returns the first `limit` entries of a directory, sorted by name.
         default List<Entry> children(EntryId parent, int limit) {
             return children(parent, null, limit);
         }
 
-        /// The next children, in the order of their names.
+        /// Returns the next page of the entries of a directory, sorted by name.
         ///
-        /// @param after the last name that the caller has read; null for the first children
+        /// @param after the last name of the previous page; null for the first page
         List<Entry> children(EntryId parent, @Nullable Name after, int limit);
 
-        /// In the order of their ids.
+        /// Visits all entries in the order of their ids.
         void forEachEntry(Consumer<Entry> action);
 
-        /// The name and id of each entry, by directory. Faster than [#forEachEntry], because no entry is read.
+        /// Visits the name and id of every entry, directory by directory. This is faster than [#forEachEntry],
+        /// because the entries themselves are not read.
         void forEachName(BiConsumer<CatalogName, EntryId> action);
 
-        /// The next entries, in the order of their ids.
+        /// Returns the next page of all entries, sorted by id.
         ///
-        /// @param after the last one that the caller has read, which may be gone by now; the root to start
+        /// @param after the last id of the previous page, even if that entry has been deleted; the id of the root
+        ///     for the first page
         List<Entry> entriesAfter(EntryId after, int limit);
 
         /// @return null if the entry does not exist
         @Nullable
         RelativePath path(EntryId id);
 
-        /// A name in a directory, as changes give it.
+        /// Returns the path of a name in a directory, in the form that changes use.
         ///
-        /// @param parent exists, or is the root
+        /// @param parent an existing directory, or the root
         default EntryPath entryPath(EntryId parent, Name name) {
             List<EntryPath.Ancestor> steps = new ArrayList<>();
             for (Entry above = entry(parent); above != null; above = entry(above.parent())) {
@@ -145,47 +149,48 @@ public final class Catalog implements AutoCloseable {
             return new EntryPath(steps.reversed(), name);
         }
 
-        /// @return empty also for the root, which has no entry
+        /// @return empty if the path does not exist, or if it is the root, which has no entry
         Optional<Entry> find(RelativePath path);
 
-        /// The number of entries.
+        /// Returns the number of entries.
         long entries();
 
-        /// The total size of all files.
+        /// Returns the total size of all files.
         long fileBytes();
 
-        /// The [TreeDigest] of all entries.
+        /// Returns the [TreeDigest] of all entries.
         Digest digest();
 
-        /// The oldest conflict copies, in the order of their ids.
+        /// Returns the oldest conflict copies, sorted by id.
         default List<Entry> conflictCopies(int limit) {
             return conflictCopies(EntryId.ROOT, limit);
         }
 
-        /// The next conflict copies, in the order of their ids.
+        /// Returns the next page of conflict copies, sorted by id.
         ///
-        /// @param after the last one that the caller has read, which may be gone by now
+        /// @param after the last id of the previous page, even if that entry has been deleted
         List<Entry> conflictCopies(EntryId after, int limit);
 
-        /// The conflict copies of a file or symlink, and those of files beside it whose names differ from its own in
-        /// the extension only.
+        /// Visits the conflict copies of a file or symlink. This also visits the conflict copies of other files
+        /// in the same directory whose names differ only in the extension.
         void forEachConflictCopy(Entry original, Consumer<Entry> action);
 
         long conflictCopyCount();
 
-        /// The outcomes of a proposal's changes.
+        /// Returns the outcomes of the changes in a proposal.
         ///
-        /// @return an empty list if the proposal did not take effect, another one with its id did, or its
-        ///     outcomes are no longer stored
+        /// @return an empty list if the proposal did not take effect, if a different proposal with the same id
+        ///     took effect, or if the outcomes have expired
         List<Outcome> outcomes(Receipt proposal);
 
         Session session(NodeId node);
 
-        /// Whether the file or symlink left the catalog because it was ignored. False once history has forgotten
-        /// it.
+        /// Returns whether a file or symlink was removed from the catalog because it was ignored. The result is
+        /// false once the history record of that removal has expired.
         boolean isReleased(EntryId id);
 
-        /// The entries from the root down to the path, as far as they exist.
+        /// Returns the entries along a path, starting below the root and ending before the first name that does
+        /// not exist.
         default List<Entry> along(RelativePath path) {
             List<Entry> entries = new ArrayList<>();
             for (Name name : path.names()) {
@@ -199,19 +204,22 @@ public final class Catalog implements AutoCloseable {
             return entries;
         }
 
-        /// The history of the file or symlink at the path, of those that were deleted there, and of the losers
-        /// there, newest first.
+        /// Returns the history records of a path, newest first. They cover the file or symlink that is at the
+        /// path, the files and symlinks that were deleted there, and the dropped and reverted versions of the
+        /// path.
         ///
-        /// @param limit the number of records; omits those of the entries that were deleted first
+        /// @param limit the maximum number of records. The records of the earliest deleted entries are omitted
+        ///     first
         List<HistoryRecord> history(RelativePath path, int limit);
 
-        /// Like [#history], with the files that left the path by a rename. Slow: see [Catalog#walk].
+        /// Like [#history], but also includes files that were renamed away from the path. This is slow, so call
+        /// it from [Catalog#walk].
         NameHistory versions(RelativePath path);
 
-        /// The newest record of a file or symlink.
+        /// Returns the newest history record of an existing file or symlink.
         Optional<HistoryRecord> latest(Entry live);
 
-        /// How the current content of a file was written.
+        /// Returns how the current content of a file was written.
         default Provenance provenance(Entry live) {
             return latest(live)
                     .flatMap(HistoryRecord::state)
@@ -219,92 +227,99 @@ public final class Catalog implements AutoCloseable {
                     .orElse(Provenance.NONE);
         }
 
-        /// The record of the deletion or release of a file or symlink; empty once it is forgotten.
+        /// Returns the history record of the deletion or release of a file or symlink, unless that record has
+        /// expired.
         Optional<HistoryRecord> end(EntryId id);
 
-        /// The commit's record among the [#versions] of the path; empty once it is forgotten.
+        /// Returns the history record of one revision among the [#versions] of a path, unless that record has
+        /// expired.
         Optional<HistoryRecord> history(RelativePath path, Revision revision);
 
-        /// The superseded records of all entries, in the order in which they were superseded.
+        /// Returns the next page of the superseded history records of all entries, in the order in which they
+        /// were superseded.
         ///
-        /// @param after the last record that the caller has read, which may be forgotten by now; null to start
-        ///     with the first
+        /// @param after the last record of the previous page, even if it has expired; null for the first page
         List<HistoryRecord> superseded(@Nullable HistoryRecord after, int limit);
 
-        /// The first records that were superseded by commits after a log index.
+        /// Returns the first page of the history records that were superseded after a log index.
         List<HistoryRecord> supersededSince(long logIndex, int limit);
 
-        /// Calls the action once for each file or symlink, with its superseded records in the order of their
-        /// revisions.
+        /// Calls the action once for each file or symlink that has superseded history records. The action
+        /// receives these records, oldest first.
         void forEachHistory(Consumer<List<HistoryRecord>> action);
 
-        /// The records of the entry that was deleted last at one of the paths from [#deletedBelow], oldest first.
+        /// Returns the history records of the entry that was most recently deleted at a path, oldest first. The
+        /// path must be a result of [#deletedBelow].
         List<HistoryRecord> lastDeleted(RelativePath path);
 
-        /// Whether no other entry was deleted at the same path later.
+        /// Returns whether a deletion is the most recent deletion at its path.
         boolean isLastDeleted(HistoryRecord end);
 
-        /// Paths below the directory where a file or symlink was deleted and no entry exists now, in byte order.
+        /// Returns the paths below a directory at which a file or symlink was deleted and no entry currently
+        /// exists. The paths are sorted by their bytes.
         ///
-        /// @param limit the number of deleted paths to read; fewer if they are very long
+        /// @param limit the maximum number of deleted paths to read. Fewer are read if the paths are very long
         List<RelativePath> deletedBelow(RelativePath directory, int limit);
 
-        /// The number of superseded records.
+        /// Returns the number of superseded history records.
         long historyRecords();
 
-        /// The changes by the commits after a log index, in log order.
+        /// Returns the journal records of the commits after a log index, in log order.
         ///
-        /// @param after at least [#journalSince], or else lines may be missing
-        /// @param limit the number of lines; may be exceeded, because a commit is never divided.
-        ///     Very long paths make them fewer, see [JournalLine#isFull]
+        /// @param after a log index. If it is less than [#journalSince], records may be missing
+        /// @param limit the number of records to return. The result can be longer, because a commit is never
+        ///     split, or shorter if the paths are very long; see [JournalLine#isFull]
         List<JournalLine> journal(long after, int limit);
 
-        /// Passes the lines of the commits after a log index, each with its log index and number, until the visitor
-        /// returns false.
+        /// Visits the journal records of the commits after a log index, until the visitor returns false. The
+        /// visitor also receives the position of each record: its log index and its number within the commit.
         void scanJournal(long after, BiPredicate<Revision, JournalLine> visitor);
 
-        /// The number of lines in the journal.
+        /// Returns the number of records in the journal.
         long journalLines();
 
-        /// The journal is complete for all commits after this log index, except for erased lines.
+        /// Returns the log index after which the journal is complete, except for erased records.
         long journalSince();
 
-        /// The oldest log index whose tree is known. Up to [#journalSince], the intermediate versions of frequently
-        /// saved files are missing.
+        /// Returns the oldest log index for which the tree can be reconstructed. Between this index and
+        /// [#journalSince], the intermediate versions of frequently saved files are missing.
         long oldestMoment();
 
-        /// The time of the newest deletion that the limit of all records has pushed out; 0 if there is none.
+        /// Returns the time of the newest deletion whose record was removed because the history had too many
+        /// records in total, or 0 if that has never happened.
         long forgottenDeletionMillis();
 
         PeakSizes peaks();
 
-        /// The largest size of the folder within the periods of [#peaks].
+        /// Returns the largest size that the folder has had within the periods of [#peaks].
         default FolderSize largestSize() {
             return peaks().largest(new FolderSize(entries(), fileBytes()));
         }
 
         ErasureProgress erasureProgress();
 
-        /// By the log index of their orders.
+        /// Returns the recorded erasures, keyed by the log index at which each was ordered.
         NavigableMap<Long, Erasure> erasures();
 
-        /// The tree without the changes after a log index.
+        /// Returns the tree as it would be without the changes after a log index.
         ///
-        /// @param since at least [#oldestMoment]; with a node, at least [#journalSince]
-        /// @param node whose changes to undo, where no other node changed the entry later; null for all
-        /// @param scope holds the differences
+        /// @param since a log index of at least [#oldestMoment], or at least [#journalSince] if `node` is given
+        /// @param node if not null, only the changes of this node are left out, and only for entries that no
+        ///     other node has changed later
+        /// @param scope temporary storage for the differences from the current tree
         CatalogAsOf before(long since, @Nullable NodeId node, Workspace.Scope scope);
 
-        /// All stores of the node that were ever replaced. None of them may return.
+        /// Returns all stores of a node that have been replaced. None of these stores may rejoin the cluster.
         Set<StoreId> lostStores(NodeId node);
 
-        /// When the invitation expires, in milliseconds since 1970; empty if it was used.
+        /// Returns when an invitation expires, in milliseconds since 1970, or empty if it is unknown or already
+        /// used.
         Optional<Long> invitedUntil(Digest secret);
 
-        /// The store that was last admitted for the node.
+        /// Returns the store that was most recently admitted for a node.
         Optional<StoreId> admitted(NodeId node);
 
-        /// The removal of a voter that is under way, or else the last one.
+        /// Returns the voter removal that is in progress, or the most recent removal if none is in progress.
         Optional<VoterRemoval.Recorded> removal();
     }
 
@@ -316,10 +331,10 @@ public final class Catalog implements AutoCloseable {
         return sent;
     }
 
-    /// Applies one commit.
+    /// Applies one commit. An invalid command does not cause an exception, but has the result
+    /// [Result#UNREADABLE].
     ///
-    /// @throws UnknownFormat if a newer version wrote the command; the catalog is then unchanged. Other invalid
-    ///     commands cause no exception
+    /// @throws UnknownFormat if a newer version of Lockstep wrote the command. The catalog is then unchanged
     public Applied apply(long logIndex, Bytes command) {
         int format = CommandCodec.formatOf(command);
         if (logIndex > appliedIndex() && format > CommandCodec.FORMAT) {
@@ -379,7 +394,7 @@ public final class Catalog implements AutoCloseable {
                 yield Decided.nothing(Result.APPLIED);
             }
             case Command.UseOwnerNumbers() -> {
-                // Before the applied index: whoever has waited for that must see it.
+                // Set the flag first, so that a thread that waits for the applied index is sure to see it.
                 hasOwnerNumbers = true;
                 commit(new OrderedStore.Batch().put(Keys.OWNER_NUMBERS, Bytes.EMPTY), summary.at(logIndex));
                 yield Decided.nothing(Result.APPLIED);
@@ -448,7 +463,8 @@ public final class Catalog implements AutoCloseable {
         return new Decided(result, answer, touched, draft.changed(), emptied(proposal, draft), draft.superseded());
     }
 
-    /// A deletion names the directories that are deleted with its entry, the outermost first.
+    /// Computes [Applied#emptied]. The expectations of a conditional deletion list the directories that the
+    /// proposer deleted together with the entry, starting with the outermost directory.
     private static Set<EntryId> emptied(Proposal proposal, Tree after) {
         return proposal.changes().stream()
                 .flatMap(change ->
@@ -483,12 +499,12 @@ public final class Catalog implements AutoCloseable {
         }
     }
 
-    /// The last applied log index; 0 before the first. Any thread.
+    /// Returns the last applied log index, or 0 if nothing was applied. Any thread may call this.
     public long appliedIndex() {
         return summary.appliedIndex();
     }
 
-    /// Whether [Command.UseOwnerNumbers] was applied. Any thread; takes no lock.
+    /// Returns whether [Command.UseOwnerNumbers] was applied. Any thread may call this, and it takes no lock.
     public boolean hasOwnerNumbers() {
         return hasOwnerNumbers;
     }
@@ -497,8 +513,8 @@ public final class Catalog implements AutoCloseable {
         hasOwnerNumbers = store.records().get(Keys.OWNER_NUMBERS) != null;
     }
 
-    /// Reads a consistent state. Any thread. Commits wait for the reader, so it must be brief and must not block;
-    /// see [#walk].
+    /// Runs a function on a consistent view of the catalog. Any thread may call this. Commits wait until the
+    /// function returns, so it must be fast and must not block. Use [#walk] for slow reads.
     public <T extends @Nullable Object> T read(Function<View, T> reader) {
         Lock reading = lock.readLock();
         reading.lock();
@@ -509,7 +525,8 @@ public final class Catalog implements AutoCloseable {
         }
     }
 
-    /// Like [#read], for a slow reader: commits continue meanwhile, and the reader does not see them.
+    /// Like [#read], but for slow functions. Commits continue while the function runs, and its view does not show
+    /// them.
     public <T extends @Nullable Object> T walk(Function<View, T> reader) {
         Summary now;
         OrderedStore.Pin pin;
@@ -526,12 +543,13 @@ public final class Catalog implements AutoCloseable {
         }
     }
 
-    /// Roughly the size of the file that [Pinned#writeTo] would write. Any thread; takes no lock.
+    /// Estimates the size of the file that [Pinned#writeTo] would write. Any thread may call this, and it takes
+    /// no lock.
     public long estimatedSnapshotBytes() {
         return SnapshotFile.estimatedBytes(summary);
     }
 
-    /// Pins the current state without copying it. Call on the applying thread.
+    /// Pins the current state without copying it. Only the applying thread may call this.
     public Pinned pin() {
         return new Pinned(summary.appliedIndex(), store.pin());
     }
@@ -550,7 +568,8 @@ public final class Catalog implements AutoCloseable {
             return appliedIndex;
         }
 
-        /// Writes the state to a file for [#install]. The caller makes the file durable. Any thread.
+        /// Writes the state to a snapshot file for [#install]. The caller has to fsync the file. Any thread may
+        /// call this.
         public void writeTo(Path file) throws IOException {
             SnapshotFile.write(file, pin);
         }
@@ -561,17 +580,17 @@ public final class Catalog implements AutoCloseable {
         }
     }
 
-    /// Replaces the catalog by the state in a file from [Pinned#writeTo], durably. Call on the applying thread.
-    /// Readers see the previous state while the file is loaded.
+    /// Durably replaces the catalog with the state in a file that [Pinned#writeTo] has written. Only the applying
+    /// thread may call this. Readers see the previous state while the file is being loaded.
     ///
-    /// @param logIndex the log index of the snapshot, at least the applied index in the file
-    /// @throws IOException if the file is damaged, has another format or is newer than `logIndex`; the catalog is
-    ///     then unchanged
+    /// @param logIndex the log index of the snapshot, which must be at least the applied index in the file
+    /// @throws IOException if the file is damaged, has an unknown format or is newer than `logIndex`. The catalog
+    ///     is then unchanged
     public void install(Path file, long logIndex) throws IOException {
         SnapshotFile snapshot = SnapshotFile.verified(file);
         if (snapshot.summary().appliedIndex() > logIndex) {
-            throw new IOException("snapshot of index " + snapshot.summary().appliedIndex() + " offered as one of "
-                    + logIndex + ": " + file);
+            throw new IOException("the snapshot contains log index " + snapshot.summary().appliedIndex()
+                    + ", but was offered for the older index " + logIndex + ": " + file);
         }
         installing.lock();
         try {
@@ -596,7 +615,8 @@ public final class Catalog implements AutoCloseable {
         }
     }
 
-    /// Makes all applied commits durable without the log. Any thread.
+    /// Makes all applied commits durable, so that they do not have to be replayed from the log. Any thread may
+    /// call this.
     public void flush() throws IOException {
         store.flush();
     }

@@ -22,20 +22,22 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The tree without its latest changes, or without those of one node. It reads the previous entries from the journal,
-/// and its heap use does not depend on their number. Valid as long as the view and the scope that it was made from.
+/// The tree as it was at an earlier log index, or as it would be without the later changes of one node.
+///
+/// The earlier entries are read from the journal, and heap usage does not depend on their number. An instance is
+/// valid only as long as the view and the scope from which it was created.
 public final class CatalogAsOf {
-    /// The earlier children of a directory that a listing has in memory at a time.
+    /// The maximum number of former children of a directory that a listing holds in memory at a time.
     private static final int CHILDREN_PART = 1_000;
 
     private final StoreView now;
     private final long since;
     private final boolean isThinned;
 
-    /// The first undone line of each entry.
+    /// For each entry with changes to undo, the position of the journal record of the first such change.
     private final SpillingMap<EntryId, Revision> undone;
 
-    /// The earlier names of these entries, as keys of [Keys#CHILD].
+    /// The former names of the entries in `undone`, encoded as [Keys#CHILD] keys.
     private final SpillingMap<Bytes, EntryId> names;
 
     private final SpillingSet<EntryId> disputed;
@@ -55,32 +57,36 @@ public final class CatalogAsOf {
         }
     }
 
-    /// The tree. The totals and the history are those of today.
+    /// Returns a view of the earlier tree. The totals and the history in this view are still the current ones.
     public Catalog.View view() {
         return new StoreView(new CachedEntries(new Undone()), now.summary());
     }
 
-    /// The entries with an undone change, in the order of their ids, each with the first undone line.
+    /// Returns the entries that have changes to undo, sorted by id. Each entry comes with the journal position of
+    /// its first such change.
     public Cursor<Map.Entry<EntryId, Revision>> changed() {
         return undone.cursor(null);
     }
 
-    /// The entries that keep the changes of the node, because another node changed them later.
+    /// Returns the entries for which the changes of the selected node are not undone, because another node
+    /// changed these entries later.
     public Cursor<EntryId> disputed() {
         return disputed.cursor();
     }
 
-    /// Whether the tree has a later version of the file, because the right one was thinned out of the journal.
+    /// Returns whether this tree shows a version of the file that is too new, because the journal record of the
+    /// correct version was removed as one of many frequent saves.
     public boolean hasLaterVersion(Entry earlier) {
         return isThinned && earlier.revision().logIndex() > since;
     }
 
-    /// Whether the tree may lack a file at the path, because it was thinned out of the journal.
+    /// Returns whether this tree may be missing a file at the path, because the journal records of the file were
+    /// removed as frequent saves.
     public boolean mayLackFileAt(RelativePath path) {
         return isThinned && new FrequentSaves(now.records()).isOftenReplaced(path);
     }
 
-    // --- choosing lines ---
+    // --- choosing the journal records to undo ---
 
     private void forEachChange(BiConsumer<Revision, JournalLine> action) {
         now.scanJournal(since, (position, line) -> {
@@ -100,15 +106,15 @@ public final class CatalogAsOf {
         }
     }
 
-    /// Whether the first lines of a short-lived file were thinned out. It would seem to have existed at any moment
-    /// before.
+    /// Returns whether the journal record of the creation of a short-lived file was removed. Without this check,
+    /// the file would appear to have existed at every earlier point in time.
     private boolean hasLostItsCreation(Entry earlier) {
         return hasLaterVersion(earlier)
                 && !earlier.content().isDirectory()
                 && new FrequentSaves(now.records()).isOftenReplaced(earlier.id());
     }
 
-    /// @param deletedDirectories empty
+    /// @param deletedDirectories an empty map that this method uses as temporary storage
     private void undoChangesOf(NodeId node, SpillingMap<EntryId, Revision> deletedDirectories) {
         forEachChange((position, line) -> {
             EntryId id = line.entry().id();
@@ -126,7 +132,9 @@ public final class CatalogAsOf {
         changed().forEachRemaining(one -> addWithParents(one.getValue(), deletedDirectories));
     }
 
-    /// Another node may have deleted a directory after the node had deleted a file in it. The file needs it.
+    /// Registers the former name of an entry, and restores its deleted parent directories. Another node may have
+    /// deleted a directory after the selected node had deleted a file in it, and the restored file needs that
+    /// directory.
     private void addWithParents(Revision line, SpillingMap<EntryId, Revision> deletedDirectories) {
         Bytes stored = before(line);
         while (stored != null) {
@@ -147,16 +155,16 @@ public final class CatalogAsOf {
 
     // --- reading ---
 
-    /// The stored entry before a line; null for a new one.
+    /// Returns the encoded entry as it was before a journal record, or null if that record created the entry.
     private @Nullable Bytes before(Revision line) {
         Bytes stored = now.records().get(Keys.journal(line.logIndex(), line.position()));
         if (stored == null) {
-            throw new IllegalStateException("the journal has lost a line");
+            throw new IllegalStateException("a record is missing from the journal");
         }
         return Journal.before(stored).orElse(null);
     }
 
-    /// The stored records, with the undone entries and their names as they were.
+    /// A view of the stored records in which the undone entries have their former state and names.
     private final class Undone implements OrderedStore.Records {
         @Override
         public @Nullable Bytes get(Bytes key) {
@@ -166,7 +174,7 @@ public final class CatalogAsOf {
                     yield line == null ? now.records().get(key) : before(line);
                 }
                 case Keys.CHILD -> child(key);
-                // The signature of an entry's current state.
+                // This record describes the current revision, so it does not apply to an undone entry.
                 case Keys.LATEST ->
                     undone.get(Keys.id(key)) == null ? now.records().get(key) : null;
                 default -> now.records().get(key);
@@ -190,7 +198,7 @@ public final class CatalogAsOf {
             }
             boolean[] continues = {true};
             Bytes start = from;
-            // Most directories are small, so the parts begin small.
+            // Most directories are small, so start with a small page and let the pages grow.
             for (int limit = 8; continues[0] && start.compareTo(to) < 0; limit = Math.min(4 * limit, CHILDREN_PART)) {
                 List<Map.Entry<Bytes, EntryId>> part = names.after(start, limit);
                 Bytes end = part.size() == limit && part.getLast().getKey().compareTo(to) < 0
@@ -211,7 +219,7 @@ public final class CatalogAsOf {
         }
     }
 
-    /// The children that have no undone change.
+    /// A view of the directory listings whose scans skip the entries that have changes to undo.
     private final class Unchanged implements OrderedStore.Records {
         @Override
         public @Nullable Bytes get(Bytes key) {

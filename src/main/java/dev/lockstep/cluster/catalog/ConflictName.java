@@ -8,15 +8,15 @@ import dev.lockstep.base.model.naming.ConflictMark;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// The name of a conflict copy: `stem (conflict node1 1a2b3c4d).ext`, computed from the wanted name, the proposer
-/// and the content. If the wanted name has such a mark already, the new one replaces it, so that names do not
-/// grow.
+/// Computes the name of a conflict copy, such as `stem (conflict node1 1a2b3c4d).ext`, from the wanted name, the
+/// proposer and the content. If the wanted name already contains a conflict mark, the new mark replaces it, so
+/// that names do not keep growing.
 ///
-/// @param wanted the name that is taken
-/// @param node the proposer of the change that caused the conflict
-/// @param fingerprint distinguishes contents
+/// @param wanted the name that is already in use
+/// @param node the node that proposed the conflicting change
+/// @param fingerprint a digest that distinguishes different contents
 record ConflictName(Name wanted, NodeId node, Digest fingerprint) {
-    /// @param attempt 1 for the name without a number, then counting up
+    /// @param attempt 1 for the name without a number; 2 or higher for a name with that number
     Name name(long attempt) {
         ConflictMark.Parts parts = ConflictMark.parts(wanted);
         byte[] start = parts.stem().getBytes(StandardCharsets.ISO_8859_1);
@@ -33,7 +33,7 @@ record ConflictName(Name wanted, NodeId node, Digest fingerprint) {
             return stem;
         }
         int end = bytesMax;
-        // Bytes 10xxxxxx continue a UTF-8 character, which must not be divided.
+        // A byte of the form 10xxxxxx continues a UTF-8 character, which must not be split.
         while (wanted.isUtf8() && end > 0 && (stem[end] & 0xc0) == 0x80) {
             end--;
         }

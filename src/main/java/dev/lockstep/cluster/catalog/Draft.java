@@ -31,8 +31,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The tree after the commit that is being applied: the stored records, with the changes so far on top. Only for
-/// the applying thread.
+/// The tree while a commit is being applied. It overlays the stored records with the changes that the commit has
+/// made so far. Only the thread that applies commits may use this class.
 final class Draft implements Tree {
     private static final Name FIRST_NAME = new Name(Bytes.wrap(new byte[] {1}));
 
@@ -58,7 +58,7 @@ final class Draft implements Tree {
         nextId = before.nextId();
     }
 
-    /// Sets revision, signature and marks of the following changes.
+    /// Starts the next change. The following modifications are recorded with this revision, signature and marks.
     void begin(Revision revision, HistoryRecord.Signature signature, Set<Change.Mark> itsMarks) {
         marks = itsMarks;
         now = revision;
@@ -119,7 +119,7 @@ final class Draft implements Tree {
     public void detach(Entry entry) {
         CatalogName catalogName = CatalogName.of(entry);
         Entry resident = child(catalogName);
-        // Another entry may have taken the catalog name after this one was detached.
+        // During a move, another entry may already have taken the name of this detached entry.
         if (resident != null && resident.id().equals(entry.id())) {
             links.put(catalogName, Optional.empty());
         }
@@ -169,14 +169,15 @@ final class Draft implements Tree {
         return superseded;
     }
 
-    /// The entries that the commit has written.
+    /// Returns the entries that the commit has written and that still exist.
     Map<EntryId, Entry> changed() {
         Map<EntryId, Entry> changed = HashMap.newHashMap(entries.size());
         entries.forEach((id, entry) -> entry.ifPresent(one -> changed.put(id, one)));
         return changed;
     }
 
-    /// The entries whose record differs from the stored one, and those that the commit created and removed.
+    /// Returns the ids of the entries that differ from their stored records, and of the entries that the commit
+    /// has both created and removed.
     NavigableSet<EntryId> touched() {
         NavigableMap<EntryId, Optional<Entry>> touched = new TreeMap<>(entries);
         touched.entrySet().removeIf(each -> {
@@ -186,10 +187,10 @@ final class Draft implements Tree {
         return touched.navigableKeySet();
     }
 
-    /// Adds the changes to the batch.
+    /// Adds all changes of the commit to the batch, including their history records.
     ///
     /// @param touched the current result of [#touched]
-    /// @return the new summary
+    /// @return the summary of the catalog after the commit
     Summary write(long logIndex, Set<EntryId> touched, OrderedStore.Batch batch, HistoryBounds bounds) {
         Tally tally = new Tally(before);
         for (EntryId id : touched) {
@@ -219,9 +220,9 @@ final class Draft implements Tree {
         return tally.summary(logIndex, nextId, history, before.journal());
     }
 
-    /// The changes of the touched entries, for the journal.
+    /// Returns the change of each touched entry, for the journal.
     ///
-    /// @param batch after [#write]
+    /// @param batch the batch that [#write] has already filled
     List<Journal.Difference> differences(Set<EntryId> touched, OrderedStore.Batch batch) {
         Map<EntryId, RelativePath> directories = new HashMap<>();
         Map<EntryId, RelativePath> formerDirectories = new HashMap<>();
@@ -247,7 +248,8 @@ final class Draft implements Tree {
                             .getOrDefault(Keys.entry(id), Optional.empty())
                             .orElse(null)));
         }
-        // Last, because 1.0.0 counts the lines of a commit without them.
+        // Dropped and reverted versions come last, because release 1.0.0 numbers the journal records of a commit
+        // without them.
         steps.stream().filter(step -> step.what().isLoser()).map(Draft::loss).forEach(differences::add);
         return differences;
     }
@@ -261,7 +263,7 @@ final class Draft implements Tree {
                 null);
     }
 
-    /// @param directories the known paths of directories; this method adds to them
+    /// @param directories a cache of directory paths, which this method extends
     private static RelativePath path(
             Entry entry, Function<EntryId, @Nullable Entry> tree, Map<EntryId, RelativePath> directories) {
         RelativePath directory = directories.get(entry.parent());
@@ -296,8 +298,8 @@ final class Draft implements Tree {
                 any.id(), what.get(), now, by, old, path, isNewContent ? Optional.of(marks) : Optional.empty()));
     }
 
-    /// @return empty if the path is too long for the history, or an unfinished move has created a cycle of
-    ///     directories
+    /// @return empty if the path is too long for the history, or if a move in progress has created a directory
+    ///     cycle
     private Optional<RelativePath> path(Entry entry) {
         Deque<Name> names = new ArrayDeque<>();
         int bytes = -1;

@@ -18,14 +18,17 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Applies one commit of an erasure to a batch. Only for the applying thread.
+/// Applies one erasure command by adding its effects to a batch. Only the thread that applies commits may use
+/// this class.
 final class ErasureRules {
-    /// Beyond this, the oldest erasure is forgotten.
+    /// The maximum number of recorded erasures. At this limit, a new erasure replaces the record of the oldest
+    /// erasure.
     private static final int ERASURES_MAX = 10_000;
 
     private static final int PATH_DIGESTS_MAX = 1_000;
 
-    /// Far more than a cluster has members. One whose confirmation was pushed out confirms again.
+    /// The maximum number of stored confirmations, which is far more than a cluster has members. A member whose
+    /// confirmation was discarded confirms again.
     private static final int CONFIRMED_MAX = 256;
 
     private final OrderedStore.Records records;
@@ -55,7 +58,7 @@ final class ErasureRules {
         write(new ErasureProgress(logIndex, Optional.of(order.target()), logIndex, before.lastErasedLine(), List.of()));
     }
 
-    /// @return the summary without the erased records
+    /// @return the summary of the catalog after the records have been erased
     Summary erase(HistoryCommand.EraseRecords part, Summary summary, HistoryBounds bounds, Journal journal) {
         if (part.orderIndex() != before.orderIndex() || before.target().isEmpty()) {
             return summary;
@@ -73,7 +76,8 @@ final class ErasureRules {
         return summary.withHistory(history).with(journal.erase(part.lines(), records, batch, summary.journal()));
     }
 
-    /// The copy of an undone version has the path from before its directory was renamed.
+    /// Adds the former paths of reverted versions to the record of the erasure. The saved copy of a reverted file
+    /// is stored under the path that the file had at the time, even if its directory was renamed later.
     private void addFormerPaths(List<HistoryRecord> erased, RelativePath target) {
         Stream<Digest> former = erased.stream()
                 .filter(record -> record.what() == HistoryRecord.What.UNDONE)
@@ -101,8 +105,11 @@ final class ErasureRules {
         }
     }
 
-    /// A node that was cut off before it saw the commit of its proposal sends it again when it returns. That changes no
-    /// entry, but it may bring erased bytes back into the log of every member, so all of them have to erase again.
+    /// Handles a proposal that is in the log but does not take effect, such as a duplicate.
+    ///
+    /// A node that was disconnected before it saw the commit of its proposal sends the proposal again when it
+    /// reconnects. The duplicate changes no entry, but it may bring erased bytes back into the log of every
+    /// member. All members therefore have to repeat the erasure.
     void repeated(Proposal proposal) {
         NodeId node = proposal.operation().node();
         if (before.orderIndex() > 0

@@ -13,10 +13,12 @@ import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.records.RecordCodec;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 
-/// Recognizes the intermediate versions of frequently saved files: those that several newer versions have followed, in
-/// the same entry or at the same path. The last version of a deleted or overwritten file is never among them.
+/// Recognizes the intermediate versions of frequently saved files. A version is intermediate if several newer
+/// versions have followed it, either in the same entry or at the same path. The last version of a deleted or
+/// overwritten file is never intermediate.
 record FrequentSaves(OrderedStore.Records records) {
-    /// One save can make three versions: a program empties the file, writes it and renames it.
+    /// The number of newer versions that make a version intermediate. A single save can create three versions,
+    /// because an application may truncate the file, write it and rename it.
     private static final int NEWER_MIN = 4;
 
     boolean includes(HistoryRecord record) {
@@ -29,8 +31,9 @@ record FrequentSaves(OrderedStore.Records records) {
                         || isOftenReplaced(record.entry());
     }
 
-    /// Lines that create, move or delete an entry stay as long as any version of it does, because an earlier tree needs
-    /// all of them.
+    /// Returns whether a journal record belongs to an intermediate version. Records that create, move or delete
+    /// an entry are kept as long as any version of the entry is kept, because they are needed to reconstruct an
+    /// earlier tree.
     boolean includes(JournalLine line) {
         Entry entry = line.entry();
         if (line.what().isLoser()) {
@@ -53,7 +56,8 @@ record FrequentSaves(OrderedStore.Records records) {
         return stored == null || HistoryCodec.history(key, stored).isUnfinished();
     }
 
-    /// @param countsUnfinished false for a whole version, which the parts of a slow writer do not push out
+    /// @param countsUnfinished whether unfinished versions count as newer versions. Pass false for a complete
+    ///     version, so that the partial versions from a slow writer cannot displace it
     private boolean isOftenChanged(EntryId id, Revision since, boolean countsUnfinished) {
         int[] newer = {records.get(Keys.latest(id)) == null ? 0 : 1};
         records.scan(Keys.history(id, since), Keys.afterHistory(id), (key, stored) -> {
@@ -64,8 +68,8 @@ record FrequentSaves(OrderedStore.Records records) {
         return newer[0] >= NEWER_MIN;
     }
 
-    /// Whether a file was deleted, and several others at its path after it. Then the limit for one path may have
-    /// removed its records already.
+    /// Returns whether a file was deleted, and several later files were then deleted at the same path. In that
+    /// case, the limit per path may already have removed the history records of the file.
     boolean isOftenReplaced(EntryId id) {
         return records.get(Keys.entry(id)) == null
                 && records.get(Keys.latest(id)) == null
@@ -75,12 +79,13 @@ record FrequentSaves(OrderedStore.Records records) {
                         .orElse(true);
     }
 
-    /// Whether [#isOftenReplaced(EntryId)] may apply to earlier files at the path.
+    /// Returns whether [#isOftenReplaced(EntryId)] may be true for files that were deleted at this path.
     boolean isOftenReplaced(RelativePath path) {
         return countAt(Keys.DELETED, path, Revision.NONE) >= NEWER_MIN;
     }
 
-    /// Stops counting beyond [#NEWER_MIN].
+    /// Counts the entries that are listed under a path from a revision onward. Stops once the count exceeds
+    /// [#NEWER_MIN].
     private int countAt(byte kind, RelativePath path, Revision since) {
         int[] count = {0};
         records.scan(

@@ -20,11 +20,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Adds the changes of one commit to the history, and removes records beyond the limits. Only for the applying
-/// thread.
+/// Adds the changes of one commit to the history, and removes the records that exceed the limits. Only the thread
+/// that applies commits may use this class.
 ///
-/// A record enters the history when it is superseded. Until then it is stored with its entry, so current
-/// revisions do not count towards the limits.
+/// A record enters the history when a later change supersedes it. Until then the record is stored with its entry,
+/// so current revisions do not count towards the limits.
 final class History {
     private final Overlay records;
     private final Summary before;
@@ -40,15 +40,15 @@ final class History {
         this.count = before.history();
     }
 
-    /// The key where a search for the oldest superseded records starts. From the first possible key, it would
-    /// also pass all removed records, which the store drops later.
+    /// Remembers the key at which the search for the oldest superseded records starts. A search from the first
+    /// possible key would have to skip all deleted records that the store has not compacted yet.
     static final class Oldest {
         private Bytes key = Keys.first(Keys.SUPERSEDED);
     }
 
-    /// Adds the steps of one commit, in their order.
+    /// Adds the steps of one commit to the history, in order.
     ///
-    /// @param finished entries whose content before this commit is whole
+    /// @param finished the entries whose content from before this commit is to be marked as complete
     /// @return the new number of superseded records
     long write(List<EntryId> finished, List<HistoryStep> steps, OrderedStore.Batch batch) {
         for (EntryId id : finished) {
@@ -60,9 +60,10 @@ final class History {
         return count;
     }
 
-    /// Removes the records of entries that were superseded up to a log index.
+    /// Erases old history records of the given entries.
     ///
-    /// @param erased receives each of them
+    /// @param untilIndexes for each entry, the log index up to which its superseded records are erased
+    /// @param erased receives each erased record
     /// @return the new number of superseded records
     long erase(Map<EntryId, Long> untilIndexes, Consumer<HistoryRecord> erased, OrderedStore.Batch batch) {
         untilIndexes.forEach((id, untilIndex) -> erase(id, untilIndex, erased));
@@ -82,7 +83,7 @@ final class History {
                 records.put(key, HistoryCodec.withoutPath(required(records.get(key))));
             }
             if (record.what() == HistoryRecord.What.RELEASED) {
-                // Without this key, a node that has yet to learn of the release would delete its file.
+                // Keep this key. Without it, a node that has not seen the release yet would delete its file.
                 records.put(Keys.released(id), Bytes.EMPTY);
             }
         }
@@ -109,7 +110,7 @@ final class History {
             remember(step);
             return;
         }
-        // If one change moves the entry twice, its old path is the one before the change.
+        // If one change moves an entry twice, record the path that the entry had before the first move.
         Optional<RelativePath> path = before != null && isSameChange ? before.path() : step.path();
         Provenance held = before == null ? Provenance.NONE : before.provenance();
         Optional<Revision> replaced = Optional.ofNullable(step.before()).map(Entry::revision);
@@ -127,7 +128,8 @@ final class History {
         add(latest.record(entry, Optional.of(end)));
     }
 
-    /// Stores a deletion under its path. Without a path, removes the entry's history instead.
+    /// Records a deletion or release under the last path of the entry. If the path is too long to be stored, this
+    /// removes the whole history of the entry instead.
     private void remember(HistoryStep step) {
         if (step.path().isEmpty()) {
             forgetEntry(step.entry());
@@ -156,7 +158,8 @@ final class History {
         }
     }
 
-    /// Lists an entry under a path, and forgets the oldest ones there beyond the limit.
+    /// Adds an entry to the index of a path. If the path then exceeds its limit, this removes the history of the
+    /// oldest entries in that index.
     private void list(byte kind, RelativePath path, HistoryStep step) {
         records.put(Keys.atPath(kind, path, step.now(), step.entry()), Bytes.EMPTY);
         List<Bytes> listed = new ArrayList<>();
@@ -184,7 +187,8 @@ final class History {
         forgetOldest(Math.min(older.records() - partMax, HistoryBounds.SURPLUS_MAX));
     }
 
-    /// Moves records from the newer part into the older one, and removes those of frequent saves.
+    /// Moves records from the newer part of the history to the older part, and discards the intermediate versions
+    /// of frequently saved files. See [HistoryBounds].
     private void thinOut(long surplus) {
         for (Bytes superseded : supersededFrom(bounds.thinned().recordsEnd(), surplus)) {
             Bytes key = recordKey(superseded);
@@ -228,9 +232,10 @@ final class History {
         keys.forEach(key -> forget(key, required(records.get(key))));
     }
 
-    /// Forgets the oldest record of an entry. A slow writer's parts push out each other, not the whole versions.
+    /// Removes one history record of an entry, normally the oldest. The partial versions from a slow writer
+    /// displace each other rather than the complete versions.
     ///
-    /// @param isUnfinished whether the newest superseded record is
+    /// @param isUnfinished whether the most recently superseded version is unfinished
     private void forgetOne(EntryId id, boolean isUnfinished) {
         List<Bytes> keys = new ArrayList<>();
         records.scan(
@@ -273,7 +278,7 @@ final class History {
 
     private static Bytes required(@Nullable Bytes stored) {
         if (stored == null) {
-            throw new IllegalStateException("the catalog's history names a record that it does not hold");
+            throw new IllegalStateException("the catalog is damaged: a history record is missing");
         }
         return stored;
     }

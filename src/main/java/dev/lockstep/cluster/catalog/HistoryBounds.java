@@ -6,17 +6,21 @@ import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.records.PeakSizes;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 
-/// Decides how many records and lines of the journal the catalog keeps. Only for the applying thread.
+/// Decides how many history records and journal records the catalog keeps. Only the thread that applies commits
+/// may use this class.
 ///
-/// Both have two parts of at most [#partMax] elements. The newer part is complete. An element that leaves it enters the
-/// older part, unless it belongs to [FrequentSaves]. So a busy file cannot push a deletion out of the older part.
+/// The history and the journal each consist of two parts with at most [#partMax] records. The newer part is
+/// complete. A record that drops out of the newer part moves to the older part, unless [FrequentSaves] recognizes
+/// it as an intermediate version. A frequently saved file therefore cannot push a deletion out of the older part.
 ///
-/// Until the first [HistoryCommand.BeginPeriod] the limits of 1.0.0 apply, and there is no older part.
+/// Until the first [HistoryCommand.BeginPeriod] is applied, the limits of release 1.0.0 apply, and there is no
+/// older part.
 final class HistoryBounds {
-    /// A limit falls at once when a peak expires. One commit then moves or removes only about so many elements.
+    /// The approximate maximum number of records that one commit moves or removes. This spreads the work over
+    /// many commits when a peak size expires and the limit drops suddenly.
     static final int SURPLUS_MAX = 4096;
 
-    /// Replacing a file through a temporary one takes up to four records.
+    /// Replacing a file by way of a temporary file creates up to four history records.
     private static final int RECORDS_PER_ENTRY = 4;
 
     private final HistoryLimits limits;
@@ -52,14 +56,14 @@ final class HistoryBounds {
                 RECORDS_PER_ENTRY * peaks.largest(summary.size()).entries());
     }
 
-    /// Records the peak if a commit has made the folder smaller.
+    /// Records the previous size of the folder as a peak if a commit has made the folder smaller.
     void resized(Summary before, Summary after, OrderedStore.Batch batch) {
         if (after.entries() < before.entries() || after.fileBytes() < before.fileBytes()) {
             setPeaks(peaks.with(before.size()), batch);
         }
     }
 
-    /// Ignores a repeated command, and that of a former leader.
+    /// Begins the next period. A duplicate command, or an outdated command from a former leader, is ignored.
     void beginPeriod(HistoryCommand.BeginPeriod command, StoreView view, OrderedStore.Batch batch) {
         if (command.number() != peaks.period() + 1) {
             return;

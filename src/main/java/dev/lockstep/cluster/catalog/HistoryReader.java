@@ -17,12 +17,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the history from stored records.
+/// Reads history records from the store of the catalog.
 record HistoryReader(OrderedStore.Records records) {
     private static final Comparator<HistoryRecord> NEWEST_FIRST =
             Comparator.comparing(HistoryRecord::revision).reversed();
 
-    /// @param live the entry that is at the path now; null if there is none
+    /// @param live the entry that is currently at the path, or null if there is none
     List<HistoryRecord> of(RelativePath path, @Nullable Entry live, int limit) {
         List<HistoryRecord> lines = new ArrayList<>();
         if (live != null) {
@@ -71,7 +71,8 @@ record HistoryReader(OrderedStore.Records records) {
         return lines.stream().filter(line -> line.what().isEnd()).findFirst();
     }
 
-    /// The entries that were deleted or released at the path, or the losers there, oldest first.
+    /// Returns the ids that are indexed under a path, oldest first. Depending on `kind`, these are the deleted
+    /// and released entries, or the dropped and reverted versions.
     private List<EntryId> listed(byte kind, RelativePath path) {
         List<EntryId> listed = new ArrayList<>();
         records.scan(Keys.firstAtPath(kind, path), Keys.afterAtPath(kind, path), (key, _) -> listed.add(Keys.id(key)));
@@ -111,7 +112,7 @@ record HistoryReader(OrderedStore.Records records) {
             Bytes stored = records.get(key);
             if (stored == null) {
                 throw new IllegalStateException(
-                        "the catalog is damaged: its list of old revisions names a record that is missing");
+                        "the catalog is damaged: its index of old revisions refers to a missing record");
             }
             lines.add(HistoryCodec.history(key, stored));
         }

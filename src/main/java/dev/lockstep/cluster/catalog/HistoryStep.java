@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The effect of one change on one file or symlink.
 ///
-/// @param before the entry before the change; null if the change created it. For a loser, its version
-/// @param path the path before the change; empty for new entries and edits
-/// @param marks of a new content; empty if the change keeps the content
+/// @param before the entry before the change, or null if the change created the entry. For a dropped or reverted
+///     version, that version
+/// @param path the path before the change; empty for creations and edits
+/// @param marks the marks of the new content; empty if the content did not change
 record HistoryStep(
         EntryId entry,
         HistoryRecord.What what,
@@ -24,9 +25,11 @@ record HistoryStep(
         @Nullable Entry before,
         Optional<RelativePath> path,
         Optional<Set<Change.Mark>> marks) {
-    /// @param after the entry after the change; null if the change removed it
-    /// @param end the result if `after` is null
-    /// @return empty if history does not record the change: for directories, or if only attributes changed
+    /// Classifies a change for the history.
+    ///
+    /// @param after the entry after the change, or null if the change removed the entry
+    /// @param end the kind to return if `after` is null
+    /// @return empty if the history does not record the change, because it affects a directory or only attributes
     static Optional<HistoryRecord.What> what(@Nullable Entry before, @Nullable Entry after, HistoryRecord.What end) {
         Entry any = after == null ? before : after;
         if (any == null || any.content().isDirectory()) {

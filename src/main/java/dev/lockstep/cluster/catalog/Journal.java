@@ -23,14 +23,14 @@ import java.util.SortedSet;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Stores a [JournalLine] for each entry that a commit changed, and removes the oldest lines. Only for the
-/// applying thread.
+/// Stores a [JournalLine] for each entry that a commit has changed, and removes the oldest journal records. Only
+/// the thread that applies commits may use this class.
 final class Journal {
-    /// Lines are removed in batches of at least this size: each removal needs a search.
+    /// The minimum number of journal records that are removed together. Each removal needs a scan of the store.
     private static final int REMOVED_MIN = 256;
 
-    /// The key where a search for the oldest lines starts. Starting at the first key would be slow:
-    /// RocksDB steps over every removed line.
+    /// The key at which the search for the oldest journal records starts. A search from the first key would be
+    /// slow, because RocksDB has to skip every deleted record.
     private Bytes oldest = Keys.first(Keys.JOURNAL);
 
     private final HistoryBounds bounds;
@@ -39,26 +39,27 @@ final class Journal {
         this.bounds = bounds;
     }
 
-    /// The range of the journal. It is part of the summary, which every commit writes. A build without a journal
-    /// writes the summary without it, and the journal starts anew after such a commit.
+    /// The range that the journal covers. It is part of the catalog's summary, which every commit writes. An
+    /// older version of Lockstep without a journal omits the range from the summary, and the journal restarts
+    /// after such a commit.
     ///
     /// @param since the journal is complete for all commits after this log index
-    /// @param lines the number of lines, including those of earlier commits
+    /// @param lines the number of journal records, including the records up to `since`
     record Extent(long since, long lines) {
         static final Extent NONE = new Extent(0, 0);
 
-        /// For a store without a journal, or whose journal has a gap before `logIndex`.
+        /// Returns the range for a store that has no journal, or whose journal has a gap before `logIndex`.
         static Extent from(long logIndex, OrderedStore.Records records) {
             return new Extent(logIndex, countUpTo(records, Long.MAX_VALUE - 1));
         }
     }
 
-    /// The change of one entry by a commit.
+    /// The change that a commit has made to one entry.
     ///
-    /// @param path as in [JournalLine]
-    /// @param from the previous path; null for a new entry
-    /// @param before the previous stored entry; null for a new one
-    /// @param after the new stored entry; null for a removed one
+    /// @param path the path after the commit, or the last path of a removed entry
+    /// @param from the path before the commit; null for a new entry
+    /// @param before the encoded entry before the commit; null for a new entry
+    /// @param after the encoded entry after the commit; null for a removed entry
     record Difference(
             JournalLine.What what,
             RelativePath path,
@@ -66,7 +67,7 @@ final class Journal {
             @Nullable Bytes before,
             @Nullable Bytes after) {}
 
-    /// The differences of one commit, and who made it.
+    /// All changes of one commit, together with their author.
     record Lines(long logIndex, HistoryRecord.Signature by, String person, List<Difference> differences) {}
 
     static JournalLine.What what(@Nullable Entry before, @Nullable Entry after, boolean isReleased) {
@@ -91,10 +92,11 @@ final class Journal {
         return isUndone ? JournalLine.What.UNDONE : JournalLine.What.DROPPED;
     }
 
-    /// Adds the lines of one commit. If a path is too long to be stored, the journal starts anew after the
-    /// commit.
+    /// Adds the journal records of one commit. If a path is too long to be stored, the journal has a gap, and it
+    /// counts as complete only after this commit.
     ///
-    /// @param summary has the tree after the commit, and the range of the journal before it
+    /// @param summary a summary with the totals of the tree after the commit, but the range of the journal before
+    ///     the commit
     Extent write(Lines lines, OrderedStore.Records stored, OrderedStore.Batch batch, Summary summary) {
         Extent before = summary.journal();
         long since = before.since();
@@ -135,7 +137,8 @@ final class Journal {
         return new Extent(extent.since(), extent.lines() - removed);
     }
 
-    /// Moves whole commits from the newer part into the older one, and removes the lines of frequent saves.
+    /// Moves whole commits from the newer part of the journal to the older part, and discards the records of
+    /// intermediate versions. See [HistoryBounds].
     private Extent thinOut(Extent extent, long partMax, OrderedStore.Records stored, OrderedStore.Batch batch) {
         ThinnedHistory older = bounds.thinned();
         int surplus = surplus(extent.lines() - older.lines(), partMax);
@@ -167,7 +170,7 @@ final class Journal {
                 : (int) Math.min(lines - linesMax, HistoryBounds.SURPLUS_MAX);
     }
 
-    /// @return the number of removed lines
+    /// @return the number of journal records that were removed
     private int removeOldest(long count, OrderedStore.Records stored, OrderedStore.Batch batch) {
         if (count == 0) {
             return 0;
@@ -179,7 +182,8 @@ final class Journal {
         return first.size();
     }
 
-    /// Removes those of the lines that are still there.
+    /// Erases the given journal records, skipping any that were already removed. Returns the new range of the
+    /// journal.
     Extent erase(SortedSet<Revision> lines, OrderedStore.Records stored, OrderedStore.Batch batch, Extent before) {
         long left = before.lines();
         for (Revision line : lines) {
@@ -201,7 +205,7 @@ final class Journal {
         return lines[0];
     }
 
-    /// @return null if a path is too long
+    /// @return null if the old or the new path is too long to be stored
     private static @Nullable Bytes encode(HistoryRecord.Signature by, String person, Difference difference) {
         Bytes path = difference.path().toBytes();
         Bytes from = difference.from() == null || difference.from().equals(difference.path())
@@ -222,9 +226,9 @@ final class Journal {
                 .build());
     }
 
-    /// The lines of the commits after a log index, in log order.
+    /// Returns the journal records of the commits after a log index, in log order.
     ///
-    /// @param limit the number of lines; may be exceeded, because a commit is never divided
+    /// @param limit the number of records to return. The result can be longer, because a commit is never split
     static List<JournalLine> read(OrderedStore.Records records, long after, int limit) {
         List<JournalLine> lines = new ArrayList<>();
         long[] weight = {0};
@@ -241,11 +245,12 @@ final class Journal {
         return lines;
     }
 
-    /// Passes each entry that was moved or removed, as it was before, with the log index of that commit.
+    /// Visits every move and removal in the journal. The action receives the entry as it was before the commit,
+    /// and the log index of the commit.
     static void forEachDeparture(OrderedStore.Records records, ObjLongConsumer<Entry> action) {
         records.scan(Keys.first(Keys.JOURNAL), Keys.after(Keys.JOURNAL), (key, stored) -> {
             Wire.JournalLine line =
-                    RecordCodec.stored("line of the journal", Wire.JournalLine.parser(), stored, same -> same);
+                    RecordCodec.stored("journal record", Wire.JournalLine.parser(), stored, same -> same);
             if (!JournalLine.What.valueOf(line.getWhat().name()).isLoser()
                     && (line.getAfter().isEmpty() || !line.getFrom().isEmpty())) {
                 action.accept(RecordCodec.entry(Messages.copy(line.getBefore())), Keys.journalIndex(key));
@@ -256,7 +261,7 @@ final class Journal {
 
     static JournalLine line(long logIndex, Bytes stored) {
         return RecordCodec.stored(
-                "line of the journal",
+                "journal record",
                 Wire.JournalLine.parser(),
                 stored,
                 line -> new JournalLine(
@@ -270,10 +275,11 @@ final class Journal {
                         present(line.getAfter()).map(RecordCodec::entry)));
     }
 
-    /// The stored entry before a change; empty for a new one.
+    /// Extracts the encoded previous entry from a journal record. The result is empty if the change created the
+    /// entry.
     static Optional<Bytes> before(Bytes stored) {
         return RecordCodec.stored(
-                "line of the journal", Wire.JournalLine.parser(), stored, line -> present(line.getBefore()));
+                "journal record", Wire.JournalLine.parser(), stored, line -> present(line.getBefore()));
     }
 
     private static Optional<Bytes> present(ByteString field) {

@@ -19,25 +19,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Finds every version that a path had. Many programs save by renaming the old file and giving its name to a new one,
-/// so the versions of one document belong to many entries. Reads the whole [Journal], which names them.
+/// Finds every version that has been at a path. Many applications save a document by renaming the old file and
+/// giving its name to a new file, so the versions of one document belong to many entries. This class reads the
+/// whole [Journal] to find these entries.
 public final class NameHistory {
     public static final int RECORDS_MAX = 1_000;
 
-    /// Renames of a document that are followed back. Each reads the journal again.
+    /// The maximum number of renames of a document that are traced back. Each rename needs another pass over the
+    /// journal.
     private static final int RENAMES_MAX = 8;
-    /// The steps of one save are at most so far apart.
+    /// The maximum time between two steps of the same save.
     private static final long SAVE_MILLIS = 60_000;
 
     private final StoreView view;
     private final HistoryReader reader;
 
     private final NavigableMap<Revision, HistoryRecord> found = new TreeMap<>();
-    /// Revisions of files from before they took the name of another one.
+    /// The revisions that a temporary file had before it was renamed over the document.
     private final Set<Revision> drafts = new HashSet<>();
     private final Optional<Entry> live;
 
-    /// An entry that had a name before the commit at `until`.
+    /// An entry that held a name until the commit with the log index `until`.
     private record Tenure(EntryId entry, long until) {}
 
     NameHistory(StoreView view, RelativePath path) {
@@ -55,13 +57,13 @@ public final class NameHistory {
         }
     }
 
-    /// Newest first.
+    /// Returns the history records of the path, newest first.
     public List<HistoryRecord> records() {
         return found.descendingMap().values().stream().limit(RECORDS_MAX).toList();
     }
 
-    /// The version before the present one; the last one if the path has none now. A loser or an unfinished version
-    /// is chosen only if there is no other.
+    /// Returns the version before the current version, or the last version if the path does not exist. A dropped,
+    /// reverted or unfinished version is returned only if there is no other version.
     public Optional<HistoryRecord> previous() {
         Optional<Revision> current = live.map(Entry::revision);
         return found.descendingMap().values().stream()
@@ -81,7 +83,8 @@ public final class NameHistory {
         drafts.remove(line.revision());
     }
 
-    /// Leaves out the states of a temporary file that was not complete yet.
+    /// Adds the versions that an entry had since it was moved to the path. Its earlier versions are skipped,
+    /// because they belong to a temporary file that may have been incomplete.
     private void addSinceArrival(Tenure tenure) {
         List<HistoryRecord> lines = during(tenure);
         int arrival = Math.max(0, lastMove(lines));
@@ -89,7 +92,8 @@ public final class NameHistory {
         lines.subList(arrival, lines.size()).forEach(this::add);
     }
 
-    /// The first file at a path may be a document that was renamed, and saved many times before.
+    /// Adds the versions of the oldest file at the path, and follows its renames backwards. The file may be a
+    /// document that was saved many times under an earlier name.
     private void addWithEarlierNames(Tenure first) {
         Tenure oldest = first;
         for (int renames = 0; renames < RENAMES_MAX && found.size() < RECORDS_MAX; renames++) {
@@ -114,8 +118,9 @@ public final class NameHistory {
         during(oldest).forEach(this::add);
     }
 
-    /// Whether a file was deleted, or renamed to a backup, when the next one took its name. If not, two documents
-    /// merely had the same name, such as a temporary one.
+    /// Returns whether the `old` file was deleted, or renamed to a backup, as part of the save that gave its name
+    /// to the `next` file. Otherwise, the two files are unrelated documents that happened to use the same name,
+    /// such as a temporary name.
     private boolean wasSavedOver(Tenure old, Tenure next, Name name) {
         List<HistoryRecord> after = all(old.entry()).stream()
                 .filter(line -> line.revision().logIndex() >= old.until())
@@ -138,7 +143,7 @@ public final class NameHistory {
                 && Math.abs(one.by().clockMillis() - other.by().clockMillis()) <= SAVE_MILLIS;
     }
 
-    /// @return -1 if there is none
+    /// @return the index of the last record that is a move, or -1 if there is none
     private static int lastMove(List<HistoryRecord> lines) {
         int at = lines.size() - 1;
         while (at >= 0 && (lines.get(at).what().isEnd() || lines.get(at).path().isEmpty())) {
@@ -147,7 +152,8 @@ public final class NameHistory {
         return at;
     }
 
-    /// Oldest first; with the deletion that ended the tenure.
+    /// Returns the history records of an entry up to the end of its tenure, oldest first. If a deletion ended the
+    /// tenure, its record is included.
     private List<HistoryRecord> during(Tenure tenure) {
         return all(tenure.entry()).stream()
                 .filter(line -> line.revision().logIndex() < tenure.until()
@@ -165,7 +171,8 @@ public final class NameHistory {
 
     // --- the journal ---
 
-    /// The entries that were at a path, the last one first: in each directory that was at the path above.
+    /// Returns the entries that have been at a path, most recent first. This covers every directory that has been
+    /// at the parent path.
     private List<Tenure> tenures(RelativePath path) {
         Map<CatalogName, List<Tenure>> ended = ended(path.names());
         List<Tenure> tenures = List.of(new Tenure(EntryId.ROOT, Long.MAX_VALUE));
@@ -187,7 +194,7 @@ public final class NameHistory {
         return tenures;
     }
 
-    /// The entries that lost one of the names, in any directory.
+    /// Returns the entries, in any directory, that had one of these names and were then moved or removed.
     private Map<CatalogName, List<Tenure>> ended(List<Name> names) {
         Map<CatalogName, List<Tenure>> ended = new HashMap<>();
         Journal.forEachDeparture(view.records(), (before, logIndex) -> {

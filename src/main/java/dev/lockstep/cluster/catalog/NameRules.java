@@ -20,16 +20,27 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Finds catalog names in the tree, and conflict names for entries whose catalog name is taken.
+/// The part of [Rules] that deals with names. It resolves the paths in a change against the current tree, and
+/// chooses a conflict name when a name is already in use.
 ///
-/// @param node the proposer of the change
-/// @param now the revision of the change
+/// A conflict name is computed from the wanted name, the proposer, and the content (for a directory, its id). If
+/// that name is also in use, a counter is added. These inputs are the same on every node, so all nodes choose the
+/// same name. No method overwrites an existing entry.
+///
+/// @param node the node that proposed the change
+/// @param now the revision that the change creates
 record NameRules(Tree tree, NodeId node, Revision now) {
     private static final Attributes NEW_DIRECTORY = new Attributes(0755, 0);
     private static final int SYMLINK_MODE = 0777;
 
-    /// The catalog name of a path, even if its directories were moved. Creates missing directories; a file or symlink
-    /// with the name of one gets a conflict name.
+    /// Resolves a path to a parent directory and a name, and creates the parent directories that are missing.
+    ///
+    /// Other nodes may have changed the directories since the proposer saw them. Resolution starts at the deepest
+    /// parent directory that still exists under its id, so a new file follows a directory that was renamed.
+    ///
+    /// The remaining directories are looked up by name. Either the proposer did not know their ids yet, or
+    /// another node has deleted them. A missing directory is created with default attributes, so that a
+    /// concurrent deletion of a directory cannot discard a new file in it.
     CatalogName reach(EntryPath entryPath) {
         List<EntryPath.Ancestor> steps = entryPath.ancestors();
         int known = lastKnown(steps);
@@ -40,7 +51,9 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         return new CatalogName(directory, entryPath.name());
     }
 
-    /// The catalog name of a path, if all its directories exist.
+    /// Resolves a path like [#reach], but never changes the tree.
+    ///
+    /// @return empty if a parent directory does not exist
     Optional<CatalogName> find(EntryPath entryPath) {
         List<EntryPath.Ancestor> steps = entryPath.ancestors();
         int known = lastKnown(steps);
@@ -55,7 +68,8 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         return Optional.of(new CatalogName(directory, entryPath.name()));
     }
 
-    /// Whether [#reach] finds the catalog name free and renames no entry.
+    /// Returns whether an entry can be created at the path without a conflict. The name must be free, and no file
+    /// or symlink may be in the way of a parent directory. Missing parent directories are not an obstacle.
     boolean isFree(EntryPath entryPath) {
         List<EntryPath.Ancestor> steps = entryPath.ancestors();
         int known = lastKnown(steps);
@@ -70,6 +84,8 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         return tree.child(new CatalogName(directory, entryPath.name())) == null;
     }
 
+    /// Returns the index of the deepest ancestor whose id belongs to an existing directory, or -1 if there is
+    /// none.
     private int lastKnown(List<EntryPath.Ancestor> steps) {
         for (int i = steps.size() - 1; i >= 0; i--) {
             Entry entry = steps.get(i).isKnown() ? tree.entry(steps.get(i).id()) : null;
@@ -80,6 +96,10 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         return -1;
     }
 
+    /// Returns the directory with this name, and creates it if necessary.
+    ///
+    /// Another node may have created a file or symlink with the same name. The directory is needed for the
+    /// entries below it, so the file or symlink is moved to a conflict name. Its id and content do not change.
     private EntryId enter(CatalogName catalogName) {
         Entry resident = tree.child(catalogName);
         if (resident != null && resident.content().isDirectory()) {
@@ -103,7 +123,12 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         return made;
     }
 
-    /// Keeps a file or symlink whose catalog name is taken, as a conflict copy beside it.
+    /// Saves a file or symlink that has lost a conflict as a new conflict copy, next to the name that it wanted.
+    ///
+    /// If the conflict name is in use by an entry with the same content, the same conflict has happened before.
+    /// That entry already preserves the content, so no second copy is created. If the entry has different
+    /// content, for example because somebody has edited the earlier copy, it is left alone and the next numbered
+    /// name is tried.
     Outcome copy(CatalogName catalogName, Content content, Attributes attributes) {
         ConflictName names = new ConflictName(catalogName.name(), node, fingerprint(content));
         for (long attempt = 1; ; attempt++) {
@@ -119,7 +144,7 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         }
     }
 
-    /// Keeps a file or symlink in the history of a path only.
+    /// Records a version of a file or symlink in the history of a path, without adding an entry to the tree.
     void drop(
             CatalogName catalogName,
             RelativePath path,
@@ -148,17 +173,18 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         return new RelativePath(names.reversed());
     }
 
-    /// Gives an entry a conflict name in its directory.
+    /// Renames an entry to a conflict name in its current directory, so that a directory can take its name.
     void stepAside(Entry resident) {
         putBeside(resident, CatalogName.of(resident));
     }
 
-    /// Moves an entry to a conflict name beside the catalog name.
+    /// Moves an entry to a conflict name that is derived from `catalogName`, and flags it as a conflict copy.
     void putBeside(Entry entry, CatalogName catalogName) {
         put(entry, freeBeside(catalogName, entry), true);
     }
 
-    /// Moves an entry to a free catalog name.
+    /// Moves an entry to a free name. Its revision does not change, so concurrent edits of the entry do not
+    /// conflict.
     void put(Entry entry, CatalogName catalogName, boolean isConflictCopy) {
         tree.put(new Entry(
                 entry.id(),
@@ -171,6 +197,9 @@ record NameRules(Tree tree, NodeId node, Revision now) {
                 isConflictCopy));
     }
 
+    /// Returns the first unused conflict name for an existing entry. Unlike [#copy], this never reuses an entry
+    /// with the same content, because the moved entry has to keep its own id and history. A directory has no
+    /// content digest, so its name is derived from its id.
     private CatalogName freeBeside(CatalogName catalogName, Entry entry) {
         Digest fingerprint =
                 entry.content().isDirectory() ? Digest.of(Keys.value(entry.id())) : fingerprint(entry.content());
@@ -192,7 +221,8 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         };
     }
 
-    /// The attributes that are replicated for this type of content.
+    /// Reduces the attributes to those that are replicated for this type of entry. A file has no setgid or sticky
+    /// bit, a directory has no mtime, and a symlink always has mode 0777.
     static Attributes fitting(Content content, Attributes attributes) {
         return switch (content) {
             case Content.File _ -> attributes.withDirectoryBits(0);

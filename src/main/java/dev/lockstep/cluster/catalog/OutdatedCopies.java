@@ -9,17 +9,21 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.naming.ConflictMark;
 import java.util.Optional;
 
-/// Finds conflict copies that keep nothing: since the base of the conflicting change, another node saved the same
-/// content, and a newer one after it. An edit that returned to a content older than its base is a conflict like any
-/// other.
+/// Finds conflict copies that are redundant because their content is already in the history of the original file.
+///
+/// This happens if, after the base revision of the conflicting change, another node saved the same content and
+/// then a newer content. An edit that merely returns to a content from before its base revision is a real
+/// conflict.
 public final class OutdatedCopies {
     private static final int REVISIONS_MAX = 100;
 
     private OutdatedCopies() {}
 
-    /// @param put the change that conflicted
-    /// @param made the copy that it became
-    /// @return empty if the copy or its file no longer exists
+    /// Returns the original file and the base revision of a conflict.
+    ///
+    /// @param put the change that lost the conflict
+    /// @param made the conflict copy that was created for the change
+    /// @return empty if the copy or the original file has been deleted
     public static Optional<ConflictCause> cause(Catalog.View view, Change.Put put, EntryId made) {
         Entry copy = view.entry(made);
         if (copy == null) {
@@ -32,7 +36,7 @@ public final class OutdatedCopies {
                 .map(file -> new ConflictCause(file.id(), put.base()));
     }
 
-    /// @return the deletion of the copy, if it keeps nothing
+    /// @return a change that deletes the conflict copy if the copy is redundant; otherwise empty
     public static Optional<Change> deletion(Catalog.View view, ConflictCause cause, EntryId made) {
         Entry copy = view.entry(made);
         RelativePath path = view.path(cause.file());
@@ -49,7 +53,8 @@ public final class OutdatedCopies {
                 : Optional.empty();
     }
 
-    /// A copy that an edit has revived after its deletion has only the name of one.
+    /// Returns whether the entry is flagged as a conflict copy or is named like a copy of the file. A copy that
+    /// was deleted and then recreated by an edit has the name, but not the flag.
     private static boolean isCopy(Entry copy, RelativePath file) {
         Bytes name = copy.name().bytes();
         Bytes beginning = ConflictMark.beginning(file.name());

@@ -18,17 +18,33 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Decides the effect and the outcome of each change, from the tree and the change alone. Optimistic concurrency
-/// control: a change names its base revision, and conflicts if the entry has another. Bytes are never merged.
+/// Decides the effect and the outcome of each committed change.
 ///
-/// - Two edits, or two new files of one name: the first in the log wins. The second becomes a conflict copy beside it
-///   ([ConflictName]), unless its content is equal, or it is a generated file, which goes to the history only.
-/// - An edit beats a deletion, in either order. The deletion of a moved entry or a non-empty directory is overruled.
-/// - Of two moves of one entry, or two values of one attribute, the later wins. A move into itself is overruled.
-/// - A move to a taken name gets a conflict name. But a directory takes the name from a file, which gets one instead.
+/// Nodes change their folders without asking each other, so a change may be out of date by the time it is
+/// applied. These rules use optimistic concurrency control: an edit or deletion names its *base revision*, the
+/// revision that the proposing node had in its folder. If the entry has a different revision when the change is
+/// applied, another change came first, and the two conflict. File contents are never merged.
 ///
-/// A conflict copy is an ordinary entry. `Conflicts` lists and resolves them; `EqualCopies` deletes needless ones.
+/// All nodes reach the same decision, because they apply the same changes in the same log order, and a decision
+/// depends only on the tree, the change, its proposer and its log position. Clocks and mtimes never select a
+/// winner.
+///
+/// No conflict discards file content. When a change loses, its content is kept in a conflict copy (an ordinary
+/// entry with a [ConflictName]) or in the history, where the normal retention limits apply. The only changes that
+/// are overruled outright are those that carry no content, and conditional changes, whose sender is told that
+/// nothing happened. In summary:
+///
+/// - Of two edits of one file, or two new files with the same name, the first in the log keeps the name. The
+///   second becomes a conflict copy, unless it has the same content or is a generated file.
+/// - An edit wins over a deletion, whichever is first in the log.
+/// - The deletion of an entry that was moved, or of a directory that is not empty, is overruled.
+/// - Of two moves of one entry, or two values for one attribute, the later one in the log wins.
+/// - An entry that is moved to a name in use gets a conflict name. As an exception, a directory takes the name
+///   from a file or symlink, which gets the conflict name instead.
+///
+/// `Conflicts` lists and resolves conflict copies, and `EqualCopies` deletes the redundant ones.
 final class Rules {
+    // The catalog stores these reasons with the outcomes, so their wording must be the same in every release.
     private static final Outcome DELETED = new Outcome.Overruled("deleted");
     private static final Outcome MOVED = new Outcome.Overruled("moved");
     private static final Outcome EDITED = new Outcome.Overruled("edited");
@@ -47,10 +63,10 @@ final class Rules {
         this.names = names;
     }
 
-    /// Applies one change to the tree.
+    /// Applies one change to the tree and returns its outcome.
     ///
-    /// @param node the proposer
-    /// @param now the log index, and the position of the change in the proposal
+    /// @param node the node that proposed the change
+    /// @param now the log index of the commit, and the position of the change in its proposal
     static Outcome decide(Tree tree, NodeId node, Revision now, Change change) {
         return new Rules(new NameRules(tree, node, now)).decide(change);
     }
@@ -69,13 +85,19 @@ final class Rules {
         };
     }
 
-    /// @return the outcome of the first change, if all of them are accepted
+    /// Applies a group of changes atomically, provided that the tree is in the expected state (compare-and-set).
+    ///
+    /// The sender of a conditional change, such as an API request or a rewind, wants exactly the planned result,
+    /// and can plan again if another change came first. Therefore, if an expectation fails or any of the changes
+    /// is not accepted, the whole group is rolled back, including any conflict copy that it has created.
+    ///
+    /// @return the outcome of the first change if all changes are accepted; otherwise an overruled outcome
     private Outcome conditional(Change.Conditional conditional) {
         if (!conditional.expected().stream().allMatch(this::holds)) {
             return NOT_AS_EXPECTED;
         }
         if (conditional.changes().size() == 1 && conditional.changes().getFirst() instanceof Change.Delete delete) {
-            // A deletion that is not accepted changes nothing: no copy of the draft is needed to undo it.
+            // A deletion that is not accepted changes nothing, so the costly rollback copy is not needed.
             Outcome outcome = decide(delete);
             return outcome instanceof Outcome.Accepted ? outcome : NOT_AS_EXPECTED;
         }
@@ -87,6 +109,8 @@ final class Rules {
         return isDone ? outcomes.getFirst() : NOT_AS_EXPECTED;
     }
 
+    /// Returns whether one expectation of a conditional change is met: either the path is free, or the expected
+    /// entry is still at that path and still has the expected revision.
     private boolean holds(Change.Expected expected) {
         if (expected.entry().isEmpty()) {
             return names.isFree(expected.entryPath());
@@ -98,12 +122,34 @@ final class Rules {
                 && names.find(expected.entryPath()).equals(Optional.of(CatalogName.of(entry)));
     }
 
+    /// Decides whether new content edits an existing entry or creates a new entry.
+    ///
+    /// The entry is looked up by id, not by path, so an edit follows a file that another node has renamed.
+    ///
+    /// If another node has deleted the entry, the edit is treated as a creation at the path where the proposer
+    /// saw the file. The deleting node did not know the new content, so its deletion must not remove that
+    /// content.
+    ///
+    /// A file can become a symlink and keep its entry, and vice versa. An entry never changes into or from a
+    /// directory, because a directory can have children. Such a change is also treated as a creation.
     private Outcome put(Change.Put put) {
         Entry entry = put.entry().map(tree::entry).orElse(null);
         boolean isEdit = entry != null && isSameKind(entry.content(), put.content());
         return entry != null && isEdit ? edit(entry, put) : create(put);
     }
 
+    /// Decides an edit of an existing entry. There are three cases.
+    ///
+    /// If the entry already has the proposed content, for example because two nodes saved the same bytes, there
+    /// is nothing to preserve. This is not a conflict, even if the base revision is out of date.
+    ///
+    /// If the contents differ and the base revision is out of date, another edit was committed first, and the
+    /// proposer has not seen it. Overwriting that edit would lose it, so the entry is left unchanged and the
+    /// later edit loses.
+    ///
+    /// Otherwise the proposer has edited the current revision, and the edit is accepted. The replaced revision is
+    /// recorded in the history. Moves and attribute changes do not advance the revision of an entry, so they
+    /// never make an edit conflict.
     private Outcome edit(Entry entry, Change.Put put) {
         if (entry.content().equals(put.content())) {
             return merge(entry, put.attributes());
@@ -123,6 +169,18 @@ final class Rules {
         return new Outcome.Accepted(entry.id(), now);
     }
 
+    /// Creates an entry, and any missing parent directories. Another node may have taken the name first.
+    ///
+    /// If the existing entry has the same content, both nodes have created the same thing, and they share one
+    /// entry. All directories have the same content, so two directories with the same name merge, and the files
+    /// that either node has created in its directory end up together.
+    ///
+    /// If a new directory meets a file or symlink, the directory takes the name, and the existing entry gets a
+    /// conflict name. Later changes can find a new directory only by its name until their proposer has learned
+    /// its id. A directory under a conflict name would therefore be separated from its files.
+    ///
+    /// In all other cases the existing entry keeps the name because it is first in the log, and the new file or
+    /// symlink loses.
     private Outcome create(Change.Put put) {
         CatalogName catalogName = names.reach(put.entryPath());
         Entry resident = tree.child(catalogName);
@@ -141,7 +199,16 @@ final class Rules {
         return lose(put, resident);
     }
 
-    /// A generated file that loses is accepted as no revision of the winner, which then replaces it in its folder.
+    /// Preserves the content of a file or symlink that has lost a conflict. The winning entry is not changed.
+    ///
+    /// The losing content normally becomes a conflict copy next to the winner's current name, so that a person
+    /// can compare the two versions.
+    ///
+    /// A generated file was not written by a person, so a conflict copy would only be clutter. Its content is
+    /// recorded in the history of the path instead. The outcome names the winning entry with [Revision#NONE]. The
+    /// proposer then treats its own file as an outdated version of that entry, and replaces it with the winner. A
+    /// file cannot be a version of a directory, so a generated file that loses to a directory does get a conflict
+    /// copy.
     private Outcome lose(Change.Put put, Entry winner) {
         if (!put.marks().contains(Change.Mark.GENERATED) || winner.content().isDirectory()) {
             return names.copy(CatalogName.of(winner), put.content(), put.attributes());
@@ -155,6 +222,11 @@ final class Rules {
         return new Outcome.Accepted(winner.id(), Revision.NONE);
     }
 
+    /// Records a local change that the proposing node has reverted, so that users can find it in the history.
+    ///
+    /// No entry changes, so this cannot conflict with anything. If the parent directory exists, the version is
+    /// recorded under the directory's current path. Otherwise it is recorded under the path that the proposer
+    /// saw, and no directory is created.
     private Outcome undone(Change.Undone undone) {
         Optional<CatalogName> catalogName = names.find(undone.entryPath());
         names.drop(
@@ -167,6 +239,11 @@ final class Rules {
         return new Outcome.Accepted(EntryId.ROOT, now);
     }
 
+    /// Marks a revision as complete. The revision was read while an application had the file open for writing,
+    /// and the application has since closed the file without writing more.
+    ///
+    /// The mark applies to that revision only. If the entry was edited or deleted in the meantime, the change is
+    /// overruled, because a newer revision may itself be incomplete.
     private Outcome finish(EntryId id, Revision revision) {
         Entry entry = tree.entry(id);
         if (entry == null || !entry.revision().equals(revision)) {
@@ -176,8 +253,13 @@ final class Rules {
         return new Outcome.Accepted(id, revision);
     }
 
-    /// Overruled if the ignore rules have changed, because the entry may have to stay: folders keep their files on a
-    /// release, so no node would add the entry again.
+    /// Removes an ignored entry from the catalog, while every node keeps the file in its folder.
+    ///
+    /// The proposer decided that the entry is ignored by reading one version of the ignore file. If the ignore
+    /// file has changed since, the entry may have to remain replicated, so the release is overruled. A wrong
+    /// release would not correct itself: the folders keep their files, so no node would propose the entry again.
+    ///
+    /// With an unchanged ignore file, a release follows the same rules as a deletion.
     private Outcome release(Change.Release release) {
         Entry rules = tree.child(new CatalogName(EntryId.ROOT, Change.Release.RULES_FILE));
         return rules == null || !rules.content().equals(release.rules())
@@ -185,6 +267,22 @@ final class Rules {
                 : takeAway(release.entry(), release.base(), release.entryPath(), HistoryRecord.What.RELEASED);
     }
 
+    /// Deletes or releases an entry, but only if the proposer has seen its current name and content.
+    ///
+    /// If the entry does not exist, another node has removed it first. The tree is already in the requested
+    /// state, so the change is accepted and has no effect.
+    ///
+    /// If another node has moved the entry, that node wanted to keep it under the new name, so the removal is
+    /// overruled. The rename of a parent directory does not count as a move, because parent directories are
+    /// looked up by id.
+    ///
+    /// If a directory still has children, another node has added entries to it, or the removal of a child was
+    /// overruled. Removing the directory would remove these entries too, so the directory is kept.
+    ///
+    /// If another node has edited a file or symlink, the proposer has never seen the current content, so the edit
+    /// wins. A change of attributes alone does not prevent the removal.
+    ///
+    /// @param what `DELETED` or `RELEASED`, for the history
     private Outcome takeAway(EntryId id, Revision base, EntryPath entryPath, HistoryRecord.What what) {
         Entry entry = tree.entry(id);
         if (entry == null) {
@@ -204,12 +302,19 @@ final class Rules {
         return new Outcome.Accepted(entry.id(), Revision.NONE);
     }
 
+    /// Changes the mode, mtime, owner or group of an entry.
+    ///
+    /// The change lists only the attributes that differ, and applies to whatever content the entry has.
+    /// Concurrent changes of different attributes therefore all take effect. For the same attribute, the later
+    /// change in the log wins. If the entry was deleted, the change is overruled, because it has no content that
+    /// has to be preserved.
     private Outcome setAttributes(Change.SetAttributes set) {
         Entry entry = tree.entry(set.entry());
         return entry == null ? DELETED : merge(entry, set.on(entry.attributes()));
     }
 
-    /// The entry has this content already. The newest attributes apply.
+    /// Accepts a change that leaves the content as it is, and applies its attributes. The revision is not
+    /// advanced, so edits that other nodes have based on this revision can still be accepted.
     private Outcome merge(Entry entry, Attributes attributes) {
         Attributes fitting = NameRules.fitting(entry.content(), attributes);
         if (!fitting.equals(entry.attributes())) {
@@ -226,6 +331,21 @@ final class Rules {
         return new Outcome.Accepted(entry.id(), entry.revision());
     }
 
+    /// Moves one or more entries atomically.
+    ///
+    /// A move identifies each entry by id, and checks neither its revision nor its current path. A move and a
+    /// concurrent edit therefore both take effect, and of two moves of the same entry, the later one in the log
+    /// wins.
+    ///
+    /// Entries that another node has deleted first are skipped. A move carries no content, so it cannot recreate
+    /// them.
+    ///
+    /// All entries give up their old names before any entry takes its new name. This allows entries to swap names
+    /// without a conflict.
+    ///
+    /// Two moves that are each valid can together form a cycle, for example if one node moves `a` into `b` while
+    /// another node moves `b` into `a`. Both directories and all their files would become unreachable from the
+    /// root. The move that would close the cycle is therefore rolled back as a whole and overruled.
     private Outcome move(List<Change.Relocation> relocations) {
         List<Change.Relocation> alive = relocations.stream()
                 .filter(relocation -> tree.entry(relocation.entry()) != null)
@@ -245,6 +365,13 @@ final class Rules {
         return new Outcome.Accepted(first.id(), first.revision());
     }
 
+    /// Gives a moved entry its new name, and creates any missing parent directories.
+    ///
+    /// A move never overwrites an entry. If the name is in use, the moved entry gets a conflict name next to it,
+    /// so both entries survive with their ids and histories. This also applies to two directories, and to two
+    /// files with the same content.
+    ///
+    /// As in [#create], a directory takes the name from a file or symlink, which gets the conflict name instead.
     private void attach(Entry entry, EntryPath to) {
         CatalogName catalogName = names.reach(to);
         Entry resident = tree.child(catalogName);
@@ -258,17 +385,20 @@ final class Rules {
         }
     }
 
+    /// Puts a moved entry under a free name. If that is the name that the entry had before, the entry is
+    /// unchanged.
     private void settle(Entry entry, CatalogName catalogName) {
         if (catalogName.equals(CatalogName.of(entry))) {
             tree.put(entry);
             return;
         }
         Name name = catalogName.name();
-        // With another name, the entry is no longer marked as a conflict copy.
+        // Renaming a conflict copy makes it an ordinary entry. Moving it under the same name keeps the flag.
         names.put(entry, catalogName, entry.isConflictCopy() && name.equals(entry.name()));
     }
 
-    /// Follows the directories upwards. They end at the root, or form a cycle that the move created.
+    /// Follows the parent directories of a moved entry, and returns true if they form a cycle instead of ending
+    /// at the root.
     private boolean isInCycle(EntryId moved) {
         Set<EntryId> seen = new HashSet<>();
         for (Entry above = tree.entry(moved); above != null; above = tree.entry(above.parent())) {
@@ -282,7 +412,7 @@ final class Rules {
     private Entry alive(EntryId id) {
         Entry entry = tree.entry(id);
         if (entry == null) {
-            throw new IllegalStateException("no entry " + id);
+            throw new IllegalStateException("the entry to be moved does not exist: " + id);
         }
         return entry;
     }

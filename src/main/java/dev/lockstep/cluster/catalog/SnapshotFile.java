@@ -21,10 +21,10 @@ import java.security.DigestOutputStream;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// A snapshot of the catalog in one file: a header, all records in the order of their keys, an end mark, and a
-/// digest of all this.
+/// A snapshot of the catalog in one file. The file contains a header, all records sorted by key, an end marker,
+/// and a digest of everything before it.
 ///
-/// @param summary computed from the records
+/// @param summary the totals, as computed from the records in the file
 record SnapshotFile(Path file, Summary summary) {
     private static final byte[] HEAD = "lockstep catalog 1\n".getBytes(StandardCharsets.US_ASCII);
     private static final int BUFFER_BYTES = 1 << 16;
@@ -32,12 +32,12 @@ record SnapshotFile(Path file, Summary summary) {
     private static final int VALUE_BYTES_MAX = 1 << 20;
     private static final int END = 0;
 
-    /// The usual size of an entry's records, and of one record of the history or the journal.
+    /// The typical sizes in bytes of the records of one entry, and of one history or journal record.
     private static final int ENTRY_BYTES = 250;
 
     private static final int RECORD_BYTES = 100;
 
-    /// For short names.
+    /// Estimates the size of a snapshot, assuming that file names are short.
     static long estimatedBytes(Summary summary) {
         return ENTRY_BYTES * summary.entries()
                 + RECORD_BYTES * (summary.history() + summary.journal().lines());
@@ -73,7 +73,7 @@ record SnapshotFile(Path file, Summary summary) {
 
     /// Reads and verifies the whole file.
     ///
-    /// @throws IOException if the file is damaged, or the records do not match their summary
+    /// @throws IOException if the file is damaged, or if its records do not match its summary
     static SnapshotFile verified(Path file) throws IOException {
         Check check = new Check();
         try (var digesting = new DigestInputStream(
@@ -83,7 +83,7 @@ record SnapshotFile(Path file, Summary summary) {
             digesting.on(false);
             Digest computed = Digest.finish(digesting.getMessageDigest());
             if (!Arrays.equals(in.readAllBytes(), computed.bytes().unsafeArray())) {
-                throw new IOException("the checksum is another one");
+                throw new IOException("the checksum does not match");
             }
             return new SnapshotFile(file, check.summary());
         } catch (IOException | IllegalArgumentException | IllegalStateException damaged) {
@@ -99,7 +99,7 @@ record SnapshotFile(Path file, Summary summary) {
 
     private static void readRecords(DataInputStream in, OrderedStore.Sink sink) throws IOException {
         if (!Arrays.equals(in.readNBytes(HEAD.length), HEAD)) {
-            throw new IOException("not a snapshot of this format");
+            throw new IOException("the file does not start with the expected snapshot header");
         }
         for (int size = in.readInt(); size != END; size = in.readInt()) {
             Bytes key = readBytes(in, size, KEY_BYTES_MAX);
@@ -109,11 +109,11 @@ record SnapshotFile(Path file, Summary summary) {
 
     private static Bytes readBytes(DataInputStream in, int size, int sizeMax) throws IOException {
         if (size < 0 || size > sizeMax) {
-            throw new IOException("a record of " + size + " bytes");
+            throw new IOException("a record has an invalid size of " + size + " bytes");
         }
         byte[] bytes = in.readNBytes(size);
         if (bytes.length < size) {
-            throw new EOFException("the file ends early");
+            throw new EOFException("the file is truncated");
         }
         return Bytes.wrap(bytes);
     }
@@ -147,7 +147,7 @@ record SnapshotFile(Path file, Summary summary) {
             Journal.Extent extent = new Journal.Extent(claimed.journal().since(), journal);
             Summary counted = tally.summary(claimed.appliedIndex(), claimed.nextId(), history, extent);
             if (!counted.equals(claimed.withFileBytes(counted.fileBytes()).with(extent))) {
-                throw new IllegalArgumentException("the entries are not those of the summary");
+                throw new IllegalArgumentException("the entries do not match the summary");
             }
             return counted;
         }

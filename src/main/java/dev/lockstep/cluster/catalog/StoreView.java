@@ -40,7 +40,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A view of stored records.
+/// Implements [Catalog.View] by reading the records of a store.
 record StoreView(OrderedStore.Records records, Summary summary) implements Catalog.View {
     @Override
     public long appliedIndex() {
@@ -76,7 +76,7 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     @Override
     public List<Entry> children(EntryId parent, @Nullable Name after, int limit) {
         List<Entry> children = new ArrayList<>();
-        // With a zero byte behind it, a name is just after itself in the order.
+        // Appending a zero byte gives the smallest key that sorts after this name.
         Bytes from = after == null
                 ? Bytes.EMPTY
                 : Bytes.wrap(
@@ -361,7 +361,7 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     private Entry existing(EntryId id) {
         Entry entry = entry(id);
         if (entry == null) {
-            throw new IllegalStateException("the catalog names an entry that it does not hold: " + id);
+            throw new IllegalStateException("the catalog is damaged: it refers to the missing entry " + id);
         }
         return entry;
     }

@@ -12,14 +12,14 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 
 /// The totals of the catalog.
 ///
-/// @param appliedIndex the last applied log index; 0 before the first
-/// @param nextId the id of the next new entry
+/// @param appliedIndex the last applied log index, or 0 if nothing was applied
+/// @param nextId the id that the next new entry will get
 /// @param entries the number of entries
 /// @param conflictCopies the number of conflict copies
 /// @param digest the [TreeDigest] of all entries
-/// @param history the number of superseded records
+/// @param history the number of superseded history records
 /// @param fileBytes the total size of all files
-/// @param journal the range of the journal
+/// @param journal the range that the journal covers
 record Summary(
         long appliedIndex,
         EntryId nextId,
@@ -43,7 +43,7 @@ record Summary(
         return new Summary(appliedIndex, nextId, entries, conflictCopies, digest, records, fileBytes, journal);
     }
 
-    /// Whether the entry was created after this state.
+    /// Returns whether the entry was created after the state that this summary describes.
     boolean isNew(EntryId id) {
         return id.compareTo(nextId) >= 0;
     }
@@ -62,7 +62,8 @@ record Summary(
         return isWhole ? summary : summary.withFileBytes(Tally.fileBytes(records));
     }
 
-    /// Replaces the sum of an older build, which may omit files.
+    /// Returns a copy with a recomputed total file size. The total that an older version has stored may omit
+    /// files.
     Summary withFileBytes(long counted) {
         return new Summary(appliedIndex, nextId, entries, conflictCopies, digest, history, counted, journal);
     }

@@ -35,7 +35,7 @@ final class Tally {
         fileBytes -= bytes(entry);
     }
 
-    /// The total size of all files in a store.
+    /// Computes the total size of all files by reading every entry in a store.
     static long fileBytes(OrderedStore.Records records) {
         long[] sum = {0};
         records.scan(Keys.first(Keys.ENTRY), Keys.after(Keys.ENTRY), (_, value) -> {
@@ -49,7 +49,7 @@ final class Tally {
         return entry.content() instanceof Content.File file ? file.sizeBytes() : 0;
     }
 
-    /// @param history the number of superseded records
+    /// @param history the number of superseded history records
     Summary summary(long appliedIndex, EntryId nextId, long history, Journal.Extent journal) {
         return new Summary(
                 appliedIndex, nextId, entries, conflictCopies, digest.toDigest(), history, fileBytes, journal);

@@ -7,9 +7,8 @@ import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.records.RecordCodec;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 
-/// The extent of the older parts of history and journal, which lack the versions that [FrequentSaves] selects. Not
-/// thread-safe.
-
+/// Tracks the extent of the older parts of the history and the journal (see [HistoryBounds]). These parts omit
+/// the intermediate versions that [FrequentSaves] recognizes. Not thread-safe.
 final class ThinnedHistory {
     private final Wire.ThinnedHistory.Builder stored;
     private boolean isChanged;
@@ -22,7 +21,8 @@ final class ThinnedHistory {
                         "extent of the history", Wire.ThinnedHistory.parser(), bytes, Wire.ThinnedHistory::toBuilder);
     }
 
-    /// The keys of [Keys#SUPERSEDED] before this one belong to the older part.
+    /// Returns the end of the older part of the history. All [Keys#SUPERSEDED] keys before this key belong to
+    /// that part.
     Bytes recordsEnd() {
         return stored.getLastRecord().isEmpty()
                 ? Keys.first(Keys.SUPERSEDED)
@@ -33,19 +33,19 @@ final class ThinnedHistory {
         return stored.getRecords();
     }
 
-    /// Moves the oldest record of the newer part into the older one.
+    /// Moves the oldest record of the newer part of the history to the older part.
     void addRecord(Bytes key) {
         change().setLastRecord(Messages.share(key)).setRecords(records() + 1);
     }
 
-    /// A record of either part was removed.
+    /// Updates the size of the older part after a history record was removed from either part.
     void removedRecord(Bytes key) {
         if (records() > 0 && key.compareTo(recordsEnd()) < 0) {
             change().setRecords(records() - 1);
         }
     }
 
-    /// The number of lines up to [Journal.Extent#since].
+    /// Returns the number of journal records in the older part, which ends at [Journal.Extent#since].
     long lines() {
         return stored.getLines();
     }

@@ -18,28 +18,28 @@ interface Tree {
 
     boolean hasChildren(EntryId directory);
 
-    /// An id that was never used.
+    /// Returns an entry id that has never been used.
     EntryId newId();
 
-    /// Creates or changes an entry and puts it into its catalog name, which must be free or its own. Frees its previous
-    /// catalog name.
+    /// Creates or updates an entry, and frees its previous name. The new name must be free or belong to this
+    /// entry.
     void put(Entry entry);
 
-    /// Frees the entry's catalog name, until [#put] gives it one again.
+    /// Frees the name of an entry. The entry has no name until [#put] is called for it.
     void detach(Entry entry);
 
-    /// @param what DELETED or RELEASED
+    /// @param what `DELETED` or `RELEASED`, for the history
     void remove(Entry entry, HistoryRecord.What what);
 
-    /// Adds a version that no entry holds to the history of a path.
+    /// Adds a version to the history of a path, without adding an entry to the tree.
     ///
-    /// @param version with an id of its own
-    /// @param what DROPPED or UNDONE
+    /// @param version the version, as an entry with a new id
+    /// @param what `DROPPED` or `UNDONE`
     void drop(Entry version, RelativePath path, HistoryRecord.What what);
 
-    /// Records that the entry's current content is whole.
+    /// Records that the current content of the entry is complete, not unfinished.
     void finish(EntryId id);
 
-    /// Runs `attempt`. If it returns false, undoes all its changes.
+    /// Runs `attempt` and returns its result. If the result is false, all changes that it made are rolled back.
     boolean attempt(BooleanSupplier attempt);
 }

@@ -8,12 +8,15 @@ import dev.lockstep.base.model.Entry;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 
-/// The digest of a set of entries, updated for each added or removed entry: the sum modulo 2^256 of the SHA-256
-/// of each (an additive multiset hash as in Bellare and Micciancio, "A New Paradigm for Collision-free Hashing",
-/// 1997, AdHash). It detects nodes that differ by mistake, not entries that an attacker chose. Not thread-safe.
+/// The digest of a set of entries, which can be updated incrementally when an entry is added or removed. Not
+/// thread-safe.
 ///
-/// The hash of an entry includes id, parent, name, content, attributes and revision; owner and group only if one
-/// of them is known.
+/// The digest is the sum, modulo 2^256, of the SHA-256 hashes of the entries. This is an additive multiset hash
+/// (AdHash; Bellare and Micciancio, "A New Paradigm for Collision-free Hashing", 1997). It detects accidental
+/// differences between nodes, but not collisions that an attacker has crafted.
+///
+/// The hash of an entry covers its id, parent, name, content, attributes and revision. Owner and group are
+/// included only if at least one of them is known.
 public final class TreeDigest {
     private static final int SUM_BYTES = 32;
     private static final int FIXED_BYTES = 8 + 8 + 4 + 1 + 4 + 8 + 8 + 4;
@@ -21,10 +24,10 @@ public final class TreeDigest {
 
     private final byte[] sum = new byte[SUM_BYTES];
 
-    /// The digest of no entries.
+    /// Starts with the digest of an empty set.
     public TreeDigest() {}
 
-    /// Continues from the digest of a set of entries.
+    /// Starts with the digest of an existing set of entries.
     public TreeDigest(Digest digest) {
         System.arraycopy(digest.bytes().unsafeArray(), 1, sum, 0, SUM_BYTES);
     }
@@ -39,7 +42,7 @@ public final class TreeDigest {
         }
     }
 
-    /// Undoes [#add] of an equal entry.
+    /// Removes an entry. It must be equal to an entry that was passed to [#add].
     public void remove(Entry entry) {
         byte[] term = hash(entry);
         int borrow = 0;
@@ -81,7 +84,7 @@ public final class TreeDigest {
         return out.put(owners.unsafeArray()).flip();
     }
 
-    /// Owner and group names contain no line feed.
+    /// Encodes owner and group. A line feed is a safe separator, because their names cannot contain one.
     private static Bytes owners(Attributes attributes) {
         boolean isKnown = !attributes.owner().isEmpty() || !attributes.group().isEmpty();
         return isKnown ? Bytes.utf8(attributes.owner() + "\n" + attributes.group()) : Bytes.EMPTY;
@@ -100,7 +103,7 @@ public final class TreeDigest {
         return toDigest().toString();
     }
 
-    /// The digest of an empty tree.
+    /// Returns the digest of an empty tree.
     static Digest empty() {
         return new TreeDigest().toDigest();
     }

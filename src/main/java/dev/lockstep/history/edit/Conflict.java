@@ -2,11 +2,11 @@ package dev.lockstep.history.edit;
 
 import org.jspecify.annotations.Nullable;
 
-/// A conflict copy and the file that it conflicts with, as the API returns them. Times are milliseconds since
-/// 1970, 0 if unknown. If the file does not exist, its fields are null except for the path.
+/// A conflict copy and its original file, as the API returns them. Times are in milliseconds since 1970, or 0 if
+/// unknown. If the original file does not exist, all its fields except the path are null.
 ///
-/// @param copy its path as text
-/// @param copyNode the proposer of the content
+/// @param copy the path of the conflict copy, as text
+/// @param copyNode the node that proposed the content of the copy
 public record Conflict(
         String copy,
         String copyRevision,

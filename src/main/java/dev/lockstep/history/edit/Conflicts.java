@@ -20,7 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Lists conflict copies, and resolves each conflict with one proposal. Any thread.
+/// Lists conflict copies, and resolves each conflict with a single proposal. Thread-safe.
 public final class Conflicts {
     private final Catalog catalog;
     private final Edits edits;
@@ -30,23 +30,25 @@ public final class Conflicts {
         this.edits = edits;
     }
 
-    /// The contents to keep. The others remain in history.
+    /// Selects which version to keep. The other version remains in the history.
     public enum Keep {
-        /// Deletes the copy.
+        /// Keeps the original file and deletes the conflict copy.
         FILE,
-        /// Replaces the file by the copy.
+        /// Replaces the original file with the conflict copy.
         COPY,
-        /// Renames the copy.
+        /// Keeps both files, and renames the conflict copy to an ordinary name.
         BOTH
     }
 
-    /// @param copyRevision the copy's revision that the user saw
-    /// @param fileRevision the file's revision that the user saw; empty if there was no file
+    /// A request to resolve a conflict.
+    ///
+    /// @param copyRevision the revision of the conflict copy that the user saw
+    /// @param fileRevision the revision of the original file that the user saw; empty if that file did not exist
     public record Settlement(RelativePath copy, Revision copyRevision, Optional<Revision> fileRevision, Keep keep) {}
 
     // --- listing ---
 
-    /// The oldest conflict copies.
+    /// Returns the oldest conflict copies, up to `limit`.
     public List<Conflict> list(int limit) {
         return catalog.walk(view -> {
             List<Conflict> conflicts = new ArrayList<>();
@@ -54,7 +56,8 @@ public final class Conflicts {
             for (Entry copy : view.conflictCopies(limit)) {
                 RelativePath path = weight < Limits.LIST_WEIGHT_MAX ? view.path(copy.id()) : null;
                 if (path != null) {
-                    // Only its text stays.
+                    // Only the text of the path is kept in memory, so this estimate is lower than
+                    // `path.weight()`.
                     weight += 4L * path.toBytes().size();
                     conflicts.add(conflict(view, path, copy));
                 }
@@ -81,7 +84,7 @@ public final class Conflicts {
                 file.map(entry -> FolderHistory.sizeBytes(entry.content())).orElse(null));
     }
 
-    /// The path of the file that the copy conflicts with.
+    /// Returns the path of the original file of a conflict copy.
     private static RelativePath wanted(RelativePath copy) {
         return copy.parent().child(name(ConflictMark.wanted(copy.name())));
     }
@@ -90,63 +93,65 @@ public final class Conflicts {
         return new Name(Bytes.wrap(latin.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
-    /// The entry that the copy conflicts with; empty if its path is free.
+    /// Returns the original entry of a conflict copy, or empty if no other entry has the original name.
     static Optional<Entry> original(Catalog.View view, Entry copy) {
         return Optional.ofNullable(view.child(copy.parent(), name(ConflictMark.wanted(copy.name()))))
                 .filter(entry -> !entry.id().equals(copy.id()));
     }
 
-    // --- settling ---
+    // --- resolving ---
 
-    /// @return [WriteResult.Stale] if the copy or the file has changed since the user saw it
+    /// Resolves a conflict.
+    ///
+    /// @return [WriteResult.Stale] if the copy or the original file has changed since the user saw it
     public WriteResult settle(Settlement settlement, Duration timeout) throws IOException, InterruptedException {
         return edits.make(new Settling(settlement), timeout);
     }
 
     private static final class Settling implements Edits.Edit {
-        private final Settlement wish;
-        /// The path of the kept content.
+        private final Settlement request;
+        /// The path that the kept version has after the conflict is resolved.
         private RelativePath result = RelativePath.ROOT;
 
-        private Settling(Settlement wish) {
-            this.wish = wish;
+        private Settling(Settlement request) {
+            this.request = request;
         }
 
         @Override
         public Edits.Intent plan(Catalog.View view) {
-            Optional<Entry> found = view.find(wish.copy());
-            if (!found.map(Entry::revision).equals(Optional.of(wish.copyRevision()))) {
-                return new Edits.Intent.Settled(new WriteResult.Stale(wish.copy(), found.map(Entry::revision)));
+            Optional<Entry> found = view.find(request.copy());
+            if (!found.map(Entry::revision).equals(Optional.of(request.copyRevision()))) {
+                return new Edits.Intent.Settled(new WriteResult.Stale(request.copy(), found.map(Entry::revision)));
             }
             Entry copy = found.get();
-            RelativePath wanted = wanted(wish.copy());
+            RelativePath wanted = wanted(request.copy());
             Optional<Entry> file = original(view, copy);
-            if (!file.map(Entry::revision).equals(wish.fileRevision())) {
+            if (!file.map(Entry::revision).equals(request.fileRevision())) {
                 return new Edits.Intent.Settled(new WriteResult.Stale(wanted, file.map(Entry::revision)));
             }
             if (!copy.isConflictCopy()) {
-                return Edits.refused(wish.copy() + " is no conflict copy");
+                return Edits.refused(request.copy() + " is not a conflict copy");
             }
-            if (file.filter(entry -> entry.content().isDirectory()).isPresent() && wish.keep() == Keep.COPY) {
+            if (file.filter(entry -> entry.content().isDirectory()).isPresent() && request.keep() == Keep.COPY) {
                 return Edits.refused(wanted + " is a directory");
             }
-            return file.isEmpty() && wish.keep() == Keep.FILE
-                    ? Edits.refused("nothing is at " + wanted + " that could be kept")
+            return file.isEmpty() && request.keep() == Keep.FILE
+                    ? Edits.refused("cannot keep the original file " + wanted + ", because it does not exist")
                     : propose(view, copy, wanted, file);
         }
 
         private Edits.Intent propose(Catalog.View view, Entry copy, RelativePath wanted, Optional<Entry> file) {
-            EntryPath copyPath = Edits.entryPath(view, wish.copy());
+            EntryPath copyPath = Edits.entryPath(view, request.copy());
             EntryPath filePath = Edits.entryPath(view, wanted);
             List<Change.Expected> expected = new ArrayList<>();
             expected.add(new Change.Expected(copyPath, Optional.of(copy.id()), copy.revision()));
-            if (!wanted.equals(wish.copy())) {
+            if (!wanted.equals(request.copy())) {
                 expected.add(new Change.Expected(
                         filePath, file.map(Entry::id), file.map(Entry::revision).orElse(Revision.NONE)));
             }
             List<Change> changes = new ArrayList<>();
             result = wanted;
-            switch (wish.keep()) {
+            switch (request.keep()) {
                 case FILE -> changes.add(new Change.Delete(copy.id(), copy.revision(), copyPath));
                 case COPY -> {
                     file.ifPresent(old -> changes.add(new Change.Delete(old.id(), old.revision(), filePath)));
@@ -158,7 +163,7 @@ public final class Conflicts {
                 }
             }
             List<RelativePath> paths =
-                    List.of(wish.copy(), wanted, result).stream().distinct().toList();
+                    List.of(request.copy(), wanted, result).stream().distinct().toList();
             return new Edits.Intent.Propose(paths, new Change.Conditional(expected, changes));
         }
 
@@ -166,7 +171,8 @@ public final class Conflicts {
             return new Change.Move(List.of(new Change.Relocation(copy.id(), to)));
         }
 
-        /// A free name beside the file, with the node that proposed the copy: `notes (web2).txt`.
+        /// Returns an unused name next to the original file. The name includes the node that proposed the
+        /// conflict copy, as in `notes (web2).txt`.
         private static RelativePath free(Catalog.View view, RelativePath wanted, Entry copy) {
             ConflictMark.Parts parts = ConflictMark.parts(wanted.name());
             String node =
@@ -174,8 +180,9 @@ public final class Conflicts {
             for (int count = 1; ; count++) {
                 String mark = " (" + node + (count == 1 ? "" : " " + count) + ")";
                 byte[] stem = parts.stem().getBytes(StandardCharsets.ISO_8859_1);
-                int room = Name.BYTES_MAX - mark.length() - parts.extension().length();
-                String kept = new String(Arrays.copyOf(stem, Math.min(stem.length, room)), StandardCharsets.ISO_8859_1);
+                int stemBytesMax = Name.BYTES_MAX - mark.length() - parts.extension().length();
+                String kept = new String(Arrays.copyOf(stem, Math.min(stem.length, stemBytesMax)),
+                        StandardCharsets.ISO_8859_1);
                 RelativePath path = wanted.parent().child(name(kept + mark + parts.extension()));
                 if (view.find(path).isEmpty()) {
                     return path;

@@ -24,10 +24,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Prepares old contents for a proposal. Any thread; blocks.
+/// Makes the content of an existing or old version available for a new proposal. Thread-safe; the methods block.
 public record ContentPreparation(ContentSearch search, Edits edits) {
     private static final Duration GROUP_PATIENCE = Duration.ofSeconds(2);
-    /// @param path shown to users with the progress of the transfer
+    /// @param path the path that users see in the progress of the transfer
     public Prepared prepare(Content.File file, RelativePath path, long deadline)
             throws IOException, InterruptedException {
         ContentSearch wider = search.including(undoers(file, path));
@@ -47,10 +47,11 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
         return edits.replicate(file, path, deadline) ? Prepared.nothing() : new Prepared.NotInTime();
     }
 
-    /// Fetches the small contents that this node lacks, many in each call. The node on which a directory was deleted
-    /// lacks all of its files.
+    /// Fetches the small contents that this node does not have, many per request. Batching matters because the
+    /// node on which a directory was deleted has none of the contents of its files.
     ///
-    /// @return those that have arrived, by their digest; the others need [#prepare]
+    /// @return the contents that were received, keyed by digest. The caller has to use [#prepare] for all other
+    ///     files
     public Map<Digest, Bytes> fetchSmall(List<Content.File> files) throws IOException, InterruptedException {
         Map<Digest, Bytes> found = new HashMap<>();
         List<Content.File> group = new ArrayList<>();
@@ -74,14 +75,15 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
         return found;
     }
 
-    /// @return false if the servers are slow to answer
+    /// @return false if the servers did not answer in time
     private boolean fetch(List<Content.File> group, Map<Digest, Bytes> found) throws InterruptedException {
         Optional<Map<Digest, Bytes>> answer = Futures.tryAwait(edits.transfer().fetchTogether(group), GROUP_PATIENCE);
         answer.ifPresent(found::putAll);
         return answer.isPresent();
     }
 
-    /// Asked for each file of a rewind, so it must not read the journal as [NameHistory] does.
+    /// Returns the nodes that have reverted this content at this path. A rewind calls this for every file, so it
+    /// must not read the whole journal as [NameHistory] does.
     private Set<NodeId> undoers(Content.File file, RelativePath path) {
         return FolderHistory.undoers(edits.read(view -> view.history(path, NameHistory.RECORDS_MAX)).stream()
                 .filter(line -> line.state().map(HistoryRecord.State::content).equals(Optional.of(file))));

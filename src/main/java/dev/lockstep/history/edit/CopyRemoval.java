@@ -14,13 +14,14 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Runs [EqualCopies] in a node, on a thread that exists only while copies are compared.
+/// Runs [EqualCopies] in a node, on a thread that exists only while conflict copies are being compared.
 public final class CopyRemoval implements AutoCloseable {
     public static final Duration REVIEW_EVERY = Duration.ofHours(1);
 
     private static final int CLOSING_SECONDS_MAX = 5;
 
-    /// Ignores new tasks once it is shut down: commits are still applied then.
+    /// After shutdown, this executor discards new tasks instead of throwing, because commits are still being
+    /// applied.
     private final ThreadPoolExecutor worker = new ThreadPoolExecutor(
             0,
             1,
@@ -33,7 +34,7 @@ public final class CopyRemoval implements AutoCloseable {
     private volatile @Nullable EqualCopies copies;
 
     public void start(Catalog catalog, Consensus consensus, FolderReplica replica) {
-        // No local file needs to be checked: if somebody edits one meanwhile, that edit is kept.
+        // No local path has to be checked before the deletion, because a concurrent edit wins over a deletion.
         EqualCopies started = new EqualCopies(
                 catalog,
                 () -> consensus.status().role() == RaftRole.LEADER,
@@ -44,7 +45,7 @@ public final class CopyRemoval implements AutoCloseable {
         started.passed();
     }
 
-    /// Call after the catalog has applied an entry of the log.
+    /// Call this after the catalog has applied a log entry.
     public void passed() {
         EqualCopies started = copies;
         if (started != null) {

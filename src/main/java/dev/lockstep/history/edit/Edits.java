@@ -29,11 +29,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/// Makes changes that no scan has found, for one person. Plans each from the current catalog, proposes it with those
-/// revisions as base, and plans again if another change came first. Any thread; blocks.
+/// Makes changes that a user requests through the API, as opposed to changes that a scan finds in the folder.
+///
+/// Each change is planned from the current catalog and proposed with the current revisions as its base. If
+/// another change is committed first, the change is planned again. Thread-safe; the methods block.
 public final class Edits {
     private static final Duration RETRY = Duration.ofMillis(20);
-    /// Of a new path. Its missing directories are one commit, whose paths grow with the square of their number.
+    /// The maximum depth of a new path whose parent directories are missing. These directories are created in one
+    /// commit, and the total length of their paths grows with the square of their number.
     private static final int NEW_NAMES_MAX = 256;
 
     private final Catalog catalog;
@@ -63,18 +66,18 @@ public final class Edits {
         this.person = "";
     }
 
-    private Edits(Edits others, String person) {
-        this.catalog = others.catalog;
-        this.readPoint = others.readPoint;
-        this.transfer = others.transfer;
-        this.search = others.search;
-        this.store = others.store;
-        this.replica = others.replica;
-        this.local = others.local;
+    private Edits(Edits original, String person) {
+        this.catalog = original.catalog;
+        this.readPoint = original.readPoint;
+        this.transfer = original.transfer;
+        this.search = original.search;
+        this.store = original.store;
+        this.replica = original.replica;
+        this.local = original.local;
         this.person = person;
     }
 
-    /// @param name by which the journal shows the changes
+    /// @param name the user name under which the journal records the changes
     public Edits by(String name) {
         return new Edits(this, name);
     }
@@ -107,20 +110,20 @@ public final class Edits {
         return new ContentPreparation(search, this);
     }
 
-    /// One change, from its plan to its result.
+    /// One requested change, with the steps that plan it, prepare its content and interpret its outcome.
     interface Edit {
-        /// @param view valid for the call only
+        /// @param view the current catalog, which is valid only during this call
         Intent plan(Catalog.View view);
 
-        /// Brings the content that the plan needs to where the cluster can take it from.
+        /// Makes the file content that the planned change needs available to the cluster.
         default Prepared prepare(long deadline) throws IOException, InterruptedException {
             return Prepared.nothing();
         }
 
-        /// @param revision of the first entry that was changed
+        /// @param revision the revision of the first entry that was changed
         WriteResult done(Revision revision);
 
-        /// @return empty to plan again
+        /// @return the final result, or empty if the change has to be planned again
         default Optional<WriteResult> decided(Outcome outcome) {
             return switch (outcome) {
                 case Outcome.Accepted(EntryId _, Revision revision) -> Optional.of(done(revision));
@@ -134,10 +137,10 @@ public final class Edits {
         /// @param paths the paths that the change affects
         record Propose(List<RelativePath> paths, Change change) implements Intent {}
 
-        /// Another change has to come first; then the edit is planned again.
+        /// A preparatory change has to be committed first. The edit is then planned again.
         record First(RelativePath path, Change change) implements Intent {}
 
-        /// There is nothing to propose.
+        /// The result is already known, and there is nothing to propose.
         record Settled(WriteResult result) implements Intent {}
     }
 
@@ -150,7 +153,7 @@ public final class Edits {
         return catalog.walk(reader);
     }
 
-    /// The proposal that [#make] would send now, or the result if it would send none.
+    /// Returns the proposal that [#make] would currently send, or the result if no proposal would be sent.
     Intent planOnly(Edit edit) throws InterruptedException {
         return readPoint.linearizable().isEmpty()
                 ? new Intent.Settled(new WriteResult.NotInTime(false))
@@ -168,7 +171,7 @@ public final class Edits {
         return Polling.every(RETRY).poll(attempt, Optional::isPresent).orElseThrow();
     }
 
-    /// @return empty to plan again
+    /// @return the final result, or empty if the change has to be planned again
     private Optional<WriteResult> propose(Edit edit, Intent.Propose intent, long deadline)
             throws IOException, InterruptedException {
         return switch (edit.prepare(deadline)) {
@@ -195,17 +198,18 @@ public final class Edits {
                             replica.propose(intent.paths(), intent.change(), inline, person), Polling.left(deadline))
                     .flatMap(decided);
             return result.isEmpty() && System.nanoTime() - deadline > 0
-                    ? Optional.of(new WriteResult.Refused(intent.paths().getFirst() + " is being changed all the time"))
+                    ? Optional.of(new WriteResult.Refused(intent.paths().getFirst()
+                            + " kept changing until the request timed out; try again"))
                     : result;
         } catch (TimeoutException late) {
             return Optional.of(new WriteResult.NotInTime(true));
         }
     }
 
-    /// Waits until a majority of the nodes has the content, including this one.
+    /// Waits until a majority of the nodes, including this node, have stored the content.
     ///
-    /// @param path shown to users with the progress of the transfer
-    /// @return false if that failed; the staged copy is then in history
+    /// @param path the path that users see in the progress of the transfer
+    /// @return false if that failed or timed out. The staged copy is then moved to the history
     boolean replicate(Content.File file, RelativePath path, long deadline) throws IOException, InterruptedException {
         try {
             Futures.get(transfer.fetch(file, Optional.of(path)), Polling.left(deadline));
@@ -223,23 +227,23 @@ public final class Edits {
         }
     }
 
-    // --- places ---
+    // --- paths ---
 
-    /// Why no entry can be created at a path that has none.
+    /// Returns the reason why no entry can be created at an unused path, or empty if an entry can be created.
     Optional<String> obstacle(Catalog.View view, RelativePath path, boolean isDirectory) {
         int bytes = path.toBytes().size();
         if (bytes > Limits.PATH_BYTES_MAX) {
-            return Optional.of("a new path has at most " + Limits.PATH_BYTES_MAX + " bytes, not " + bytes
-                    + ": choose a shorter one");
+            return Optional.of("a new path may have at most " + Limits.PATH_BYTES_MAX + " bytes, but this path has "
+                    + bytes + ": choose a shorter path");
         }
         List<Entry> above = view.along(path);
         if (path.depth() > NEW_NAMES_MAX && above.size() < path.depth() - 1) {
-            return Optional.of("missing directories are made only for a path of up to " + NEW_NAMES_MAX + " names, not "
-                    + path.depth() + ": choose a shorter one");
+            return Optional.of("missing directories are created only for paths with at most " + NEW_NAMES_MAX
+                    + " levels, but this path has " + path.depth() + ": choose a shorter path");
         }
         return above.isEmpty() || above.getLast().content().isDirectory()
                 ? local.toCreating(path, isDirectory)
-                : Optional.of(new RelativePath(path.names().subList(0, above.size())) + " is no directory");
+                : Optional.of(new RelativePath(path.names().subList(0, above.size())) + " is not a directory");
     }
 
     static EntryPath entryPath(Catalog.View view, RelativePath path) {

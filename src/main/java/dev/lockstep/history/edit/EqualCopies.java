@@ -25,25 +25,28 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes conflict copies that have the same content as the file they conflict with. They remain in the history.
+/// Deletes conflict copies that have the same content as their original file. The deleted copies remain in the
+/// history. Thread-safe.
 ///
-/// A copy that becomes equal in its first minute is deleted at once: the same release was unpacked on several nodes.
-/// Later a person may be trying it out or merging, so it stays until it has been equal for a day.
+/// A copy that becomes equal within its first minute is deleted immediately. This typically happens when the same
+/// release is unpacked on several nodes. If a copy becomes equal later, a person may be testing or merging it, so
+/// it is kept until it has been equal for a day.
 ///
-/// Only the leader proposes these deletions, each on the condition that both entries are unchanged, so it does no
-/// harm if an earlier leader proposes the same. Each new leader compares all copies once; then only those that a
-/// commit may have made equal. Thread-safe.
+/// Only the leader proposes these deletions. Each deletion is conditional on both entries being unchanged, so a
+/// duplicate from a former leader does no harm. A new leader compares all copies once, and afterwards compares
+/// only the copies that a commit may have made equal.
 public final class EqualCopies {
-    /// Copies, or changes of the journal, that are read at a time. Also limits the undecided proposals.
+    /// The number of conflict copies or journal records that are read at a time. This also limits the number of
+    /// pending proposals.
     private static final int PAGE = 256;
 
     private static final Duration YOUNG = Duration.ofMinutes(1);
     private static final Duration EQUAL_FOR = Duration.ofDays(1);
 
-    /// Of a copy, in which its first one is searched.
+    /// The maximum number of history records that are read for one path.
     private static final int RECORDS_MAX = 100;
 
-    /// Nothing is compared yet.
+    /// The position before anything has been compared.
     private static final Position START = new Position(null, -1);
 
     private final Catalog catalog;
@@ -54,32 +57,32 @@ public final class EqualCopies {
     private final AtomicBoolean isReviewDue = new AtomicBoolean();
 
     private final AtomicReference<Phase> activity = new AtomicReference<>(Phase.IDLE);
-    /// Used by one task of the worker at a time.
+    /// Only the tasks of the worker use this field, and they run one at a time.
     private Position position = START;
 
     private enum Phase {
         IDLE,
         BUSY,
-        /// Busy, and there were commits since the last comparison began.
+        /// A comparison is running, and new commits have been applied since it began.
         BEHIND
     }
 
     /// The progress of the comparison.
     ///
-    /// @param copy     the last compared copy while all copies are being compared; otherwise null
-    /// @param logIndex the changes up to this commit are compared
+    /// @param copy during a pass over all conflict copies, the last copy that was compared; otherwise null
+    /// @param logIndex the log index up to which the changes have been compared
     private record Position(@Nullable EntryId copy, long logIndex) {}
 
-    /// @param isLast whether everything is compared up to the catalog's last commit
+    /// @param isLast whether the comparison has reached the last commit in the catalog
     private record Page(List<Change> deletions, Position end, boolean isLast) {
         private Page(Catalog.View view, List<Change> deletions, Position end) {
             this(deletions, end, end.copy() == null && end.logIndex() == view.appliedIndex());
         }
     }
 
-    /// @param leads     whether this node is the leader
-    /// @param proposals proposes a change; completes with nothing if it cannot be proposed now
-    /// @param worker    runs comparisons
+    /// @param leads reports whether this node is the leader
+    /// @param proposals proposes a change. The result is empty if the change cannot be proposed at the moment
+    /// @param worker runs the comparisons
     public EqualCopies(
             Catalog catalog,
             BooleanSupplier leads,
@@ -93,14 +96,15 @@ public final class EqualCopies {
         this.clock = clock;
     }
 
-    /// Call after the catalog has applied an entry of the log. A new leader begins with one.
+    /// Call this after the catalog has applied a log entry. A new leader always begins its term with a log entry,
+    /// so this also starts the first comparison after an election.
     public void passed() {
         if (catalog.read(Catalog.View::conflictCopyCount) > 0 && activity.getAndSet(Phase.BEHIND) == Phase.IDLE) {
             worker.execute(this::compare);
         }
     }
 
-    /// Compares all copies again: some may have been equal for long enough by now.
+    /// Compares all conflict copies again, to find copies that have meanwhile been equal for long enough.
     public void review() {
         isReviewDue.set(true);
         passed();
@@ -122,7 +126,7 @@ public final class EqualCopies {
     }
 
     private void compared(Page page, List<CompletableFuture<Optional<Outcome>>> decided) {
-        // If too many other changes are undecided, their commits bring the next attempt.
+        // A proposal is rejected if too many other changes are pending. Their commits trigger the next attempt.
         boolean isProposed = decided.stream().allMatch(outcome -> outcome.join().isPresent());
         position = isProposed ? page.end() : position;
         if (isProposed && !page.isLast()) {
@@ -179,7 +183,8 @@ public final class EqualCopies {
         return new Page(view, deletions.stream().distinct().toList(), new Position(null, end));
     }
 
-    /// @return empty if the copy has a content of its own, somebody has moved it, or it has to stay for now
+    /// @return a change that deletes the copy; empty if the copy differs from its original, was moved by a user,
+    ///     or has not been equal for long enough
     private Optional<Change> deletion(Catalog.View view, Entry copy) {
         Optional<Entry> original = Conflicts.original(view, copy)
                 .filter(file -> file.content().equals(copy.content()) || wasJustEqual(view, copy, file));
@@ -196,7 +201,9 @@ public final class EqualCopies {
                 new Change.Conditional(List.of(unchangedCopy, expected(view, original.get())), List.of(deletion)));
     }
 
-    /// The next release may replace the file before the deletion of a young copy is committed.
+    /// Returns whether the copy is less than a minute old, and the original file has had the same content since
+    /// the copy was written. The next deployment may replace the original before the deletion of the copy is
+    /// committed.
     private boolean wasJustEqual(Catalog.View view, Entry copy, Entry original) {
         boolean isYoung = view.latest(copy)
                 .filter(made -> made.what() == HistoryRecord.What.CONFLICT_COPY)

@@ -20,10 +20,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Writes and deletes files on request. The log decides whether the expected revision is still the current one,
-/// so only one of several concurrent writers succeeds. Any thread; blocks.
+/// Writes and deletes files on request. The expected revision is checked when the commit is applied, so only one
+/// of several concurrent writers succeeds. Thread-safe; the methods block.
 public final class FileWriter {
-    /// Additional time for each mebibyte that a majority must receive.
+    /// The time that is added to the timeout for each mebibyte that has to be copied to a majority of the nodes.
     private static final Duration TIME_PER_MEBIBYTE = Duration.ofMillis(500);
 
     private final Edits edits;
@@ -36,21 +36,23 @@ public final class FileWriter {
         this.clock = clock;
     }
 
-    /// Whether the current revision may be replaced; it is empty if there is no file.
+    /// Decides whether the current revision of a file may be replaced. The argument is empty if the file does not
+    /// exist.
     @FunctionalInterface
     public interface Condition extends Predicate<Optional<Revision>> {
-        /// Called after a refusal.
+        /// Called after the condition has rejected the current revision.
         ///
-        /// @return whether the answer may be another one now, so that the write is planned again
+        /// @return true if the condition may now give a different answer, so that the write should be planned
+        ///     again
         default boolean renew() throws IOException, InterruptedException {
             return false;
         }
     }
 
-    /// Writes all bytes of a body as the new content of a file. Creates missing directories.
+    /// Writes a request body as the new content of a file, and creates missing parent directories.
     ///
-    /// @param timeout for the decision; large contents get additional time
-    /// @throws IOException if the stream breaks off
+    /// @param timeout how long to wait for the decision of the cluster. Large files get additional time
+    /// @throws IOException if the upload is interrupted
     public WriteResult put(
             RelativePath path, Uploads.Body body, Condition expected, NewAttributes fresh, Duration timeout)
             throws IOException, InterruptedException {
@@ -84,7 +86,7 @@ public final class FileWriter {
 
     /// Deletes a file or symlink.
     ///
-    /// @param expected whether the current revision may be deleted
+    /// @param expected decides whether the current revision may be deleted
     public WriteResult delete(RelativePath path, Predicate<Optional<Revision>> expected, Duration timeout)
             throws IOException, InterruptedException {
         return edits.make(new Removal(path, expected), timeout);
@@ -120,7 +122,7 @@ public final class FileWriter {
             return new Edits.Intent.Settled(why);
         }
 
-        /// Proposes the change on condition that the path is as planned.
+        /// Proposes the change on the condition that the path still has the entry and revision that the plan saw.
         Edits.Intent propose(EntryPath entryPath, Optional<Entry> live, Change change) {
             Change.Expected asPlanned = new Change.Expected(
                     entryPath, live.map(Entry::id), live.map(Entry::revision).orElse(Revision.NONE));
@@ -191,7 +193,7 @@ public final class FileWriter {
         @Override
         Edits.Intent plan(Catalog.View view, EntryPath entryPath, Optional<Entry> live) {
             return live.isEmpty()
-                    ? not(new WriteResult.Missing("nothing is at " + path))
+                    ? not(new WriteResult.Missing(path + " does not exist"))
                     : propose(
                             entryPath,
                             live,

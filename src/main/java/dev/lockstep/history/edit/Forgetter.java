@@ -18,10 +18,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
-/// Ends the replication of ignored paths. Every node keeps its files, and no longer synchronizes them.
+/// Stops the replication of ignored paths. Every node keeps its files, but does not synchronize them any more.
 public final class Forgetter {
     private static final long RETRY_MILLIS = 50;
-    /// Changes that wait for their decision at a time.
+    /// The maximum number of proposed changes that await their decision at the same time.
     private static final int CHANGES_MAX = 512;
 
     private final Catalog catalog;
@@ -34,23 +34,25 @@ public final class Forgetter {
         this.replica = replica;
     }
 
-    /// @return the number of entries that are no longer replicated
-    /// @throws IOException if the path does not exist, no rule ignores it, or the cluster does not decide in time
+    /// @return the number of entries that were removed from replication
+    /// @throws IOException if the path does not exist, if no rule ignores it, or if the cluster does not decide
+    ///     in time
     public long forget(RelativePath path, Duration timeout) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         if (readPoint.linearizable().isEmpty()) {
             throw new IOException("no quorum; nothing was done");
         }
         Entry top = catalog.read(view -> view.find(path))
-                .orElseThrow(() -> new IOException("nothing that is replicated is at " + path));
+                .orElseThrow(() -> new IOException("there is no replicated file or directory at " + path));
         if (!replica.isIgnored(path, top.content().isDirectory())) {
-            throw new IOException("no rule in .lockstepignore names " + path + ": it would be replicated again");
+            throw new IOException("no rule in .lockstepignore matches " + path
+                    + ", so it would be replicated again: add a rule first");
         }
         long forgotten = 0;
         for (Optional<ReleaseCursor> cursor = open(path); cursor.isPresent(); cursor = open(path)) {
             for (List<Change> changes = next(cursor.get()); !changes.isEmpty(); changes = next(cursor.get())) {
                 if (System.nanoTime() - deadline > 0) {
-                    throw new IOException("not all was decided in time; call it again");
+                    throw new IOException("timed out while some files were still replicated; run the command again");
                 }
                 forgotten += propose(path, changes, deadline);
             }
@@ -59,7 +61,7 @@ public final class Forgetter {
         return forgotten;
     }
 
-    /// @return empty if nothing is left to release
+    /// @return a cursor over the entries at and below the path, or empty if nothing is left to release
     private Optional<ReleaseCursor> open(RelativePath path) {
         return catalog.read(
                 view -> rules(view).flatMap(_ -> view.find(path)).map(top -> new ReleaseCursor(top.id(), path)));
@@ -81,9 +83,9 @@ public final class Forgetter {
                 Optional<Outcome> outcome = Futures.get(proposal, Polling.left(deadline));
                 accepted += outcome.filter(Outcome.Accepted.class::isInstance).isPresent() ? 1 : 0;
             } catch (TimeoutException late) {
-                throw new IOException("not decided in time; it may still take effect", late);
+                throw new IOException("the cluster did not decide in time; the change may still take effect", late);
             } catch (IOException failed) {
-                throw new IOException("could not be proposed", failed);
+                throw new IOException("the change could not be proposed to the cluster", failed);
             }
         }
         return accepted;

@@ -3,12 +3,13 @@ package dev.lockstep.history.edit;
 import dev.lockstep.base.model.RelativePath;
 import java.util.Optional;
 
-/// The reasons for which this node could never place a change that the catalog would accept. Any thread; may block.
+/// Reports why this node could never write a change to its folder, even though the catalog would accept the
+/// change. Implementations are thread-safe and may block.
 public interface LocalObstacles {
-    /// @param path that the catalog does not have
-    /// @return why no entry can be created there; empty if one can
+    /// @param path a path that does not exist in the catalog
+    /// @return the reason why no entry can be created at the path, or empty if there is no obstacle
     Optional<String> toCreating(RelativePath path, boolean isDirectory);
 
-    /// @return why the entry cannot be renamed; empty if it can
+    /// @return the reason why the entry at the path cannot be renamed, or empty if there is no obstacle
     Optional<String> toMoving(RelativePath path);
 }

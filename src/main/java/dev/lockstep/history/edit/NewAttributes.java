@@ -9,15 +9,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// The attributes of the entries that a request creates, except their times.
+/// The mode, owner and group of the files and directories that a request creates.
 public record NewAttributes(Attributes file, Attributes directory) {
-    /// The catalog gives missing directories these attributes by itself.
+    /// The default attributes. The catalog creates missing directories with these attributes automatically.
     public static final NewAttributes USUAL = new NewAttributes(new Attributes(0644, 0), new Attributes(0755, 0));
 
-    /// Of the directories that one request creates with other attributes: each few of them are a commit.
+    /// The maximum number of directories with non-default attributes that one request may create. Every few such
+    /// directories need a separate commit.
     private static final int DIRECTORIES_MAX = 64;
 
-    /// The step that creates the highest missing directories above a path; empty if none is needed.
+    /// Returns a change that creates the topmost missing parent directories of a path, or empty if no separate
+    /// change is needed.
     Optional<Edits.Intent> missingAbove(EntryPath entryPath) {
         List<EntryPath.Ancestor> all = entryPath.ancestors();
         int known = (int) all.stream().filter(EntryPath.Ancestor::isKnown).count();
@@ -25,8 +27,8 @@ public record NewAttributes(Attributes file, Attributes directory) {
             return Optional.empty();
         }
         if (all.size() - known > DIRECTORIES_MAX) {
-            return Optional.of(Edits.refused("one request makes at most " + DIRECTORIES_MAX + " directories, not "
-                    + (all.size() - known) + ": upload a file higher up first"));
+            return Optional.of(Edits.refused("one request can create at most " + DIRECTORIES_MAX + " directories, but "
+                    + (all.size() - known) + " are missing: first upload a file to a parent directory"));
         }
         List<EntryPath> missing = IntStream.range(known, all.size())
                 .limit(Change.Conditional.CHANGES_MAX)

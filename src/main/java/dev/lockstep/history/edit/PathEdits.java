@@ -22,9 +22,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 
-/// Renames and copies files and directories, and creates and deletes directories, on request. Any thread; blocks.
+/// Renames and copies files and directories, and creates and deletes directories, on request. Thread-safe; the
+/// methods block.
 public final class PathEdits {
-    /// Entries whose deletions are proposed at the same time.
+    /// The maximum number of entries whose deletions are proposed concurrently.
     private static final int DELETED_TOGETHER = 1_024;
 
     private static final Duration DECISION = Duration.ofSeconds(30);
@@ -37,19 +38,19 @@ public final class PathEdits {
         this.local = local;
     }
 
-    /// Gives a file, or a directory with everything in it, another path. Creates missing directories.
+    /// Moves a file, or a directory with all its contents, and creates missing parent directories.
     ///
-    /// @param expected whether the current revision may be moved
+    /// @param expected decides whether the current revision may be moved
     public WriteResult move(
             RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected, Duration timeout)
             throws IOException, InterruptedException {
         return edits.make(new Renaming(from, to, expected), timeout);
     }
 
-    /// Copies a file or link with its attributes, or makes an empty directory like another one. No content is sent
-    /// between nodes that have the original. Creates missing directories.
+    /// Copies a file or symlink with its attributes, and creates missing parent directories. The copy of a
+    /// directory is empty. No content is transferred to nodes that already have the original.
     ///
-    /// @param expected whether the current revision may be copied
+    /// @param expected decides whether the current revision may be copied
     public WriteResult copy(
             RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected, Duration timeout)
             throws IOException, InterruptedException {
@@ -64,19 +65,20 @@ public final class PathEdits {
         return edits.make(new Creation(path, attributes), timeout);
     }
 
-    /// Deletes a directory with everything in it, the lowest entries first.
+    /// Deletes a directory with all its contents, starting with the deepest entries.
     ///
-    /// @param expected whether the directory may be deleted in its current revision; asked before each proposal
-    /// @param until a log index. Files that were changed later are not deleted
-    /// @param longest after this time the rest stays until the next call
-    /// @return empty if entries are left
+    /// @param expected decides whether the current revision of the directory may be deleted. It is asked before
+    ///     each proposal
+    /// @param until a log index. Files that were changed after this index are not deleted
+    /// @param longest the time limit for this call. The remaining entries are left for the next call
+    /// @return the result, or empty if the time limit was reached before all entries were deleted
     public Optional<WriteResult> deleteDirectory(
             RelativePath directory, Predicate<Optional<Revision>> expected, long until, Duration longest)
             throws IOException, InterruptedException {
         long started = System.nanoTime();
         Optional<Entry> found = edits.read(view -> view.find(directory));
         if (found.filter(entry -> !entry.content().isDirectory()).isPresent()) {
-            return Optional.of(new WriteResult.Refused(directory + " is no directory"));
+            return Optional.of(new WriteResult.Refused(directory + " is not a directory"));
         }
         boolean isFound = found.isPresent();
         while (System.nanoTime() - started < longest.toNanos()) {
@@ -85,7 +87,7 @@ public final class PathEdits {
                 return Optional.of(
                         isFound
                                 ? new WriteResult.Done(directory, Optional.empty(), false)
-                                : new WriteResult.Missing("nothing is at " + directory));
+                                : new WriteResult.Missing(directory + " does not exist"));
             }
             WriteResult result = delete(lowest, new Fence(directory, expected, until));
             if (!(result instanceof WriteResult.Done)) {
@@ -95,7 +97,7 @@ public final class PathEdits {
         return Optional.empty();
     }
 
-    /// Entries below a directory, or itself, that have no entries of their own. At most [#DELETED_TOGETHER].
+    /// Returns up to [#DELETED_TOGETHER] files, symlinks and empty directories at or below a directory.
     private static List<RelativePath> lowest(Catalog.View view, RelativePath directory) {
         List<RelativePath> lowest = new ArrayList<>();
         view.find(directory).ifPresent(entry -> addLowest(view, directory, entry.id(), lowest));
@@ -119,7 +121,7 @@ public final class PathEdits {
         }
     }
 
-    /// @return the first result that is not done
+    /// @return the first unsuccessful result, or [WriteResult.Done] if all deletions succeeded
     private WriteResult delete(List<RelativePath> paths, Fence fence) throws IOException, InterruptedException {
         List<Callable<WriteResult>> parts = new ArrayList<>();
         for (int start = 0; start < paths.size(); start += Change.Conditional.CHANGES_MAX) {
@@ -143,7 +145,7 @@ public final class PathEdits {
             this.path = path;
         }
 
-        /// @return why nothing can be created at the path
+        /// @return the reason why no entry can be created at the path, or empty if there is no obstacle
         final Optional<String> obstacle(Catalog.View view, Content content) {
             return path.isRoot() || view.find(path).isPresent()
                     ? Optional.of((path.isRoot() ? "/" : path) + " is there already")
@@ -175,7 +177,7 @@ public final class PathEdits {
         }
     }
 
-    /// Makes a new entry from an existing one.
+    /// The base class of the edits that copy or move an existing entry to a new path.
     private abstract class Derivation extends PathEdit {
         final RelativePath from;
         private final Predicate<Optional<Revision>> expected;
@@ -190,20 +192,20 @@ public final class PathEdits {
         public final Edits.Intent plan(Catalog.View view) {
             Entry entry = view.find(from).orElse(null);
             if (entry == null) {
-                return new Edits.Intent.Settled(new WriteResult.Missing("nothing is at " + from));
+                return new Edits.Intent.Settled(new WriteResult.Missing(from + " does not exist"));
             }
             if (!expected.test(Optional.of(entry.revision()))) {
                 return new Edits.Intent.Settled(new WriteResult.Stale(from, Optional.of(entry.revision())));
             }
             return path.startsWith(from)
-                    ? Edits.refused(path + " is inside " + from + ", or the same")
+                    ? Edits.refused("the destination " + path + " is the source " + from + " or is inside it")
                     : plan(view, entry);
         }
 
         abstract Edits.Intent plan(Catalog.View view, Entry entry);
     }
 
-    /// A directory is copied without its entries.
+    /// Copies one entry. A directory is copied without its children.
     private final class Duplicate extends Derivation {
         private Content content = new Content.Directory();
 
@@ -259,10 +261,10 @@ public final class PathEdits {
         }
     }
 
-    /// Deletes files and empty directories. Directories that have entries stay.
-    /// The bounds of a deletion, as the parameters of [#deleteDirectory].
+    /// The conditions for deleting a directory. The components are the parameters of [#deleteDirectory].
     private record Fence(RelativePath directory, Predicate<Optional<Revision>> expected, long until) {}
 
+    /// Deletes files, symlinks and empty directories. Directories that still have children are skipped.
     private final class Removal extends PathEdit {
         private final List<RelativePath> paths;
         private final Fence fence;
@@ -288,7 +290,7 @@ public final class PathEdits {
                     continue;
                 }
                 if (!entry.content().isDirectory() && entry.changed().logIndex() > fence.until()) {
-                    return Edits.refused(each + " was changed meanwhile, and stays");
+                    return Edits.refused(each + " was changed in the meantime, so it was not deleted");
                 }
                 EntryPath entryPath = Edits.entryPath(view, each);
                 affected.add(each);

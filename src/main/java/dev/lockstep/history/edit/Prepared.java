@@ -3,17 +3,18 @@ package dev.lockstep.history.edit;
 import dev.lockstep.base.model.Bytes;
 import java.util.Optional;
 
-/// Whether the content of a change is where the cluster can take it from.
+/// The result of making the file content of a change available to the cluster.
 public sealed interface Prepared {
-    /// The change brings no content, or a majority of the nodes has it.
+    /// Returns the result for a change that has no content, or whose content a majority of the nodes already
+    /// have.
     static Prepared nothing() {
         return new Ready(Optional.empty());
     }
 
-    /// @param inline the bytes to send in the proposal
+    /// @param inline the content to send inside the proposal, if any
     record Ready(Optional<Bytes> inline) implements Prepared {}
 
-    /// No node that answers has the content.
+    /// No reachable node has the content.
     record Nowhere(String reason) implements Prepared {}
 
     record NotInTime() implements Prepared {}

@@ -14,18 +14,20 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Walks through a path and all entries below it, children before their directory, and makes the change that
-/// releases each. It keeps only its position, so the catalog may change between two calls. One thread.
+/// Iterates over a path and all entries below it, and creates the change that releases each entry from
+/// replication. Children come before their directory. The cursor stores only its position, so the catalog may
+/// change between calls. Not thread-safe.
 final class ReleaseCursor {
-    /// Children after a directory are read again when the cursor returns from it.
+    /// The number of children that are read at a time. It is small because the children that follow a
+    /// subdirectory are read again when the cursor returns from that subdirectory.
     private static final int READ_AHEAD = 16;
 
-    /// The entries from the top down to the current directory; the last is the deepest.
+    /// The stack of entries from the starting path down to the current directory, which is the last element.
     private final Deque<Level> levels = new ArrayDeque<>();
 
     private final RelativePath path;
 
-    /// @param after the last child that was visited; null before the first
+    /// @param after the name of the last visited child, or null if no child has been visited
     private record Level(EntryId entry, @Nullable Name after) {}
 
     ReleaseCursor(EntryId top, RelativePath path) {
@@ -34,14 +36,14 @@ final class ReleaseCursor {
     }
 
     /// @param rules the content of the ignore file
-    /// @return an empty list at the end
+    /// @return the next changes, or an empty list if all entries have been visited
     List<Change> next(Catalog.View view, Content.File rules, int limit) {
         List<Change> changes = new ArrayList<>();
         while (!levels.isEmpty() && changes.size() < limit) {
             Level level = levels.removeLast();
             RelativePath now = view.path(level.entry());
             if (now == null || !now.startsWith(path)) {
-                // It was deleted, or moved to where it is not ignored.
+                // The entry was deleted, or was moved out of the ignored path.
                 continue;
             }
             List<Entry> children =
@@ -55,7 +57,7 @@ final class ReleaseCursor {
         return changes;
     }
 
-    /// Releases the children up to the first directory, and descends into that.
+    /// Releases the children that precede the first subdirectory, and then descends into that subdirectory.
     private void visit(Catalog.View view, List<Entry> children, Content.File rules, List<Change> changes) {
         for (Entry child : children) {
             if (child.content().isDirectory()) {

@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Restores old revisions: proposes each as a new revision, based on the current one. Any thread; blocks.
+/// Restores an old revision by proposing it as a new revision that is based on the current revision. Thread-safe;
+/// the methods block.
 public final class Restorer {
     private final Catalog catalog;
     private final Edits edits;
@@ -30,15 +31,16 @@ public final class Restorer {
 
     /// Chooses the attributes of a restored file or symlink.
     public interface Permissions {
-        /// @param live the entry that is replaced
+        /// @param live the entry that is being replaced; empty if the path does not exist
         Attributes of(HistoryRecord.State old, Optional<Entry> live);
 
-        /// For missing directories.
+        /// Returns the attributes for parent directories that have to be created.
         NewAttributes fresh();
     }
 
-    /// @param revision empty for the last revision of a deleted path, or the one before the current revision
-    /// @param expected whether the current revision is the one that the user saw; it is empty if there is no file
+    /// @param revision the revision to restore. If empty, this restores the revision before the current revision,
+    ///     or the last revision of a deleted file
+    /// @param expected decides whether the current revision is the revision that the user saw
     public WriteResult restore(
             RelativePath path,
             Optional<Revision> revision,
@@ -59,7 +61,7 @@ public final class Restorer {
         private final Predicate<Optional<Revision>> expected;
         private final Permissions permissions;
         private HistoryRecord.@Nullable State chosen;
-        /// Whether the path has this content already, so that only attributes are restored.
+        /// Whether the file already has the content to restore, so that only its attributes change.
         private boolean isThere;
         private @Nullable Content preparedContent;
         private Prepared prepared = Prepared.nothing();
@@ -80,7 +82,7 @@ public final class Restorer {
             Optional<Entry> live = view.find(path);
             if (path.isRoot()
                     || live.filter(entry -> entry.content().isDirectory()).isPresent()) {
-                return not(new WriteResult.Refused("a directory is at " + (path.isRoot() ? "/" : path)));
+                return not(new WriteResult.Refused((path.isRoot() ? "/" : path) + " is a directory"));
             }
             if (!expected.test(live.map(Entry::revision))) {
                 return not(new WriteResult.Stale(path, live.map(Entry::revision)));
@@ -117,7 +119,7 @@ public final class Restorer {
 
         private HistoryRecord.State planned() {
             if (chosen == null) {
-                throw new IllegalStateException("not planned yet");
+                throw new IllegalStateException("the restore has not been planned yet");
             }
             return chosen;
         }
@@ -144,9 +146,10 @@ public final class Restorer {
             return switch (outcome) {
                 case Outcome.Copied(EntryId copy, Revision _) ->
                     Optional.of(new WriteResult.Refused(
-                            path + " was changed at the same moment and keeps that; the old revision is at "
+                            path + " was changed during the restore, so the old revision was saved as "
                                     + catalog.<@Nullable RelativePath>read(view -> view.path(copy))));
-                case Outcome.Overruled(String reason) -> Optional.of(new WriteResult.Refused("overruled: " + reason));
+                case Outcome.Overruled(String reason) -> Optional.of(new WriteResult.Refused(
+                        "the restore was overruled by a concurrent change: " + reason));
                 case Outcome.Accepted _, Outcome.Refused _ -> Edits.Edit.super.decided(outcome);
             };
         }
@@ -156,6 +159,6 @@ public final class Restorer {
         if (revision.isPresent()) {
             return "no revision " + revision.get() + " of " + path + " is known";
         }
-        return live.isPresent() ? "there is no older revision of " + path : "nothing is known of " + path;
+        return live.isPresent() ? "there is no older revision of " + path : "no history was found for " + path;
     }
 }

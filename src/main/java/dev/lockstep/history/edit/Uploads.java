@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Receives the bodies of uploads. The beginning of a large one that broke off is kept for a while if its client has
-/// given it a name, so that the client can send the rest. Thread-safe.
+/// Receives the request bodies of uploads. If a large upload is interrupted and the client has given it a name,
+/// the received part is kept for ten minutes so that the client can resume. Thread-safe.
 public final class Uploads {
     private static final int BUFFER_BYTES = 64 << 10;
-    /// Left free on the disk for the log and the catalog.
+    /// The disk space that uploads must leave free for the log and the catalog.
     private static final long SPARE_BYTES = 256L << 20;
-    private static final long CHECK_ROOM_EVERY_BYTES = 64L << 20;
-    /// Further uploads that break off cannot be continued.
+    private static final long SPACE_CHECK_BYTES = 64L << 20;
+    /// The maximum number of interrupted uploads that are kept. Further interrupted uploads cannot be resumed.
     private static final int KEPT_MAX = 64;
     private static final long KEPT_MINUTES = 10;
     private static final Logger log = LoggerFactory.getLogger(Uploads.class);
@@ -39,16 +39,17 @@ public final class Uploads {
         this.store = store;
     }
 
-    /// @param inline its bytes if they are sent in the log; otherwise they are staged on this node
+    /// @param inline the content if it is small enough to be sent in the log. A larger content is staged on this
+    ///     node
     record Received(Content.File file, Optional<Bytes> inline) {}
 
-    /// The number of bytes that this node has of an upload; 0 if it has none.
+    /// Returns the number of bytes that this node has received for an upload, or 0 if the upload is unknown.
     public long receivedBytes(String name) {
         Upload upload = named.get(name);
         return upload == null ? 0 : upload.receivedBytes();
     }
 
-    /// Discards the beginning of an upload, if there is one.
+    /// Discards the received part of an upload, if there is any.
     public void cancel(String name) {
         Upload upload = named.get(name);
         if (upload != null) {
@@ -56,14 +57,15 @@ public final class Uploads {
         }
     }
 
-    /// @param name   chosen by the client; empty if it will not continue
-    /// @param offset of the first byte of the stream in the file
-    /// @param length of the stream; -1 if unknown
-    /// @throws IllegalArgumentException if this node lacks the bytes before the offset
+    /// @param name the name that the client chose for the upload; empty if the client will not resume it
+    /// @param offset the position in the file of the first byte of the stream
+    /// @param length the length of the stream, or -1 if unknown
+    /// @throws IllegalArgumentException if this node does not have all bytes before the offset
     public Body body(InputStream stream, String name, long offset, long length) {
         long received = receivedBytes(name);
         if (offset > received) {
-            throw new IllegalArgumentException("this node has " + received + " bytes of the upload: continue there");
+            throw new IllegalArgumentException("this node has only " + received
+                    + " bytes of the upload: resume at that offset");
         }
         return new Body(stream, name, offset, length < 0 ? -1 : offset + length);
     }
@@ -73,7 +75,7 @@ public final class Uploads {
         private final InputStream stream;
         private final String name;
         private final long offset;
-        /// Of the whole file; -1 if unknown.
+        /// The size of the whole file, or -1 if unknown.
         private final long sizeBytes;
 
         private Body(InputStream stream, String name, long offset, long sizeBytes) {
@@ -91,7 +93,7 @@ public final class Uploads {
             Uploads.this.cancel(name);
         }
 
-        /// @return null if the disk has no room
+        /// @return null if the disk does not have enough free space
         @Nullable
         Received receive() throws IOException {
             byte[] first = offset == 0 ? stream.readNBytes(Limits.INLINE_BYTES_MAX + 1) : new byte[0];
@@ -105,7 +107,8 @@ public final class Uploads {
             }
             Upload upload = offset == 0 ? begin() : named.get(name);
             if (upload == null || (upload.sizeBytes != sizeBytes && upload.sizeBytes >= 0 && sizeBytes >= 0)) {
-                throw new IllegalArgumentException("this node has no beginning of a file of this size: begin anew");
+                throw new IllegalArgumentException(
+                        "this node has no partial upload with this name and size: restart the upload");
             }
             return receive(upload, first);
         }
@@ -120,52 +123,53 @@ public final class Uploads {
         }
 
         private @Nullable Received receive(Upload upload, byte[] first) throws IOException {
-            boolean isBrokenOff = false;
+            boolean isInterrupted = false;
             try {
                 long at = upload.takeOver(this);
                 upload.write(this, ByteBuffer.wrap(first));
-                isBrokenOff = true;
-                // An earlier request may have delivered more since the client asked.
+                isInterrupted = true;
+                // Skip the bytes that an earlier request has delivered since the client asked for the offset.
                 stream.skipNBytes(at - offset);
                 byte[] buffer = new byte[BUFFER_BYTES];
-                long checkRoomAt = 0;
+                long checkSpaceAt = 0;
                 for (int got = stream.read(buffer); got >= 0; got = stream.read(buffer)) {
-                    isBrokenOff = false;
-                    if (upload.receivedBytes() >= checkRoomAt) {
-                        checkRoomAt = upload.receivedBytes() + CHECK_ROOM_EVERY_BYTES;
+                    isInterrupted = false;
+                    if (upload.receivedBytes() >= checkSpaceAt) {
+                        checkSpaceAt = upload.receivedBytes() + SPACE_CHECK_BYTES;
                         if (!store.hasRoom(SPARE_BYTES)) {
                             return null;
                         }
                     }
                     upload.write(this, ByteBuffer.wrap(buffer, 0, got));
-                    isBrokenOff = true;
+                    isInterrupted = true;
                 }
-                // A body from a pipe has no length, but the request that began the upload may have had one.
+                // A body that is read from a pipe has no length, but the first request of the upload may have had
+                // one.
                 long announced = Math.max(sizeBytes, upload.sizeBytes);
-                isBrokenOff = upload.receivedBytes() < announced;
+                isInterrupted = upload.receivedBytes() < announced;
                 requireWhole(upload.receivedBytes(), announced);
                 return new Received(upload.finish(this), Optional.empty());
             } finally {
-                upload.leave(this, isBrokenOff && !name.isEmpty());
+                upload.leave(this, isInterrupted && !name.isEmpty());
             }
         }
 
         private static void requireWhole(long received, long announced) {
             if (announced >= 0 && received != announced) {
                 throw new IllegalArgumentException(
-                        "the file has " + received + " bytes, not " + announced + " as announced");
+                        "received " + received + " bytes, but the request announced " + announced);
             }
         }
     }
 
-    /// A large file that is being received. A new request may continue it while the old one still waits on a dead
-    /// connection, so only the latest one may write. Guarded by itself.
+    /// A large file that is being received. A new request may resume the upload while the previous request is
+    /// still waiting on a dead connection, so only the latest request may write. The state is guarded by `this`.
     private final class Upload {
         private final String name;
         private final long sizeBytes;
         private final Receiver receiver;
         private @Nullable Body writer;
-        /// While the upload is kept: completes with true when its time is over.
+        /// Set while an interrupted upload is being kept. It completes with true when the upload expires.
         private @Nullable CompletableFuture<Boolean> expiry;
         private boolean isClosed;
 
@@ -179,7 +183,7 @@ public final class Uploads {
             return receiver.received();
         }
 
-        /// @return the number of bytes so far
+        /// Makes this request the only writer, and returns the number of bytes received so far.
         synchronized long takeOver(Body body) {
             writer = body;
             stopKeeping();
@@ -204,12 +208,12 @@ public final class Uploads {
             }
         }
 
-        /// Ends a request. Does nothing if another one has taken over.
+        /// Ends a request. This does nothing if another request has taken over the upload.
         synchronized void leave(Body body, boolean isToKeep) {
             if (isClosed || !body.equals(writer)) {
                 return;
             }
-            // The body would keep its connection in memory.
+            // Drop the reference, because the body would keep its connection in memory.
             writer = null;
             if (isToKeep && kept.tryAcquire()) {
                 expiry = new CompletableFuture<Boolean>().completeOnTimeout(true, KEPT_MINUTES, TimeUnit.MINUTES);
@@ -242,7 +246,8 @@ public final class Uploads {
                     receiver.close();
                 }
             } catch (IOException leftBehind) {
-                log.atDebug().addKeyValue("cause", leftBehind.toString()).log("upload stays until the next start");
+                log.atDebug().addKeyValue("cause", leftBehind.toString())
+                        .log("a partial upload could not be deleted; it is kept until the next start");
             }
         }
     }

@@ -6,17 +6,17 @@ import java.util.Optional;
 
 /// The result of changing a file on request.
 public sealed interface WriteResult {
-    /// @param revision the file's new revision; empty if it was deleted
-    /// @param isNew whether the path did not exist before
+    /// @param revision the new revision of the file; empty if the file was deleted
+    /// @param isNew whether the path did not exist before the request
     record Done(RelativePath path, Optional<Revision> revision, boolean isNew) implements WriteResult {}
 
-    /// @param revision the path's new revision
-    /// @param from the restored revision
+    /// @param revision the new revision of the file
+    /// @param from the old revision that was restored
     record Restored(RelativePath path, Revision revision, Revision from) implements WriteResult {}
 
-    /// The path does not have the expected revision; nothing was changed.
+    /// The path does not have the expected revision, so nothing was changed.
     ///
-    /// @param current empty if there is no file
+    /// @param current the actual revision; empty if the file does not exist
     record Stale(RelativePath path, Optional<Revision> current) implements WriteResult {}
 
     record Missing(String reason) implements WriteResult {}
@@ -24,7 +24,7 @@ public sealed interface WriteResult {
     /// No reachable node has the content.
     record Gone(String reason) implements WriteResult {}
 
-    /// The path was not changed.
+    /// The request was refused, and the path was not changed.
     record Refused(String reason) implements WriteResult {}
 
     /// This node's disk is full.

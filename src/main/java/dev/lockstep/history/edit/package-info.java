@@ -1,5 +1,6 @@
-/// Changes files on request: writes, renames, restores, and resolves conflicts. In: requests of users. Out: proposals
-/// that no scan has made, which the log decides like any other.
+/// Changes files on request: writes, copies, renames, deletes and restores them, and resolves conflicts. It
+/// receives requests from users and turns them into proposals, which are decided in the same way as the changes
+/// that a scan finds.
 ///
 /// May use `catalog`, `catalog.records`, `consensus`, `content`, `content.read`, `query`, `replica` and
 /// `transfer`.

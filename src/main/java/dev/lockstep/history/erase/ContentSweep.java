@@ -20,20 +20,23 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Removes the contents that the catalog does not name from this node. So no list of erased contents has to be kept for
-/// members that are away, and a content that another path has stays by itself. For one thread.
+/// Erases all contents from this node that the catalog does not refer to. With this approach, no list of erased
+/// contents has to be kept for offline members, and a content that another path still uses is kept automatically.
+/// Not thread-safe.
 ///
-/// The catalog does not name the content of a pending change either, and its proposer may count on this node's copy. So
-/// a content is only removed after these steps, in this order:
+/// The catalog does not yet refer to the content of a pending change, but its proposer may rely on this node's
+/// copy. A content is therefore erased only after these steps, in this order:
 ///
-/// 1. No member claims it.
-/// 2. This node has applied every commit from before those answers.
-/// 3. The sessions of the members that did not answer are revoked (fencing). They copy their contents again.
-/// 4. No proposer has asked for the copy since step 1.
+/// 1. All members are asked, and no member claims the content for a pending change.
+/// 2. This node applies every commit that was made before these answers.
+/// 3. The sessions of the members that did not answer are revoked (fencing), which makes these members copy their
+///    contents again.
+/// 4. This node checks that no proposer has requested the copy since step 1.
 final class ContentSweep {
     private static final int ASKED_MAX = 4096;
 
-    /// The claim for a version that was decided or replaced ends sooner. One that lasts belongs to a pending file.
+    /// How long to wait for a claim to end. The claim on a version that was decided or replaced ends sooner, so a
+    /// longer claim belongs to a pending file, whose content is not erased.
     private static final long CLAIM_PATIENCE_NANOS = Duration.ofSeconds(45).toNanos();
 
     private final ErasingMember member;
@@ -41,10 +44,11 @@ final class ContentSweep {
     private final CopyLeases.Observer leases;
     private final RecordedContents recorded;
 
-    /// The contents of the first listing. Those that arrive later belong to newer changes.
+    /// The unreferenced contents that the first listing found. Contents that arrive later belong to newer
+    /// changes.
     private final SpillingSet<Digest> candidates;
 
-    /// The candidates that the last listing has found, and that were not asked about since.
+    /// The candidates from the most recent listing that the members have not been asked about yet.
     private final SpillingSet<Digest> unasked;
 
     private OptionalLong listedNanos = OptionalLong.empty();
@@ -61,7 +65,7 @@ final class ContentSweep {
         this.unasked = scope.set(Codec.DIGEST);
     }
 
-    /// @return whether all of them are gone
+    /// @return whether all unreferenced contents have been erased
     boolean step() throws IOException {
         if (inquiry != null && !inquiry.commitIndex().isCompletedExceptionally()) {
             if (member.catalog().appliedIndex() < inquiry.commitIndex().getNow(Long.MAX_VALUE)) {
@@ -81,12 +85,13 @@ final class ContentSweep {
         return false;
     }
 
-    /// Whether the next step has more to do than to wait.
+    /// Returns whether more than one batch of contents is left, so that the next step can make progress without
+    /// waiting.
     boolean hasFurtherParts() {
         return unasked.size() > ASKED_MAX;
     }
 
-    /// @return whether the listing was complete
+    /// Lists the stored contents to find the remaining candidates, and returns whether the listing was complete.
     private boolean list() throws IOException {
         boolean isComplete = contents.forEach(content -> {
             if ((listedNanos.isEmpty() || candidates.contains(content)) && !recorded.contains(content)) {
@@ -101,7 +106,7 @@ final class ContentSweep {
     }
 
     private void eraseUnclaimed(Inquiry answered) throws IOException {
-        // A reader's copies do not count towards a majority.
+        // The copies on a reader do not count towards a majority, so a reader needs no fencing.
         List<Proposal> revocations = member.search().isVoter(member.self().node())
                 ? revocations(answered.claimants().unreached())
                 : List.of();

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/// Chooses the copies of undone files that some erasures cover. For one thread.
+/// Selects the saved copies of reverted files that a set of erasures covers. Not thread-safe.
 final class ErasedPaths implements ErasableCopies.Choice {
     private final RecordedContents recorded;
     private final Map<Digest, Long> untilMillis = new HashMap<>();

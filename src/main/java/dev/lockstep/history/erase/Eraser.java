@@ -25,9 +25,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Plans and orders erasures. Any thread; blocks.
+/// Plans erasures and submits them to the log. Thread-safe; the methods block.
 public final class Eraser {
-    /// How long an order waits for a majority, and for the records of an earlier erasure.
+    /// How long to wait for a majority, and for an earlier erasure to finish removing its records.
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final Duration RETRY = Duration.ofMillis(200);
@@ -48,7 +48,8 @@ public final class Eraser {
         this.readPoint = new ReadPoint(consensus, catalog);
     }
 
-    /// @param untilIndex only versions that were superseded up to this log index; it may be in the future
+    /// @param untilIndex only versions that were superseded up to this log index are erased. The index may be
+    ///     higher than the current log index
     public ReadResult<ErasurePlan> plan(RelativePath path, long untilIndex) throws InterruptedException {
         if (readPoint.linearizable().isEmpty()) {
             return new ReadResult.NoQuorum<>();
@@ -61,7 +62,7 @@ public final class Eraser {
     static ReadResult<ErasurePlan> plan(Catalog.View view, RelativePath path, long untilIndex, Workspace.Scope scope) {
         ErasureTarget target = new ErasureTarget(path, view.appliedIndex(), Math.min(untilIndex, view.appliedIndex()));
         ErasureSelection selection = ErasureSelection.of(view, target, scope);
-        // Repeating an erasure is not an error.
+        // A path that was erased before counts as known, so that repeating an erasure is not an error.
         boolean isKnown = path.isRoot()
                 || view.find(path).isPresent()
                 || selection.hasHistory()
@@ -70,10 +71,11 @@ public final class Eraser {
         return isKnown
                 ? new ReadResult.Found<>(view.appliedIndex(), new ErasurePlanner(view, selection, scope).plan(target))
                 : new ReadResult.Missing<>(
-                        "no file is known to have been at " + path + "; lockstep search finds deleted files");
+                        "no history was found for " + path + "; use lockstep search to find deleted files");
     }
 
-    /// The last log index up to which all versions were superseded before a time. For times before the journal.
+    /// Converts a time to a log index, for times that are older than the journal. Returns the last log index up
+    /// to which all versions were superseded before that time.
     public long supersededBefore(Instant time) {
         return catalog.walk(view -> {
             Cursor<HistoryRecord> records = new Cursor<>(view::superseded);
@@ -87,9 +89,9 @@ public final class Eraser {
         });
     }
 
-    /// Writes the order into the log. The members carry it out by themselves.
+    /// Writes the order for an erasure to the log. Each member then carries out the erasure in the background.
     ///
-    /// @param person who has asked for it, for the journal
+    /// @param person the user who requested the erasure, for the journal
     /// @return the log index of the order
     public ReadResult<Long> order(ErasureTarget target, String person) throws InterruptedException {
         if (readPoint.linearizable().isEmpty()) {
@@ -102,7 +104,7 @@ public final class Eraser {
         if (!older.isEmpty()) {
             return new ReadResult.Unfit<>("the version of Lockstep on "
                     + older.stream().map(NodeId::value).collect(Collectors.joining(", "))
-                    + " cannot erase; upgrade it first");
+                    + " does not support erasure; upgrade it first");
         }
         HistoryRecord.Signature by = new HistoryRecord.Signature(self, System.currentTimeMillis());
         Erasure erasure = catalog.walk(view -> record(view, target, by, person));
@@ -117,8 +119,9 @@ public final class Eraser {
                 : new ReadResult.NoQuorum<>();
     }
 
-    /// The record of an order. A copy of an undone file is made before its line, so it is older than the last erased
-    /// record.
+    /// Builds the permanent record of an erasure. Its time limit for saved copies of reverted files is the time
+    /// of the last erased record. That limit covers these copies, because each copy is saved before its record is
+    /// committed.
     public static Erasure record(Catalog.View view, ErasureTarget target, HistoryRecord.Signature by, String person) {
         long untilMillis = target.untilIndex() == target.plannedIndex() ? Long.MAX_VALUE : 0;
         Cursor<HistoryRecord> records = new Cursor<>(view::superseded);
@@ -132,7 +135,8 @@ public final class Eraser {
         return new Erasure(by, person, List.of(Erasure.digest(target.path())), untilMillis);
     }
 
-    /// The answer to a proposal may be lost, so the catalog decides whether it has succeeded.
+    /// Proposes the order, and returns its log index if it was applied. The response to a proposal may be lost,
+    /// so this checks the catalog instead.
     private Optional<Long> attempt(ErasureTarget target, Erasure erasure) throws InterruptedException {
         ErasureProgress before = catalog.read(Catalog.View::erasureProgress);
         if (find(erasure).isEmpty() && before.target().isEmpty()) {
@@ -151,7 +155,7 @@ public final class Eraser {
                 .findFirst();
     }
 
-    /// The members that have not finished every erasure.
+    /// Returns the members that have not finished all erasures.
     public List<NodeId> unfinished() {
         ErasureProgress progress = catalog.read(Catalog.View::erasureProgress);
         return members.all().stream()

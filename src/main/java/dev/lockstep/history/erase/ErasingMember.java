@@ -8,10 +8,10 @@ import dev.lockstep.replication.replica.core.FolderStores;
 import dev.lockstep.replication.transfer.ContentSearch;
 import java.util.function.LongSupplier;
 
-/// The parts of a node that an erasure works with.
+/// The components of a node that an erasure needs.
 ///
-/// @param stores with the real catalog, also on a witness
-/// @param clock  monotonic, nanoseconds
+/// @param stores the stores of the node. They must include the real catalog, even on a witness
+/// @param clock a monotonic clock, in nanoseconds
 public record ErasingMember(
         Member self,
         FolderStores stores,

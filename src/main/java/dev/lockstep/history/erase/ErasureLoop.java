@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out this member's share of each erasure that the catalog records. One thread runs the rounds.
+/// Carries out this member's part of each erasure that the catalog records. Only one thread may run the rounds.
 ///
-/// Whether this node has finished is noted on its own disk. The confirmation in the catalog is only for the other
-/// members: a disk that is restored from an image has the bytes again, and lacks the note.
+/// This node records on its own disk that it has finished. The confirmation in the catalog only informs the other
+/// members. If the disk is restored from an image, the erased bytes reappear but the local record does not, so
+/// the node repeats the erasure.
 public final class ErasureLoop {
 
     private static final Duration IDLE = Duration.ofSeconds(1);
@@ -37,7 +38,8 @@ public final class ErasureLoop {
     private @Nullable LocalErasure local;
     private Duration pause = PAUSE_MIN;
 
-    /// @param hasStoppedCopying whether this node no longer copies contents that were erased up to a log index
+    /// @param hasStoppedCopying reports whether this node has stopped copying the contents that were erased up to
+    ///     a given log index
     public ErasureLoop(ErasingMember member, LongPredicate hasStoppedCopying) {
         this.member = member;
         this.hasStoppedCopying = hasStoppedCopying;
@@ -47,7 +49,7 @@ public final class ErasureLoop {
                 member.catalog(), member.consensus(), member.stores().index().workspace());
     }
 
-    /// Like [#work]. With nothing left to do, waits for the next commit.
+    /// Runs [#work]. If nothing is left to do, this also waits for the next commit.
     public Optional<Duration> round(LogProgress commits) throws InterruptedException {
         long seenIndex = member.catalog().appliedIndex();
         Duration next = work();
@@ -57,7 +59,7 @@ public final class ErasureLoop {
         return Optional.of(next);
     }
 
-    /// @return the pause before the next call
+    /// @return how long to wait before the next call
     public Duration work() throws InterruptedException {
         ErasureProgress progress = member.catalog().read(Catalog.View::erasureProgress);
         if (local != null && local.dueIndex() != progress.dueIndex()) {
@@ -69,7 +71,7 @@ public final class ErasureLoop {
             return pause;
         }
         if (progress.orderIndex() > 0 && notes.get(HistoryNotes.ERASED) != progress.dueIndex()) {
-            // Backoff while it waits, for example for a file that a program has open.
+            // Back off while the erasure is blocked, for example by a file that an application has open.
             pause = erase(progress.dueIndex())
                     ? PAUSE_MIN
                     : Collections.min(List.of(pause.plus(pause.dividedBy(4)), PAUSE_MAX));
@@ -82,7 +84,7 @@ public final class ErasureLoop {
         return IDLE;
     }
 
-    /// @return whether it has made progress
+    /// @return whether the erasure has made progress
     private boolean erase(long dueIndex) throws InterruptedException {
         if (!hasStoppedCopying.test(dueIndex)) {
             return false;
@@ -97,7 +99,7 @@ public final class ErasureLoop {
                 local = null;
                 notes.set(HistoryNotes.ERASED, dueIndex);
                 FailPoint.ERASING_NOTED.pass();
-                log.atInfo().addKeyValue("logIndex", dueIndex).log("erased versions removed from this node");
+                log.atInfo().addKeyValue("logIndex", dueIndex).log("the erased versions were removed from this node");
             }
             return hasProgressed;
         } catch (IOException failure) {

@@ -17,21 +17,23 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Divides an [ErasureSelection] into commands of a bounded size. For one thread.
+/// Splits an [ErasureSelection] into commands of limited size. Not thread-safe.
 ///
-/// A new leader selects again from the records that are left, so the records that show why an entry belongs to the path
-/// are erased last: its history together with its last lines, and deleted directories after all files.
+/// A new leader repeats the selection on the remaining records. The records that link an entry to the erased path
+/// must therefore be erased last. The history of an entry is erased together with its last journal records, and
+/// deleted directories are erased after all files.
 final class ErasureParts {
-    /// Of records and lines in one command. The records of one entry are not divided, and may exceed it.
+    /// The target number of history and journal records in one command. A command can be larger, because the
+    /// history of one entry is never split.
     static final int PART_SIZE = 2_000;
 
     private final long orderIndex;
     private final SpillingMap<EntryId, Long> erasedUntil;
     private final Cursor<Map.Entry<Piece, Long>> pieces;
 
-    /// A line of the journal, or all erased records of an entry.
+    /// Either one journal record, or all history records of one entry that are to be erased.
     ///
-    /// @param line [#RECORDS] for the records
+    /// @param line the position of the journal record, or [#RECORDS] for the history records
     private record Piece(boolean isDirectory, EntryId entry, Revision line) implements Comparable<Piece> {
         private static final Revision RECORDS = new Revision(Long.MAX_VALUE, 0);
 
@@ -54,7 +56,8 @@ final class ErasureParts {
         }
     }
 
-    /// Valid as long as the scope; the view is not used afterwards.
+    /// The new instance is valid as long as `scope` is open. It does not use `view` after the constructor
+    /// returns.
     ErasureParts(Catalog.View view, long orderIndex, ErasureTarget target, Workspace.Scope scope) {
         ErasureSelection selection = ErasureSelection.of(view, target, scope);
         SpillingMap<Piece, Long> sizes = scope.map(Piece.CODEC, Codec.NUMBER);

@@ -2,17 +2,16 @@ package dev.lockstep.history.erase;
 
 import java.util.List;
 
-/// The effect of an erasure, as the API returns it.
+/// The effect that an erasure would have, as the API returns it.
 ///
-/// @param now      the log index at which it was planned
-/// @param until    versions that were superseded up to this log index are erased
-/// @param files    the number of files and symlinks that lose versions
-/// @param bytes    the total size of these versions
-/// @param some     the first paths of these files
-/// @param current  the number of current files at or below the path, which stay
-/// @param shared   the first paths that keep one of the contents, as their current or an old version
-/// @param hasMoreShared whether there are more such paths
-
+/// @param now the log index at which the erasure was planned
+/// @param until versions that were superseded up to this log index are erased
+/// @param files the number of files and symlinks that lose versions
+/// @param bytes the total size of the erased versions
+/// @param some the paths of the first few files that lose versions
+/// @param current the number of current files at or below the path, which are not erased
+/// @param shared the first paths that still have one of the erased contents, as a current or an old version
+/// @param hasMoreShared whether more such paths exist than `shared` lists
 public record ErasurePlan(
         long now,
         long until,

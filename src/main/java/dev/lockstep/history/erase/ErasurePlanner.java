@@ -18,17 +18,20 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// Counts the versions of an [ErasureSelection], and finds the other paths that have their contents. For one thread.
+/// Counts the versions in an [ErasureSelection], and finds other paths that have the same contents. Not
+/// thread-safe.
 final class ErasurePlanner {
 
     private static final int SHARED_MAX = 100;
 
     private final Catalog.View view;
     private final ErasureSelection selection;
-    /// Checksums of paths: a file that is saved by rename has several entries.
+    /// The checksums of the counted paths. Files are counted by path, because a file that is saved by renaming
+    /// has several entries.
     private final SpillingSet<Long> files;
 
-    /// Checksums of entry and content: most versions have both a record and a line.
+    /// The checksums of the counted pairs of entry and content. They prevent double counting, because most
+    /// versions appear both in the history and in the journal.
     private final SpillingSet<Long> versions;
 
     private final SpillingSet<Long> contents;
@@ -69,7 +72,8 @@ final class ErasurePlanner {
                 shared.size() > SHARED_MAX);
     }
 
-    /// The journal may name versions whose records are gone, and the other way round.
+    /// Visits the old versions that are erased, or those that are kept. This reads both the history and the
+    /// journal, because each can contain versions that have expired from the other.
     private void forEachOldVersion(boolean isErased, VersionVisitor visitor) {
         view.forEachHistory(records -> {
             for (HistoryRecord record : records) {

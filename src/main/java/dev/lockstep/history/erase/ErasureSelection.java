@@ -24,20 +24,22 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the records that an [ErasureTarget] covers. For each entry the result is one log index: its versions that were
-/// superseded up to there are erased, and so are its lines of the journal up to there.
+/// Finds the records that an [ErasureTarget] covers. The result is one log index for each entry. The versions of
+/// the entry that were superseded up to that index are erased, together with its journal records up to that
+/// index.
 ///
-/// - A file that is at the path, or was deleted there, loses all its old versions, also those under former names.
-/// - A file that was moved away loses the versions until the move. The version that it took along belongs to its new
-///   path, unless the file was only an editor's backup.
-/// - A deleted directory loses its lines.
+/// - A file that is at the path, or was deleted there, loses all its old versions, including versions under
+///   former names.
+/// - A file that was moved away loses the versions from before the move. The version that was current during the
+///   move belongs to the new path and is kept, unless the file was only the backup file of an editor.
+/// - A deleted directory loses its journal records.
 ///
-/// Commits after the plan do not change the result. For one thread.
+/// Commits after the erasure was planned do not change the result. Not thread-safe.
 final class ErasureSelection {
-    /// A file that is deleted so soon after its move was the backup of a save.
+    /// A file that is deleted within this time after being moved is treated as the backup file of an editor.
     private static final long BACKUP_MILLIS = 60_000;
 
-    /// The cache of paths is emptied at this size.
+    /// The cache of directory paths is cleared when it reaches this size.
     private static final int DIRECTORIES_MAX = 4096;
 
     private static final Codec<CatalogName> CATALOG_NAME = new Codec<>(
@@ -50,7 +52,7 @@ final class ErasureSelection {
     private final SpillingMap<EntryId, CatalogName> deletedDirectories;
     private final Map<EntryId, Optional<RelativePath>> directories = new HashMap<>();
 
-    /// Up to which log index each entry belongs to the path.
+    /// For each entry, the log index up to which the entry belongs to the erased path.
     private final SpillingMap<EntryId, Long> belongsUntil;
 
     private final SpillingMap<EntryId, Long> erasedUntil;
@@ -65,7 +67,7 @@ final class ErasureSelection {
         this.erasedUntil = scope.map(Codec.ENTRY, Codec.NUMBER);
     }
 
-    /// Reads the whole history and journal.
+    /// Computes the selection by reading the whole history and journal.
     static ErasureSelection of(Catalog.View view, ErasureTarget target, Workspace.Scope scope) {
         ErasureSelection selection = new ErasureSelection(view, target, scope);
         selection.forEachPlannedLine(selection::noteDeletedDirectory);
@@ -75,17 +77,18 @@ final class ErasureSelection {
         return selection;
     }
 
-    /// The result. Valid as long as the scope.
+    /// Returns the log index up to which each entry is erased. The map is valid as long as the scope is open.
     SpillingMap<EntryId, Long> erasedUntil() {
         return erasedUntil;
     }
 
-    /// Whether the entry's line of that commit is erased, and the record that the commit has superseded.
+    /// Returns whether the erasure covers what a commit recorded for an entry: the journal record of the commit,
+    /// and the history record that the commit superseded.
     boolean covers(EntryId entry, long logIndex) {
         return logIndex <= Objects.requireNonNullElse(erasedUntil.get(entry), -1L);
     }
 
-    /// Whether the path has any old versions, whatever their age.
+    /// Returns whether the path has any old versions, regardless of their age.
     boolean hasHistory() {
         return !belongsUntil.isEmpty();
     }
@@ -114,7 +117,8 @@ final class ErasureSelection {
         }
     }
 
-    /// The line has the path of its time. A directory above it may have been renamed since.
+    /// Notes the entry of a journal record if it belongs to the erased path. The record contains the path at the
+    /// time of the commit, so the entry is also checked by id in case a parent directory was renamed later.
     private void noteIfAtPath(JournalLine line) {
         Entry before = line.before().orElseThrow();
         boolean hasParent = !before.parent().equals(EntryId.ROOT);
@@ -129,7 +133,7 @@ final class ErasureSelection {
         select(line.entry().id(), line.logIndex());
     }
 
-    /// @param superseded the records of one entry
+    /// @param superseded all superseded history records of one entry
     private void select(List<HistoryRecord> superseded) {
         EntryId id = superseded.getFirst().entry();
         if (isAtPath(planned.entry(id))) {
@@ -161,7 +165,8 @@ final class ErasureSelection {
         }
     }
 
-    /// Whether the entry's name and directory were at or below the path when the erasure was planned.
+    /// Returns whether the entry was at or below the erased path, based on where its parent directory was when
+    /// the erasure was planned.
     boolean isAtPath(@Nullable Entry entry) {
         if (entry == null) {
             return false;
@@ -179,7 +184,8 @@ final class ErasureSelection {
         return path.startsWith(target.path());
     }
 
-    /// A deleted directory has its last name below the present path of its parent.
+    /// Returns the path of a directory at the time of the plan. For a deleted directory, this is its last name
+    /// appended to the path of its parent.
     private Optional<RelativePath> directory(EntryId id) {
         Deque<Name> names = new ArrayDeque<>();
         EntryId above = id;

@@ -21,21 +21,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/// Removes the erased bytes from this node's disk, once their records are gone from the catalog. Every stage is
-/// idempotent, so after a kill a new instance simply starts from the first one. For one thread.
+/// Removes the erased bytes from this node's disk, after their records have been erased from the catalog. Every
+/// stage is idempotent, so if the process is killed, a new instance starts again with the first stage. Not
+/// thread-safe.
 final class LocalErasure implements AutoCloseable {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
-    /// Each stage ends one way in which the bytes could return after the next ones.
+    /// The stages, in order. Each stage removes one source from which the erased bytes could reappear.
     private enum Stage {
-        /// A restart would replay the small contents in the log, and a new member would receive them.
+        /// Discards the log. A restart would replay the small contents in the log, and a new member would receive
+        /// them.
         LOG,
-        /// The folder may still have an erased version, which becomes history when it is replaced.
+        /// Waits until the folder is up to date. An erased version in the folder would return to the history when
+        /// the file is replaced.
         FOLDER,
-        /// The remaining copies of undone files keep the contents with which they begin.
+        /// Erases the saved copies of reverted files. If a remaining copy begins with a stored content, that
+        /// content is kept.
         UNDONE_COPIES,
         CONTENTS,
-        /// A power loss would undo the removals.
+        /// Syncs the disk, because a power loss could otherwise undo the removals.
         SYNC
     }
 
@@ -48,8 +52,8 @@ final class LocalErasure implements AutoCloseable {
     private final Deque<Stage> left = new ArrayDeque<>(List.of(Stage.values()));
     private @Nullable CompletableFuture<Void> synced;
 
-    /// @param erasedIndex the erasures that were ordered up to this log index are finished on this node
-    /// @param dueIndex    see [dev.lockstep.cluster.catalog.records.ErasureProgress]
+    /// @param erasedIndex this node has already finished the erasures that were ordered up to this log index
+    /// @param dueIndex see [dev.lockstep.cluster.catalog.records.ErasureProgress]
     LocalErasure(ErasingMember member, CopyLeases.Observer leases, long erasedIndex, long dueIndex) {
         this.member = member;
         this.erasedIndex = erasedIndex;
@@ -67,9 +71,9 @@ final class LocalErasure implements AutoCloseable {
         return left.isEmpty();
     }
 
-    /// Continues until it has to wait.
+    /// Runs the remaining stages until a stage has to wait.
     ///
-    /// @return whether it has made progress
+    /// @return whether the erasure has made progress
     boolean step() throws IOException, InterruptedException {
         int stages = left.size();
         while (!left.isEmpty() && finishes(left.getFirst())) {
@@ -88,7 +92,8 @@ final class LocalErasure implements AutoCloseable {
         };
     }
 
-    /// A file that cannot be placed delays the erasure only if its present version is an erased one.
+    /// Returns whether the folder is free of erased versions. A file that cannot be updated delays the erasure
+    /// only if the version in the folder is an erased version.
     private boolean isFolderUpToDate() throws InterruptedException {
         ReplicaStatus status = Futures.awaitOrCancel(member.replica().compared(), ANSWER_MAX)
                         .isPresent()
@@ -125,7 +130,8 @@ final class LocalErasure implements AutoCloseable {
 
     private boolean isSynced() {
         if (synced == null || synced.isCompletedExceptionally()) {
-            // A sync that is under way would answer the first request, although it began before the last removal.
+            // Sync twice. A sync that is already in progress would satisfy the first request, even though it
+            // began before the last removal.
             synced = member.replica()
                     .syncPoint(dueIndex)
                     .thenCompose(_ -> member.replica().syncPoint(dueIndex));

@@ -10,14 +10,15 @@ import dev.lockstep.disk.index.Workspace;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Erases the records of the current order from the catalog while this node leads, one part at a time. For one thread.
+/// Erases the records of the current erasure from the catalog, one batch at a time, while this node is the
+/// leader. Not thread-safe.
 final class RecordErasure {
     private final Catalog catalog;
     private final Consensus consensus;
     private final Workspace workspace;
     private @Nullable Job job;
 
-    /// @param committed completes when `part` is
+    /// @param committed completes when `part` has been committed
     private record Job(
             Workspace.Scope scope,
             ErasureParts parts,

@@ -9,13 +9,14 @@ import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.SpillingSet;
 import dev.lockstep.disk.index.Workspace;
 
-/// The contents that the catalog names in an entry, a record of the history or a line of the journal: the marks of a
-/// mark-and-sweep collection. It follows later commits by itself. For one thread.
+/// The set of contents that the catalog refers to in an entry, a history record or a journal record. This is the
+/// mark phase of a mark-and-sweep collection. The set is updated automatically with later commits. Not
+/// thread-safe.
 final class RecordedContents {
     private final Catalog catalog;
     private final SpillingSet<Long> keys;
 
-    /// Negative before the first question.
+    /// The log index up to which the catalog has been read, or -1 before the first lookup.
     private long readIndex = -1;
 
     RecordedContents(Catalog catalog, Workspace.Scope scope) {
@@ -23,7 +24,8 @@ final class RecordedContents {
         this.keys = scope.set(Codec.NUMBER);
     }
 
-    /// True also if the catalog has stopped naming the content since the first question.
+    /// Returns whether the catalog refers to the content, or has referred to it at any time since the first
+    /// lookup.
     boolean contains(Digest content) {
         if (readIndex < catalog.appliedIndex() && !keys.contains(content.shortKey())) {
             readIndex = catalog.walk(this::read);
@@ -42,7 +44,7 @@ final class RecordedContents {
             view.forEachEntry(entry -> add(entry.content()));
         }
         long after = Math.max(0, readIndex);
-        // A version that one commit has both made and replaced has a record, but no line.
+        // Read the history too. A version that one commit both created and replaced has no journal record.
         new Cursor<HistoryRecord>((last, limit) ->
                         last == null ? view.supersededSince(after, limit) : view.superseded(last, limit))
                 .forEachRemaining(record -> record.state().ifPresent(state -> add(state.content())));

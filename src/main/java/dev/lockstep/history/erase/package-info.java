@@ -1,11 +1,11 @@
-/// Irreversibly removes old versions from all members. In: a path. Out: a plan, and then a catalog and disks without
-/// these versions.
+/// Permanently erases old versions from all members. It receives a path and first returns a plan. It then removes
+/// the selected versions from the catalog and from the disk of every member.
 ///
-/// 1. [dev.lockstep.history.erase.Eraser] writes the order into the log, so it outlives its node.
-/// 2. The leader's [dev.lockstep.history.erase.RecordErasure] removes the records from the catalog.
-/// 3. Each member's [dev.lockstep.history.erase.LocalErasure] discards the log, removes the contents that no record
-/// names any
-///    more, and confirms that in the log.
+/// 1. [dev.lockstep.history.erase.Eraser] writes the order to the log, so that the erasure continues even if the
+///    requesting node fails.
+/// 2. On the leader, [dev.lockstep.history.erase.RecordErasure] removes the records from the catalog.
+/// 3. On each member, [dev.lockstep.history.erase.LocalErasure] discards the log and removes the contents that no
+///    record refers to. The member then confirms the erasure in the log.
 ///
 /// May use `catalog`, `catalog.records`, `consensus`, `content`, `index`, `members`, `query`, `replica`,
 /// `replica.core` and `transfer`.

@@ -33,9 +33,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Writes entries of a directory, with everything below them, as a ZIP archive of one moment. Any thread; blocks.
+/// Writes selected entries of a directory, and everything below them, as a ZIP archive. The archive shows the
+/// state at a single log index. Thread-safe; the methods block.
 public final class Archives {
-    /// The file in an archive that names the entries that are not in it.
+    /// The name of the file in an archive that lists the omitted entries.
     static final String LEFT_OUT = "LEFT OUT.txt";
 
     private static final int LEFT_OUT_MAX = 1_000;
@@ -55,23 +56,23 @@ public final class Archives {
         this.store = store;
     }
 
-    /// @param isChosen selects entries of the directory itself
-    /// @param mayList  whether the caller may see the names in a directory
-    /// @param mayRead  whether the caller may read a file
+    /// @param isChosen selects among the direct children of the directory
+    /// @param mayList decides whether the caller may see the names in a directory
+    /// @param mayRead decides whether the caller may read a file
     public record Selection(
             RelativePath directory,
             Predicate<Name> isChosen,
             Predicate<RelativePath> mayList,
             BiPredicate<RelativePath, Entry> mayRead) {}
 
-    /// Opens the stream of the answer; called only if the archive can be written.
+    /// Opens the output stream of the response. It is called only if the archive can be written.
     @FunctionalInterface
     public interface Output {
-        /// @return empty if the caller only wants to know whether it can
+        /// @return the stream, or empty if the caller only wants to know whether the archive can be written
         Optional<OutputStream> open(long logIndex) throws IOException;
     }
 
-    /// @return the directory, after the archive was written
+    /// @return the path of the directory, once the archive has been written
     public ReadResult<RelativePath> write(Selection selection, boolean isLocal, Output output)
             throws IOException, InterruptedException {
         if (readPoint.index(isLocal).isEmpty()) {
@@ -90,7 +91,7 @@ public final class Archives {
                 && view.find(directory)
                         .filter(top -> top.content().isDirectory())
                         .isEmpty()) {
-            return new ReadResult.Missing<>("no directory is at " + directory);
+            return new ReadResult.Missing<>("there is no directory at " + directory);
         }
         try {
             Optional<OutputStream> out = output.open(view.appliedIndex());
@@ -106,7 +107,7 @@ public final class Archives {
         }
     }
 
-    /// Directories come before their entries.
+    /// Visits the selected entries. A directory is visited before its children.
     private static void forEach(Catalog.View view, Selection selection, BiConsumer<RelativePath, Entry> action) {
         record Open(EntryId id, RelativePath path) {}
         RelativePath top = selection.directory();
@@ -128,14 +129,15 @@ public final class Archives {
         }
     }
 
-    /// One archive. Its central directory overflows into a temporary file among the staged contents.
+    /// Writes one archive. A large central directory spills into a temporary file in the staging directory.
     private final class Packing implements ZipWriter.Overflow, AutoCloseable {
         private final Catalog.View view;
         private final Selection selection;
         private final ZipWriter zip;
         private final Instant now = Instant.now();
         private final List<String> leftOut = new ArrayList<>();
-        /// The names with a percent sign in the current directory: only such names can occur twice.
+        /// The names in the current directory that contain a percent sign. Only such names can collide after
+        /// escaping.
         private final Set<String> ambiguous = new HashSet<>();
         private EntryId current = EntryId.ROOT;
         private @Nullable Receiver overflow;
@@ -147,7 +149,7 @@ public final class Archives {
         }
 
         private void visit(RelativePath path, Entry entry) {
-            // A backslash would separate names on Windows, so bytes that are no text are written as `%NN`.
+            // Windows treats a backslash as a path separator, so non-text bytes are escaped as `%NN`, not `\xNN`.
             String name = new RelativePath(
                             path.names().subList(selection.directory().depth(), path.depth()))
                     .toString()
@@ -170,7 +172,7 @@ public final class Archives {
             if (!(entry.content().isDirectory()
                     ? selection.mayList().test(path)
                     : selection.mayRead().test(path, entry))) {
-                return Optional.of("you may not read it");
+                return Optional.of("permission denied");
             }
             if (Bytes.utf8(name).size() >= ZipWriter.NAME_BYTES_MAX) {
                 return Optional.of("its path is too long");
@@ -180,7 +182,7 @@ public final class Archives {
                     : Optional.empty();
         }
 
-        /// @return why the entry is left out
+        /// @return the reason why the entry was omitted, or empty if it was added to the archive
         private Optional<String> pack(RelativePath path, Entry entry, String name) throws IOException {
             int mode = entry.attributes().mode();
             switch (entry.content()) {
@@ -190,7 +192,7 @@ public final class Archives {
                 case Content.Directory() -> zip.addDirectory(new ZipWriter.Header(name + "/", mode, now, 0));
                 case Content.File file -> {
                     if (!(search.openToSend(file, path, true) instanceof ContentSearch.Found.Open(OpenContent bytes))) {
-                        return Optional.of("no node that answers has its bytes");
+                        return Optional.of("no reachable node has the content of this file");
                     }
                     try (bytes) {
                         Instant modified =

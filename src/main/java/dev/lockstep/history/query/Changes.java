@@ -21,20 +21,21 @@ import java.util.SortedMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
-/// The agreed changes in log order, for clients that ask repeatedly. Nodes keep no state for a client: it
-/// continues after its last log index, at any node. Any thread; blocks.
+/// Serves the committed changes in log order to clients that poll for them. Nodes keep no state for a client, so
+/// the client can continue after its last log index at any node. Thread-safe; the methods block.
 public final class Changes {
-    /// How long a change waits until its entry is in this node's folder: a program may keep the file open.
+    /// The maximum time that a change is held back until it has been written to this node's folder. An
+    /// application that keeps the file open can delay that write.
     private static final Duration PLACING_MAX = Duration.ofSeconds(10);
 
-    /// The longest pause between two deletions that belong together.
+    /// The maximum pause between two deleted files that count as one bulk deletion.
     static final long DELETION_PAUSE_MILLIS = 60_000;
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
     private static final Polling BACKOFF = Polling.backingOff(Duration.ofMillis(1), Duration.ofMillis(100));
-    /// Log indexes that a search for the newest changes reads first.
+    /// The number of log indexes that a search for the newest changes reads in its first step.
     private static final long SEARCHED_MIN = 64;
-    /// The shortest time between two wake-ups of waiting clients while the log is busy.
+    /// The minimum time between two wake-ups of a waiting client while the log is busy.
     private static final long WAKE_MILLIS = 2;
 
     private final Catalog catalog;
@@ -49,10 +50,12 @@ public final class Changes {
         this.replica = replica;
     }
 
+    /// A client's request for changes.
+    ///
     /// @param since the log index up to which the client has all changes
-    /// @param filter selects changes
-    /// @param isAgreed whether to return changes before they are in this node's folder
-    /// @param limit the number of changes to read for one answer; a commit is never divided
+    /// @param filter selects the changes to return
+    /// @param isAgreed whether to return committed changes without waiting until they are in this node's folder
+    /// @param limit the number of changes to read for one answer. A commit is never split
     /// @param patience how long to wait for the first change
     public record Question(
             long since,
@@ -62,19 +65,24 @@ public final class Changes {
             Duration patience) {}
 
     public sealed interface Answer {
-        /// @param index the client has now received all selected changes up to this log index
+        /// @param index with this answer, the client has received all selected changes up to this log index
         record Told(long index, List<AgreedChange> changes) implements Answer {}
 
+        /// The requested changes are not in the journal.
+        ///
         /// @param first the first log index whose changes are known
         record Unknown(long first) implements Answer {}
 
         record NoQuorum() implements Answer {}
     }
 
-    /// @param isPlaced whether the entry is in this node's folder; always false if [Question#isAgreed]
+    /// @param isPlaced whether the change has been written to this node's folder; always false if the request set
+    ///     [Question#isAgreed]
     public record AgreedChange(JournalLine line, boolean isPlaced) {}
 
-    /// @param last the last log index of the catalog
+    /// The range of log indexes that a client can follow.
+    ///
+    /// @param last the last log index that the catalog has applied
     /// @param first the first log index whose changes are known
     public record Known(long last, long first) {}
 
@@ -82,29 +90,32 @@ public final class Changes {
         return catalog.read(view -> new Known(view.appliedIndex(), firstWithoutGap(view)));
     }
 
-    /// A client that would miss an erased line, such as the deletion of a file that it has, must start again.
+    /// Returns the first log index from which a client can follow the journal without gaps. A client that would
+    /// miss an erased record, such as the deletion of a file that it has, must start over.
     private static long firstWithoutGap(Catalog.View view) {
         return Math.max(view.journalSince(), view.erasureProgress().lastErasedLine()) + 1;
     }
 
-    /// The first log index of the journal for people, in which the older changes of some files may be missing.
+    /// Returns the first log index of the journal as it is shown to users. This includes the older part of the
+    /// journal, in which some changes of frequently saved files are missing.
     public long firstInJournal() {
         return catalog.read(view -> view.oldestMoment() + 1);
     }
 
-    /// The erasures that were ordered after one log index and before another, by their log index.
+    /// Returns the erasures that were ordered between two log indexes (both exclusive), keyed by log index.
     public SortedMap<Long, Erasure> erasures(long after, long before) {
         return catalog.walk(Catalog.View::erasures).subMap(after, false, Math.max(after, before), false);
     }
 
-    /// Why an earlier moment cannot be read.
+    /// Returns the error message for a point in time that is older than the journal.
     public static String unknown(long oldestMoment) {
-        return "the changes since then are not known any more; the oldest moment is log index " + oldestMoment;
+        return "the journal does not reach back that far; the oldest available point in time is log index "
+                + oldestMoment;
     }
 
-    /// The newest changes after one log index and before another, in log order.
+    /// Returns the newest changes between two log indexes (both exclusive), in log order.
     ///
-    /// @param count see [NewestLines]
+    /// @param count the approximate number of changes to return, see [NewestLines]
     public Answer.Told latest(long after, long before, int count, BiPredicate<Catalog.View, JournalLine> filter) {
         return catalog.walk(view -> {
             long first = Math.max(after, view.oldestMoment());
@@ -132,11 +143,11 @@ public final class Changes {
         });
     }
 
-    /// The log index of the last change that was proposed before a time, by the proposers' clocks. Of several
-    /// clocks, one that is wrong does not matter: the index is the one with which fewest changes are on the wrong
-    /// side.
+    /// Returns the log index of the last change that was proposed before a time, according to the clocks of the
+    /// proposing nodes. To tolerate one wrong clock among several, this chooses the index that puts the fewest
+    /// commits on the wrong side of that time.
     ///
-    /// @return empty if older changes may be missing
+    /// @return empty if the time may be older than the journal
     public OptionalLong before(Instant time) {
         return catalog.walk(view -> before(view, time));
     }
@@ -162,15 +173,15 @@ public final class Changes {
         return OptionalLong.of(found == last ? view.appliedIndex() : found);
     }
 
-    /// @param parts the number of equal parts of the time between `from` and `to`
+    /// @param parts the number of equal intervals into which the time between `from` and `to` is divided
     public Timeline timeline(Instant from, Instant to, int parts, BiPredicate<Catalog.View, JournalLine> filter) {
         return catalog.walk(view -> Timeline.of(view, from, to, parts, filter));
     }
 
-    /// The log index before a directory was last deleted with everything in it: before the first of the deletions
-    /// that one node made in it, one soon after the other.
+    /// Returns the log index just before the most recent recursive deletion of a directory. The recursive
+    /// deletion begins with the first of the deletions that one node made in the directory in quick succession.
     ///
-    /// @return empty if no deletion of such a directory is known
+    /// @return empty if the journal has no deletion of this directory
     public OptionalLong beforeDeletion(RelativePath directory) {
         record Deletion(long first, long lastMillis) {}
         return catalog.walk(view -> {
@@ -195,7 +206,8 @@ public final class Changes {
         });
     }
 
-    /// Whether a node deleted two files together. A clock that was set back separates them as a pause does.
+    /// Returns whether two deletions by the same node belong to one bulk deletion. A clock that was set back
+    /// separates deletions in the same way as a pause.
     static boolean isSameDeletion(long beforeMillis, long millis) {
         return Math.abs(millis - beforeMillis) <= DELETION_PAUSE_MILLIS;
     }
@@ -208,7 +220,8 @@ public final class Changes {
                 return new Answer.NoQuorum();
             }
             if (question.since() > agreed.getAsLong()) {
-                // The index is from another cluster, or from this one before it lost a majority of its nodes.
+                // The index comes from another cluster, or from this cluster before it lost a majority of its
+                // nodes.
                 return new Answer.Unknown(known().first());
             }
         }
@@ -231,10 +244,10 @@ public final class Changes {
         }
     }
 
-    /// Some lines of the journal.
+    /// One page of journal records.
     ///
-    /// @param first the first log index of the journal
-    /// @param last the page has all selected lines up to this log index
+    /// @param first the first log index from which the journal has no gaps
+    /// @param last the page contains all selected records up to this log index
     private record Page(long first, long last, List<JournalLine> lines, boolean isFull) {}
 
     private Page page(Question question, long after) {
@@ -252,7 +265,7 @@ public final class Changes {
         });
     }
 
-    /// Waits until the first changes are in the folder.
+    /// Waits until the first changes of the page have been written to the folder, and returns these changes.
     private Answer placed(Page page, long deadline) throws InterruptedException {
         Set<EntryId> entries =
                 page.lines().stream().map(line -> line.entry().id()).collect(Collectors.toSet());
@@ -262,8 +275,8 @@ public final class Changes {
                         told -> !told.changes().isEmpty());
     }
 
-    /// @return the changes before the first commit that the folder lacks, unless that commit is older than
-    ///     [#PLACING_MAX]
+    /// Returns the changes of the page that precede the first commit that is not in the folder yet. A commit that
+    /// is older than [#PLACING_MAX] is returned even if it is not in the folder.
     private Answer.Told told(Page page, Set<EntryId> lacking, boolean isPlaced) {
         List<AgreedChange> changes = new ArrayList<>();
         for (JournalLine line : page.lines()) {

@@ -19,12 +19,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 
-/// Lists deleted files that the history still has, the newest deletion first. Files that one node deleted together
-/// are one deletion: those of a directory that is gone, or several in one directory. One listing; one thread.
+/// Lists the deleted files that are still in the history, newest deletion first. Files that one node deleted
+/// together are grouped into one deletion. A group contains either the files of a deleted directory, or several
+/// files from the same existing directory. Each instance computes one listing and is not thread-safe.
 public final class Deletions {
-    /// The longest time between two files of one deletion.
+    /// The maximum time between two deleted files of the same group.
     private static final long TOGETHER_MILLIS = 10_000;
-    /// The most names of one deletion.
+    /// The maximum number of file names that are listed for one deletion.
     private static final int NAMES_MAX = 1_000;
 
     private final Catalog.View view;
@@ -33,16 +34,17 @@ public final class Deletions {
     private final Map<RelativePath, Boolean> existing = new HashMap<>();
     private final Map<Cause, Group> latest = new HashMap<>();
     private final List<Group> groups = new ArrayList<>();
-    /// The time of each node's last deletion so far.
+    /// For each node, the time of the deletion that the scan has seen last.
     private final Map<NodeId, Long> reached = new HashMap<>();
 
-    /// A deletion.
+    /// A group of files that were deleted together.
     ///
-    /// @param index the first log index of the deletion
-    /// @param time  of its last file, in milliseconds since 1970; 0 if unknown
-    /// @param path  a file, or a directory with a slash behind it
-    /// @param bytes the size of the files when they were deleted
-    /// @param names of the files, at most 1000, if their directory still exists and there are several
+    /// @param index the log index at which the first file was deleted
+    /// @param time when the last file was deleted, in milliseconds since 1970; 0 if unknown
+    /// @param path the path of a single file, or the path of a directory with a trailing slash
+    /// @param bytes the total size of the files when they were deleted
+    /// @param names up to 1000 names of the files if there are several and their directory still exists;
+    ///     otherwise empty
     public record Deletion(
             long index, long time, String node, String path, long files, long bytes, List<String> names) {
         public Deletion {
@@ -50,7 +52,10 @@ public final class Deletions {
         }
     }
 
-    /// @param top the highest directory of the listing that is gone, or the one that still exists
+    /// The key by which deleted files are grouped.
+    ///
+    /// @param top the topmost deleted directory within the listing if `isGone` is true; otherwise the parent
+    ///     directory
     private record Cause(RelativePath top, boolean isGone, NodeId node) {}
 
     private static final class Group {
@@ -101,7 +106,7 @@ public final class Deletions {
         this.isShown = isShown;
     }
 
-    /// @param isShown whether a deleted path may be part of the result
+    /// @param isShown decides whether a deleted path may appear in the result
     public static List<Deletion> of(
             Catalog.View view,
             RelativePath directory,
@@ -130,7 +135,7 @@ public final class Deletions {
         return found.groups.stream().limit(limit).map(Group::shown).toList();
     }
 
-    /// A key that ends with the entry.
+    /// Returns a key that sorts newer deletions first, and that ends with the entry id.
     private static Bytes newestFirst(HistoryRecord end) {
         return Bytes.wrap(ByteBuffer.allocate(3 * Long.BYTES)
                 .putLong(~end.revision().logIndex())
@@ -139,7 +144,7 @@ public final class Deletions {
                 .array());
     }
 
-    /// The size of the first version among the records; 0 if they have none.
+    /// Returns the size of the newest version in these history records, or 0 if they contain no version.
     static long lastSize(List<HistoryRecord> newestFirst) {
         return newestFirst.stream()
                 .flatMap(record -> record.state().stream())
@@ -148,7 +153,8 @@ public final class Deletions {
                 .orElse(0);
     }
 
-    /// Whether no other file belongs to the first groups. Only the clock of a group's own node says that.
+    /// Returns whether the first `limit` groups are complete, so that the scan can stop. Each group is checked
+    /// against the clock of its own node, because the clocks of different nodes may disagree.
     private boolean isComplete(int limit) {
         return groups.size() > limit
                 && groups.stream()
@@ -156,7 +162,8 @@ public final class Deletions {
                         .noneMatch(group -> isTogether(group, Objects.requireNonNull(reached.get(group.cause.node()))));
     }
 
-    /// A clock that was set back separates two deletions as a pause does.
+    /// Returns whether a deletion at this time belongs to the group. A clock that was set back separates
+    /// deletions in the same way as a pause.
     private static boolean isTogether(Group group, long millis) {
         return Math.abs(group.startMillis - millis) <= TOGETHER_MILLIS;
     }

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the files below the directories of one listing, until it has read [#COUNTED_MAX] entries. One thread.
+/// Counts the files below the directories of one listing, and gives up after reading [#COUNTED_MAX] entries in
+/// total. Not thread-safe.
 final class DirectoryTotals {
     static final int COUNTED_MAX = 20_000;
 
@@ -22,8 +23,8 @@ final class DirectoryTotals {
     }
 
     /// @param files the number of files and symlinks, at any depth
-    /// @param bytes the sum of their sizes
-    /// @param latest the file that was changed last; empty if there is none
+    /// @param bytes the total size of these files and symlinks
+    /// @param latest the most recently changed file; empty if there are no files
     record Total(long files, long bytes, Optional<Entry> latest) {}
 
     /// @return null if there are too many entries to count

@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Reports the size of current files and of old versions for each entry of a directory. Any thread; blocks.
+/// Reports the size of the current files and of the old versions for each entry of a directory. Thread-safe; the
+/// methods block.
 ///
 /// @param kept selects the contents that have not been pruned
 public record DiskUsage(
         Catalog catalog, ReadPoint readPoint, Function<List<Digest>, Set<Digest>> kept, Workspace workspace) {
-    /// @param limit the number of entries
+    /// @param limit the maximum number of entries in the report
     public ReadResult<UsageReport> of(RelativePath path, int limit, boolean isLocal) throws InterruptedException {
         if (readPoint.index(isLocal).isEmpty()) {
             return new ReadResult.NoQuorum<>();

@@ -13,7 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A revision of a file or symlink, whose bytes are read only as far as the caller needs them. Not thread-safe.
+/// One revision of a file or symlink. Its content is read only to the extent that the caller needs. Not
+/// thread-safe.
 public final class FileRevision implements AutoCloseable {
     private final RelativePath path;
     private final Revision revision;
@@ -21,12 +22,14 @@ public final class FileRevision implements AutoCloseable {
     private final ContentSearch search;
     private @Nullable OpenContent open;
 
-    /// How many of its bytes the caller needs.
+    /// Specifies how much of the content the caller needs.
     public enum Extent {
         NONE,
-        /// Sent without reading the other bytes, unless the file changes meanwhile.
+        /// A byte range. It is sent without reading the rest of the file, unless the file changes in the
+        /// meantime.
         PART,
-        /// Verified before the first byte is sent, so that a peer can replace a damaged copy.
+        /// The whole content. It is verified before the first byte is sent, so that a peer can replace a damaged
+        /// copy.
         WHOLE
     }
 
@@ -37,7 +40,7 @@ public final class FileRevision implements AutoCloseable {
         this.search = search;
     }
 
-    /// The commit that created this content.
+    /// Returns the commit that created this content.
     public Revision revision() {
         return revision;
     }
@@ -46,14 +49,14 @@ public final class FileRevision implements AutoCloseable {
         return content instanceof Content.Symlink;
     }
 
-    /// The length of the file or of the link's target.
+    /// Returns the size of the file, or the length of the target of the symlink.
     public long sizeBytes() {
         return FolderHistory.sizeBytes(content);
     }
 
-    /// Finds the bytes on any node. To be called once, before [#writeTo].
+    /// Locates the content on this or another node. Call this once, before [#writeTo].
     ///
-    /// @return why they are not available; empty if they are
+    /// @return the reason why the content is unavailable, or empty if it is available
     public Optional<String> open(Extent extent) throws IOException {
         if (!(content instanceof Content.File file) || (extent == Extent.NONE && search.isAnywhere(file))) {
             return Optional.empty();
@@ -68,14 +71,14 @@ public final class FileRevision implements AutoCloseable {
         };
     }
 
-    /// Writes the bytes from `from` to before `to`.
+    /// Writes the bytes from `from` (inclusive) to `to` (exclusive).
     ///
-    /// @throws IOException if the file is overwritten while it is read, or `out` fails
+    /// @throws IOException if the file is overwritten while it is being read, or if `out` fails
     public void writeTo(OutputStream out, long from, long to) throws IOException {
         if (content instanceof Content.Symlink(Bytes target)) {
             out.write(target.unsafeArray(), (int) from, (int) (to - from));
         } else {
-            Objects.requireNonNull(open, "not opened")
+            Objects.requireNonNull(open, "open() must be called before writeTo()")
                     .read(
                             from,
                             to,

@@ -35,14 +35,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the current and old revisions of paths, and their contents. Any thread; may block.
+/// Reads the current and old revisions of paths, and their contents. Thread-safe; the methods may block.
 public final class FolderHistory {
-    /// The most revisions in one answer.
+    /// The maximum number of revisions in one response.
     public static final int LINES_MAX = NameHistory.RECORDS_MAX;
-    /// The most entries in one answer.
+    /// The maximum number of entries in one response.
     public static final int ENTRIES_MAX = 10_000;
 
-    /// Each takes a few megabytes of the heap. Further requests for earlier moments wait.
+    /// The maximum number of earlier trees that are reconstructed concurrently. Each tree needs a few megabytes
+    /// of heap. Further requests wait.
     private static final int PAST_TREES_MAX = 3;
 
     private final Catalog catalog;
@@ -60,11 +61,12 @@ public final class FolderHistory {
 
     // --- log ---
 
-    /// The revisions of a path, newest first.
+    /// Returns the revisions of a path, newest first.
     ///
-    /// @param isLocal whether to read this node's catalog without asking the others for the commit index
-    /// @param limit up to [#LINES_MAX]
-    /// @param isShown whether the old path of a file that was moved at a log index may be part of the result
+    /// @param isLocal whether to read this node's catalog without asking the leader for the commit index
+    /// @param limit the maximum number of revisions, up to [#LINES_MAX]
+    /// @param isShown decides whether the result may reveal the old path of a file that was moved at a given log
+    ///     index
     public ReadResult<PathHistory> log(
             RelativePath path, boolean isLocal, int limit, BiPredicate<RelativePath, Long> isShown)
             throws IOException, InterruptedException {
@@ -103,7 +105,8 @@ public final class FolderHistory {
         return line.what() == HistoryRecord.What.UNDONE;
     }
 
-    /// The nodes that have undone these versions, and may be the only ones with their bytes.
+    /// Returns the nodes that reverted any of these versions. Such a node may be the only node that has the
+    /// content.
     public static Set<NodeId> undoers(Stream<HistoryRecord> lines) {
         return lines.filter(FolderHistory::isUndone)
                 .map(line -> line.by().node())
@@ -115,7 +118,7 @@ public final class FolderHistory {
                 || live.filter(entry -> entry.content().isDirectory()).isPresent();
         return isDirectory
                 ? new ReadResult.Unfit<>("a directory has no revisions of its own: " + (path.isRoot() ? "/" : path))
-                : new ReadResult.Missing<>("nothing is known of " + path);
+                : new ReadResult.Missing<>("no history was found for " + path);
     }
 
     private static List<Digest> digests(List<HistoryRecord> lines) {
@@ -193,11 +196,11 @@ public final class FolderHistory {
         return nodes.stream().map(NodeId::value).toList();
     }
 
-    // --- bytes ---
+    // --- file contents ---
 
-    /// A revision of a file or symlink.
+    /// Finds a revision of a file or symlink.
     ///
-    /// @param revision empty for the current one
+    /// @param revision the revision to find; empty for the current revision
     public ReadResult<FileRevision> find(RelativePath path, Optional<Revision> revision, boolean isLocal)
             throws InterruptedException {
         OptionalLong index = readPoint.index(isLocal);
@@ -224,13 +227,13 @@ public final class FolderHistory {
         return new ReadResult.Found<>(index, new FileRevision(path, state.contentRevision(), state.content(), search));
     }
 
-    /// A file or symlink as it was at an earlier log index.
+    /// Finds a file or symlink as it was at an earlier log index.
     public ReadResult<FileRevision> find(RelativePath path, long at, boolean isLocal)
             throws IOException, InterruptedException {
         ReadResult<HistoryRecord.State> then = then(at, isLocal, view -> {
             Optional<Entry> found = view.find(path);
             if (found.isEmpty() && !path.isRoot()) {
-                return new ReadResult.Missing<>("nothing was at " + path + " at log index " + at);
+                return new ReadResult.Missing<>(path + " did not exist at log index " + at);
             }
             if (found.filter(entry -> entry.revision().logIndex() > at).isPresent()) {
                 return new ReadResult.Gone<>("the version of " + path + " at log index " + at + " is no longer known");
@@ -278,26 +281,26 @@ public final class FolderHistory {
     }
 
     public static String unavailable(String name, Content.File file, Holders holders) {
-        String what = "the bytes of " + name;
+        String what = "the content of " + name;
         if (holders.isGone(file.digest())) {
-            return what + " are gone: no node keeps them";
+            return what + " is gone: no node stores it";
         }
         return holders.unreached().isEmpty()
-                ? what + " could not be had from " + names(holders.of(file.digest()))
-                : what + " are on no node that answers; not asked: " + names(holders.unreached());
+                ? what + " could not be fetched from " + names(holders.of(file.digest()))
+                : what + " is not on any reachable node; unreachable nodes: " + names(holders.unreached());
     }
 
     // --- list ---
 
-    /// A part of a long listing.
+    /// Selects one page of a long listing.
     ///
-    /// @param after the last name of the part before
-    /// @param limit up to [#ENTRIES_MAX]
+    /// @param after the last name of the previous page; empty for the first page
+    /// @param limit the maximum number of entries, up to [#ENTRIES_MAX]
     public record Excerpt(Optional<Name> after, int limit) {}
 
-    /// The entries of a directory, or one file.
+    /// Lists the entries of a directory, or a single file.
     ///
-    /// @param withDeleted whether to add deleted paths below it that can be restored
+    /// @param withDeleted whether to include the deleted paths below the directory that can be restored
     public ReadResult<Listing> list(RelativePath path, Excerpt excerpt, boolean withDeleted, boolean isLocal)
             throws InterruptedException {
         OptionalLong index = readPoint.index(isLocal);
@@ -308,20 +311,20 @@ public final class FolderHistory {
             Optional<Entry> found = view.find(path);
             List<RelativePath> deleted = withDeleted ? view.deletedBelow(path, ENTRIES_MAX) : List.of();
             if (found.isEmpty() && !path.isRoot() && deleted.isEmpty()) {
-                return new ReadResult.Missing<>("nothing is at " + path);
+                return new ReadResult.Missing<>(path + " does not exist");
             }
             return new ReadResult.Found<>(
                     view.appliedIndex(), listing(view, path, excerpt, found, deleted, view.appliedIndex()));
         });
     }
 
-    /// The entries that a directory had at an earlier log index, or one file.
+    /// Lists the entries of a directory, or a single file, as of an earlier log index.
     public ReadResult<Listing> list(RelativePath path, Excerpt excerpt, long at, boolean isLocal)
             throws InterruptedException {
         return then(at, isLocal, view -> {
             Optional<Entry> found = view.find(path);
             return found.isEmpty() && !path.isRoot()
-                    ? new ReadResult.Missing<>("nothing was at " + path + " at log index " + at)
+                    ? new ReadResult.Missing<>(path + " did not exist at log index " + at)
                     : new ReadResult.Found<>(at, listing(view, path, excerpt, found, List.of(), at));
         });
     }
@@ -358,7 +361,7 @@ public final class FolderHistory {
                 by.node().value());
     }
 
-    /// The newest deletions below a directory in this node's catalog, see [Deletions].
+    /// Returns the newest deletions below a directory from this node's catalog, see [Deletions].
     public ReadResult.Found<List<Deletions.Deletion>> deletions(
             RelativePath directory, int limit, Predicate<RelativePath> isShown) {
         try (Workspace.Scope scope = workspace.scope()) {
@@ -367,7 +370,7 @@ public final class FolderHistory {
         }
     }
 
-    /// At most one more than the limit.
+    /// Returns one page of entries, plus one extra entry if the listing continues after this page.
     private static List<Listing.ListedEntry> items(
             Catalog.View view, RelativePath path, Excerpt excerpt, Optional<Entry> found) {
         boolean isDirectory = found.map(entry -> entry.content().isDirectory()).orElse(path.isRoot());

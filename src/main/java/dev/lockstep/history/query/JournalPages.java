@@ -6,9 +6,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 
-/// Reads a long part of the journal without holding all of it in memory.
+/// Iterates over a long range of the journal without holding all of it in memory.
 final class JournalPages implements Iterator<JournalLine> {
-    /// The lines that are in memory at a time.
+    /// The number of journal records that are read into memory at a time.
     static final int LINES = 1_000;
 
     private final Catalog.View view;
@@ -23,9 +23,9 @@ final class JournalPages implements Iterator<JournalLine> {
         this.end = end;
     }
 
-    /// The lines of the commits after one log index and before another, in log order.
+    /// Returns the journal records of the commits between two log indexes (both exclusive), in log order.
     ///
-    /// @param after at least [Catalog.View#oldestMoment]
+    /// @param after a log index of at least [Catalog.View#oldestMoment]
     static Iterable<JournalLine> between(Catalog.View view, long after, long end) {
         return () -> new JournalPages(view, after, end);
     }

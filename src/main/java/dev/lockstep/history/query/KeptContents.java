@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Finds out which old contents are still kept, on this node or on a server that answers. Calls block.
+/// Determines which old contents are still stored on this node or on a reachable server. Calls block.
 public record KeptContents(ContentStore store, ContentSearch search) implements Function<List<Digest>, Set<Digest>> {
     @Override
     public Set<Digest> apply(List<Digest> contents) {

@@ -3,13 +3,13 @@ package dev.lockstep.history.query;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The entries of a directory, or one file, as the API returns them.
+/// The entries of a directory, or a single file, as the API returns them.
 ///
-/// @param path as text
-/// @param index the log index at which it was read
-/// @param entries in the order of their names
-/// @param deleted paths below it that can be restored, if requested
-/// @param deletedFiles the same paths with their details
+/// @param path the listed path, as text
+/// @param index the log index at which the listing was read
+/// @param entries the entries, sorted by name
+/// @param deleted the deleted paths below the directory that can be restored, if they were requested
+/// @param deletedFiles the same paths as in `deleted`, with details
 /// @param isWhole false if entries were omitted because there are too many
 public record Listing(
         String path,
@@ -24,19 +24,19 @@ public record Listing(
         deletedFiles = List.copyOf(deletedFiles);
     }
 
-    /// @param size of its last version, in bytes
-    /// @param time of the deletion; null if unknown
-    /// @param node on which it was deleted
+    /// @param size the size of the last version, in bytes
+    /// @param time the time of the deletion, or null if unknown
+    /// @param node the node on which the file was deleted
     public record DeletedFile(
             String path, long size, @Nullable String time, String node) {}
 
-    /// The totals of a directory are null if it has too many entries to count.
+    /// One entry of a listing. The totals of a directory are null if it has too many entries to count.
     ///
     /// @param type `file`, `symlink` or `directory`
-    /// @param size in bytes; for a directory, of all files below it
+    /// @param size the size in bytes. For a directory, the total size of all files below it
     /// @param files the number of files below a directory; null for other types
-    /// @param modified the mtime of a file; for a directory, the time of the last change below it
-    /// @param node the proposer of the last change to it or below it; null if unknown
+    /// @param modified the mtime of a file. For a directory, the time of the last change below it
+    /// @param node the node that proposed the last change at or below this entry; null if unknown
     public record ListedEntry(
             String name,
             String type,

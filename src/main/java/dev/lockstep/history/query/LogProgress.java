@@ -6,11 +6,11 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// The log index that this node's catalog has applied, and when. Wakes threads that wait for an index.
-/// Thread-safe.
+/// Tracks which log index this node's catalog has applied, and when. Threads can wait until a log index is
+/// applied. Thread-safe.
 public final class LogProgress implements AutoCloseable {
     private static final long MARK_EVERY_NANOS = 1_000_000_000;
-    /// At one mark a second, the last half minute.
+    /// The maximum number of stored timestamps. At one timestamp per second, they cover the last 30 seconds.
     private static final int MARKS_MAX = 30;
 
     private final Deque<Mark> marks = new ArrayDeque<>();
@@ -23,7 +23,7 @@ public final class LogProgress implements AutoCloseable {
         passed(logIndex);
     }
 
-    /// Call for each commit, after the catalog has applied it.
+    /// Call this for each commit, after the catalog has applied it.
     public synchronized void passed(long index) {
         logIndex = Math.max(logIndex, index);
         mark();
@@ -40,21 +40,22 @@ public final class LogProgress implements AutoCloseable {
         }
     }
 
-    /// Whether the catalog applied this index longer than `age` ago. The answer may be up to a second late.
+    /// Returns whether the catalog applied this log index more than `age` ago. The result may lag by up to one
+    /// second.
     synchronized boolean isOlder(long index, Duration age) {
         mark();
         long nowNanos = System.nanoTime();
         return marks.stream().anyMatch(mark -> mark.logIndex() >= index && nowNanos - mark.nanos() > age.toNanos());
     }
 
-    /// Waits until the catalog has applied this index.
+    /// Waits until the catalog has applied this log index.
     ///
-    /// @return false after the timeout, or if the node stops
+    /// @return false if the timeout expires or the node is stopping
     public boolean await(long index, Duration timeout) throws InterruptedException {
         return await(index, timeout, () -> false);
     }
 
-    /// @param isOver ends the wait as well; asked again after each [#wake]
+    /// @param isOver an additional condition that ends the wait. It is checked again after each [#wake]
     public synchronized boolean await(long index, Duration timeout, BooleanSupplier isOver)
             throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();

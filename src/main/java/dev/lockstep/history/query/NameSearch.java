@@ -22,8 +22,8 @@ import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Finds entries of the whole folder by words in their paths, deleted ones too. Upper case and accents do not
-/// matter. One search; one thread.
+/// Searches the whole folder, including deleted files, for paths that contain the given words. Case and accents
+/// are ignored. Each instance runs one search and is not thread-safe.
 public final class NameSearch {
     private static final Pattern BETWEEN_WORDS = Pattern.compile("[\\s/]+");
     private static final Pattern ACCENTS = Pattern.compile("\\p{M}+");
@@ -42,23 +42,23 @@ public final class NameSearch {
     private final List<String> words;
     private final int limit;
     private final BiPredicate<RelativePath, Boolean> isShown;
-    /// The best matches so far, one for each path and at most `limit`.
+    /// The best matches so far. There is at most one match for each path, and at most `limit` in total.
     private final NavigableSet<Kept> best =
             new TreeSet<>(Comparator.comparing(Kept::match, BEST_FIRST).thenComparingLong(Kept::number));
     private final Map<RelativePath, Kept> byPath = new HashMap<>();
-    /// A cache of paths in the form that is compared.
+    /// A cache of directory paths, normalized for comparison.
     private final Map<EntryId, String> directories = new HashMap<>();
     private long offered;
 
-    /// @param number of two equal matches the one that was found first is the better one
+    /// @param number the order of discovery. It breaks ties in favor of the match that was found first
     private record Kept(Match match, RelativePath path, long number) {}
 
-    /// One result. Times are milliseconds since 1970, 0 if unknown.
+    /// One search result.
     ///
     /// @param type `file`, `symlink` or `directory`
-    /// @param size in bytes; null for a directory
-    /// @param time of the last change, or of the deletion
-    /// @param node that deleted it; null if it exists
+    /// @param size the size in bytes; null for a directory or a deleted file
+    /// @param time the mtime, or the time of the deletion, in milliseconds since 1970; 0 if unknown
+    /// @param node the node that deleted the entry; null if the entry exists
     public record Found(
             String path,
             String type,
@@ -68,15 +68,15 @@ public final class NameSearch {
             @Nullable String node) {}
 
     private sealed interface Match {
-        /// 0 is the best one.
+        /// Returns the quality of the match. Lower is better, and 0 is an exact match.
         int rank();
 
-        /// In the form that is compared.
+        /// Returns the name, normalized for comparison.
         String name();
 
         record Existing(int rank, String name, EntryId entry) implements Match {}
 
-        /// @param path of a deleted file, or of a directory that had it
+        /// @param path the path of a deleted file, or of a directory that contained the file
         record Deleted(int rank, String name, RelativePath path, HistoryRecord end) implements Match {}
     }
 
@@ -90,10 +90,12 @@ public final class NameSearch {
                 .toList();
     }
 
-    /// The best results first.
+    /// Searches for paths, and returns the best results first.
     ///
-    /// @param text words, of which the path contains each and the name at least one; never a pattern
-    /// @param isShown whether the path of an entry, or with true of a deleted file, may be part of the result
+    /// @param text literal words, not a pattern. A path matches if it contains every word and its last name
+    ///     contains at least one word
+    /// @param isShown decides whether a path may appear in the result. Its second argument is true for a deleted
+    ///     file
     public static List<Found> of(
             Catalog.View view, String text, int limit, BiPredicate<RelativePath, Boolean> isShown) {
         NameSearch search = new NameSearch(view, text, limit, isShown);
@@ -145,7 +147,7 @@ public final class NameSearch {
         }
     }
 
-    /// @param end of a file that was in the directory
+    /// @param end the history record of the deletion of a file that was in the directory
     private void compare(RelativePath directory, HistoryRecord end) {
         String name = comparable(directory.name().toString());
         int rank = rank(name);
@@ -173,7 +175,7 @@ public final class NameSearch {
         return best;
     }
 
-    /// The path of a directory with a slash behind it.
+    /// Returns the normalized path of a directory, with a trailing slash.
     private String directory(EntryId id) {
         String known = directories.get(id);
         if (known != null) {
@@ -207,14 +209,15 @@ public final class NameSearch {
         byPath.put(path, kept);
     }
 
-    /// A deleted directory is shown to those who may see a file that it had.
+    /// Returns whether the caller may see a match. A deleted directory is visible to users who may see a file
+    /// that it contained.
     private boolean isShown(Match match, RelativePath path) {
         return match instanceof Match.Deleted deleted
                 ? isShown.test(deleted.end().path().orElseThrow(), true)
                 : isShown.test(path, false);
     }
 
-    /// @return null for a deleted path that has another entry now
+    /// @return the path of the match, or null if the match is a deleted path that another entry has taken
     private @Nullable RelativePath path(Match match) {
         return switch (match) {
             case Match.Existing existing -> view.path(existing.entry());

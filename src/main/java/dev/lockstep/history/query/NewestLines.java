@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/// Keeps the last of the lines that it gets in log order: as few whole commits as make a [JournalLine#isFull] page.
-/// Not thread-safe.
+/// Receives journal records in log order and keeps only the newest. It keeps the smallest number of whole commits
+/// that fill a page (see [JournalLine#isFull]). Not thread-safe.
 final class NewestLines {
     private final int count;
     private final Deque<OneCommit> commits = new ArrayDeque<>();

@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The history of one path, as the API returns it.
 ///
-/// @param path as text, see [dev.lockstep.base.model.Escaped]
-/// @param index the log index at which it was read
-/// @param current the revision of the current content; null if there is none
-/// @param revisions newest first
-/// @param unreached nodes that did not answer
+/// @param path the path as text, see [dev.lockstep.base.model.Escaped]
+/// @param index the log index at which the history was read
+/// @param current the revision of the current content, or null if the file does not exist
+/// @param revisions the revisions, newest first
+/// @param unreached the nodes that did not answer
 public record PathHistory(
         String path, long index, @Nullable String current, List<Line> revisions, List<String> unreached) {
     public PathHistory {
@@ -17,15 +17,17 @@ public record PathHistory(
         unreached = List.copyOf(unreached);
     }
 
+    /// One revision in the history of a path.
+    ///
     /// @param what `created`, `edited`, `moved`, `conflict copy`, `deleted`, `released`, `dropped` or `undone`
-    /// @param node the proposer
-    /// @param time by that node's clock, ISO 8601; null if unknown
+    /// @param node the node that proposed the change
+    /// @param time the time on that node's clock, in ISO 8601 format; null if unknown
     /// @param type `file` or `symlink`; null for a deletion
-    /// @param size bytes of the file or of the link's target
+    /// @param size the size of the file, or the length of the target of the symlink, in bytes
     /// @param from the old path of a moved entry
-    /// @param heldBy nodes that have the file's content
-    /// @param gone whether no node has the content; false while a node is unreachable
-    /// @param unfinished whether a program had the file open for writing when it was read
+    /// @param heldBy the nodes that store the content of this revision
+    /// @param gone whether no node stores the content; false while any node is unreachable
+    /// @param unfinished whether an application had the file open for writing when it was read
     public record Line(
             String revision,
             String what,

@@ -8,19 +8,22 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Determines the log index at which the API reads the catalog. A read is linearizable by Raft's ReadIndex: the
-/// leader names its commit index once a majority confirms that it still leads (`LeadershipProof`), and this node
-/// waits until it has applied that index. It asks again for 2 s during an election, and gives up after 5 s. With
-/// `consistency=local` nobody is asked, so the read needs no quorum and may be stale.
+/// Determines the log index at which the API reads the catalog.
 ///
-/// A saved file is visible only once it is committed. The folder itself may lag; `Gathering` waits for it.
+/// Reads are made linearizable with Raft's ReadIndex protocol. The leader reports its commit index once a
+/// majority has confirmed its leadership (`LeadershipProof`), and this node waits until it has applied that
+/// index. During an election, the request is retried for 2 s. The read fails after 5 s. With `consistency=local`,
+/// no other node is asked, so the read needs no quorum and may be stale.
+///
+/// A saved file becomes visible to reads only once it is committed. The folder may lag behind the catalog;
+/// `Gathering` waits for the folder.
 public final class ReadPoint {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
-    /// How long to ask again while a new leader is elected.
+    /// How long to keep retrying while a new leader is being elected.
     private static final Duration ELECTION = Duration.ofSeconds(2);
 
     private static final Duration ASK_AGAIN = Duration.ofMillis(50);
-    private static final Duration LOOK = Duration.ofMillis(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
     private final Consensus consensus;
     private final Catalog catalog;
@@ -30,21 +33,22 @@ public final class ReadPoint {
         this.catalog = catalog;
     }
 
-    /// Waits until the catalog has applied all commits that any node made before the call.
+    /// Waits until the catalog has applied all commits that any node made before this call.
     ///
-    /// @return the applied index; empty without a quorum
+    /// @return the applied index, or empty if there is no quorum
     public OptionalLong linearizable() throws InterruptedException {
         long start = System.nanoTime();
         Optional<Long> index = Polling.every(ASK_AGAIN)
                 .atMost(ELECTION)
                 .poll(() -> Futures.tryAwait(consensus.readIndex(), PATIENCE), Optional::isPresent);
-        Polling applying = Polling.every(LOOK).atMost(PATIENCE.minusNanos(System.nanoTime() - start));
+        Polling applying = Polling.every(POLL_INTERVAL).atMost(PATIENCE.minusNanos(System.nanoTime() - start));
         return index.isPresent() && applying.until(() -> catalog.appliedIndex() >= index.get())
                 ? OptionalLong.of(catalog.appliedIndex())
                 : OptionalLong.empty();
     }
 
-    /// The applied index, at once for a local read; otherwise like [#linearizable].
+    /// Returns the applied index. A local read returns immediately, and any other read waits as in
+    /// [#linearizable].
     OptionalLong index(boolean isLocal) throws InterruptedException {
         return isLocal ? OptionalLong.of(catalog.appliedIndex()) : linearizable();
     }

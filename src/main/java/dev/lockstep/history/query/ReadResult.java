@@ -4,26 +4,27 @@ import java.io.IOException;
 
 /// The result of reading the catalog.
 public sealed interface ReadResult<T> {
-    /// @param index the log index at which it was read
+    /// @param index the log index at which the value was read
     record Found<T>(long index, T value) implements ReadResult<T> {}
 
     record Missing<T>(String reason) implements ReadResult<T> {}
 
-    /// No reachable node has the content of the revision, or the moment is no longer known.
+    /// No reachable node has the content of the revision, or the requested point in time is older than the
+    /// journal.
     record Gone<T>(String reason) implements ReadResult<T> {}
 
-    /// The request does not fit the type of the entry, or the memory of this node.
+    /// The request cannot be carried out, for example because it does not apply to this type of entry.
     record Unfit<T>(String reason) implements ReadResult<T> {}
 
     record NoQuorum<T>() implements ReadResult<T> {}
 
-    /// A step that may fail.
+    /// A function that turns a found value into another result, which may be a failure.
     @FunctionalInterface
     interface Continuation<T, R> {
         ReadResult<R> of(T value) throws IOException;
     }
 
-    /// Continues with the value of a found result.
+    /// Applies the step to the value if this result is [Found]. A failure is passed on unchanged.
     default <R> ReadResult<R> then(Continuation<T, R> step) throws IOException {
         return switch (this) {
             case Found<T>(long _, T value) -> step.of(value);

@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
-/// How many entries were created, edited and deleted in equal parts of a time, by the clocks of the proposers.
+/// The numbers of created, edited and deleted entries in equal intervals of a time range. Times come from the
+/// clocks of the proposing nodes.
 ///
-/// @param deletions the largest ones, with most files first
+/// @param deletions the largest bulk deletions, sorted by their number of files in descending order
 public record Timeline(List<Bucket> parts, List<Deletion> deletions) {
     private static final int DELETIONS_MAX = 10;
 
@@ -24,7 +25,7 @@ public record Timeline(List<Bucket> parts, List<Deletion> deletions) {
         deletions = List.copyOf(deletions);
     }
 
-    /// @param made includes conflict copies
+    /// @param made the number of created entries, including conflict copies
     public record Bucket(int made, int edited, int deleted) {
         private Bucket with(JournalLine.What what) {
             return switch (what) {
@@ -36,14 +37,14 @@ public record Timeline(List<Bucket> parts, List<Deletion> deletions) {
         }
     }
 
-    /// Files that one node deleted one soon after the other.
+    /// A group of files that one node deleted in quick succession.
     ///
-    /// @param index the first log index of the deletion
-    /// @param at the time of the first file
-    /// @param path the directory with all of them
+    /// @param index the log index at which the first file was deleted
+    /// @param at the time at which the first file was deleted
+    /// @param path the deepest directory that contained all of the files
     public record Deletion(long index, Instant at, NodeId node, RelativePath path, int files) {}
 
-    /// A deletion, with the time of its last file.
+    /// A bulk deletion that is being collected, with the time at which its latest file was deleted.
     private record Run(Deletion deletion, long endMillis) {
         private static Run of(JournalLine line) {
             Instant at = Instant.ofEpochMilli(line.by().clockMillis());
@@ -77,7 +78,7 @@ public record Timeline(List<Bucket> parts, List<Deletion> deletions) {
         }
     }
 
-    /// @param to after `from`
+    /// @param to the end of the time range, which must be later than `from`
     static Timeline of(
             Catalog.View view, Instant from, Instant to, int parts, BiPredicate<Catalog.View, JournalLine> filter) {
         Bucket[] counted = new Bucket[parts];

@@ -25,12 +25,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Computes one [UsageReport]. Old versions count under the current path of their file, or else under its last one. For
-/// one thread.
+/// Computes one [UsageReport]. Old versions are counted under the current path of their file, or under its last
+/// path if the file was deleted. Not thread-safe.
 final class UsageCount {
     private static final int ASKED_MAX = 2048;
 
-    /// The cache of paths is emptied at this size.
+    /// The cache of directory paths is cleared when it reaches this size.
     private static final int DIRECTORIES_MAX = 4096;
 
     private final Catalog.View view;
@@ -38,7 +38,7 @@ final class UsageCount {
     private final Function<List<Digest>, Set<Digest>> kept;
     private final SpillingMap<Name, Sizes> entries;
 
-    /// Checksums of name and content.
+    /// The checksums of the counted pairs of name and content, so that equal versions are counted once per row.
     private final SpillingSet<Long> counted;
 
     private final List<OldVersion> unasked = new ArrayList<>();
@@ -79,7 +79,7 @@ final class UsageCount {
         view.forEachHistory(this::countOld);
         countKept();
         if (!top.isRoot() && counted.isEmpty() && view.find(top).isEmpty()) {
-            return new ReadResult.Missing<>("no file is known to have been at " + top);
+            return new ReadResult.Missing<>("no history was found for " + top);
         }
         Comparator<Map.Entry<Name, Sizes>> largestFirst = Comparator.comparingLong(
                 one -> -one.getValue().bytes() - one.getValue().historyBytes());
@@ -103,7 +103,7 @@ final class UsageCount {
         }
     }
 
-    /// @param records of one entry
+    /// @param records all superseded history records of one entry
     private void countOld(List<HistoryRecord> records) {
         Entry live = view.entry(records.getFirst().entry());
         RelativePath path = live == null ? records.getLast().path().orElse(null) : path(live);
@@ -119,7 +119,8 @@ final class UsageCount {
             if (state.content() instanceof Content.File file
                     && (live == null || !live.content().equals(file))
                     && counted.add(new Checksum().add(name).add(file).value())) {
-                // The large versions of a growing file share the space of the longest one.
+                // The large versions of a file that was only appended to share the disk space of the longest
+                // version.
                 unasked.add(new OldVersion(path, file.digest(), isContinued ? file.inlineBytes() : file.sizeBytes()));
                 isContinued = state.provenance().grownSince().isPresent();
             }

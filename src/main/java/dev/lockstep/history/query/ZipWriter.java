@@ -13,18 +13,20 @@ import java.time.ZoneId;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
-/// Streams a ZIP archive with Unix modes and times, in constant memory. The format is that of PKWARE's APPNOTE.TXT
-/// 6.3.10, whose sections the comments name. The JDK cannot write modes, and it keeps the central directory in
-/// memory, as Commons Compress does. Not thread-safe.
+/// Streams a ZIP archive with Unix modes and times, using constant memory. Not thread-safe.
+///
+/// The format follows PKWARE's APPNOTE.TXT 6.3.10, and the comments cite its section numbers. The JDK's ZIP
+/// writer cannot store modes, and both the JDK and Commons Compress keep the whole central directory in memory.
 final class ZipWriter implements AutoCloseable {
     static final int NAME_BYTES_MAX = 0xffff;
 
     private static final int BUFFER_BYTES = 32 << 10;
-    /// Of a header without its name.
+    /// The maximum size of a header, excluding the file name.
     private static final int HEADER_BYTES_MAX = 128;
     private static final long INT_MAX = 0xffff_ffffL;
     private static final int SHORT_MAX = 0xffff;
-    /// The local header must say whether sizes have 64 bits, and deflating can add a little to a size.
+    /// Files of at least this size use 64-bit sizes. The threshold is below 4 GiB because the local header has to
+    /// announce 64-bit sizes in advance, and deflating can make a file slightly larger.
     private static final long LARGE_BYTES = INT_MAX / 16 * 15;
 
     private static final short VERSION = 20;
@@ -43,27 +45,28 @@ final class ZipWriter implements AutoCloseable {
     private final ZoneId zone;
     private final Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
     private final ByteBuffer deflated = ByteBuffer.allocate(BUFFER_BYTES);
-    /// The end of the central directory.
+    /// The most recent headers of the central directory. Earlier headers have been passed to `overflow`.
     private final ByteBuffer directory = ByteBuffer.allocate(NAME_BYTES_MAX + HEADER_BYTES_MAX);
     private long written;
     private long entries;
 
-    /// Keeps the beginning of a long central directory.
+    /// Stores the part of a long central directory that does not fit into the buffer.
     interface Overflow {
         void add(ByteBuffer bytes) throws IOException;
 
-        /// Passes on all bytes that were added.
+        /// Writes all bytes that were added to the sink.
         void readBack(OpenContent.Sink sink) throws IOException;
     }
 
-    /// The bytes of a file.
+    /// Supplies the content of a file.
     @FunctionalInterface
     interface Source {
         void writeTo(OpenContent.Sink sink) throws IOException;
     }
 
-    /// @param name with a slash at its end for a directory; at most [#NAME_BYTES_MAX] bytes
-    /// @param mode permission bits
+    /// @param name the name in the archive, at most [#NAME_BYTES_MAX] bytes long. The name of a directory ends
+    ///     with a slash
+    /// @param mode the permission bits
     record Header(String name, int mode, Instant modified, long sizeBytes) {
         boolean isDirectory() {
             return name.endsWith("/");
@@ -78,7 +81,7 @@ final class ZipWriter implements AutoCloseable {
         static final Sums NONE = new Sums(0, 0, 0);
     }
 
-    /// @param zone for programs that know only the local times of MS-DOS
+    /// @param zone the time zone of the MS-DOS timestamps, for programs that do not read the extended timestamps
     ZipWriter(OutputStream out, Overflow overflow, ZoneId zone) {
         this.out = new BufferedOutputStream(out, BUFFER_BYTES);
         this.overflow = overflow;
@@ -89,11 +92,11 @@ final class ZipWriter implements AutoCloseable {
         list(header, Sums.NONE, begin(header));
     }
 
-    /// @param compresses false for bytes that are compressed already
+    /// @param compresses whether to compress the content. Pass false if it is already compressed
     void addFile(Header header, boolean compresses, Source source) throws IOException {
         long offset = begin(header);
         Sums sums = deflate(source, compresses);
-        // The data descriptor, 4.3.9.
+        // Write the data descriptor (section 4.3.9).
         ByteBuffer end = record(0x08074b50, 0).putInt(sums.checksum());
         send(
                 header.isLarge()
@@ -128,9 +131,9 @@ final class ZipWriter implements AutoCloseable {
         send(deflated.flip());
     }
 
-    /// Writes the local header, 4.3.7.
+    /// Writes the local file header (section 4.3.7).
     ///
-    /// @return its offset
+    /// @return the offset of the header in the archive
     private long begin(Header header) throws IOException {
         long offset = written;
         byte[] name = header.name().getBytes(StandardCharsets.UTF_8);
@@ -145,7 +148,7 @@ final class ZipWriter implements AutoCloseable {
         return offset;
     }
 
-    /// Adds the header of the central directory, 4.3.12.
+    /// Adds a header to the central directory (section 4.3.12).
     private void list(Header header, Sums sums, long offset) throws IOException {
         boolean isWide = header.isLarge() || offset >= INT_MAX;
         byte[] name = header.name().getBytes(StandardCharsets.UTF_8);
@@ -154,7 +157,7 @@ final class ZipWriter implements AutoCloseable {
         ByteBuffer central = record(0x02014b50, name.length).putShort(MADE_BY_UNIX);
         putShared(central, header, sums, isWide);
         central.putShort((short) name.length).putShort((short) extra.limit());
-        // No comment, the first disk, no internal attributes.
+        // The comment length, the disk number and the internal attributes are all 0.
         central.putShort((short) 0).putShort((short) 0).putShort((short) 0);
         central.putInt(unix << 16 | (header.isDirectory() ? DOS_DIRECTORY : 0));
         central.putInt((int) (isWide ? INT_MAX : offset)).put(name).put(extra).flip();
@@ -166,9 +169,9 @@ final class ZipWriter implements AutoCloseable {
         entries++;
     }
 
-    /// The fields that both headers have.
+    /// Writes the fields that the local header and the central directory header have in common.
     ///
-    /// @param isWide whether the sizes are in the extra field
+    /// @param isWide whether the sizes are stored as 64-bit values in the extra field
     private void putShared(ByteBuffer record, Header header, Sums sums, boolean isWide) {
         record.putShort(isWide ? VERSION_64 : VERSION)
                 .putShort((short) (IS_UTF_8 | (header.isDirectory() ? 0 : HAS_DESCRIPTOR)))
@@ -186,7 +189,8 @@ final class ZipWriter implements AutoCloseable {
         return day << 16 | at.getHour() << 11 | at.getMinute() << 5 | at.getSecond() / 2;
     }
 
-    /// The numbers of 64 bits, 4.5.3, and Info-ZIP's extended timestamp: seconds since 1970.
+    /// Builds the extra field, with the 64-bit values (section 4.5.3) and Info-ZIP's extended timestamp in
+    /// seconds since 1970.
     private static ByteBuffer extra(Header header, long... wide) {
         ByteBuffer extra = ByteBuffer.allocate(HEADER_BYTES_MAX).order(ByteOrder.LITTLE_ENDIAN);
         if (wide.length > 0) {
@@ -203,8 +207,8 @@ final class ZipWriter implements AutoCloseable {
                 .flip();
     }
 
-    /// Writes the central directory and its end, 4.3.14 to 4.3.16. Without them no program takes the archive for
-    /// whole.
+    /// Writes the central directory and its end records (sections 4.3.14 to 4.3.16). Without them, ZIP programs
+    /// treat the archive as incomplete.
     void finish() throws IOException {
         long offset = written;
         overflow.readBack(this::send);

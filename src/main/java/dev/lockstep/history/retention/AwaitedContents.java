@@ -17,10 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the contents that this node has yet to place, by comparing the catalog with the folder index. Neither has
-/// to fit into memory, and the control loop does none of the work. Thread-safe.
+/// Finds the contents that this node still has to write to its folder, by comparing the catalog with the folder
+/// index. Neither has to fit into memory, and none of the work runs on the control loop. Thread-safe.
 ///
-/// @param compared completes once the catalog has the commits from before this start
+/// @param compared supplies a future that completes once the catalog has all commits from before the node started
 record AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<CompletableFuture<Boolean>> compared) {
     private static final int PAGE_ENTRIES = 512;
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -29,15 +29,16 @@ record AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<Comple
         return new AwaitedContents(parts.catalog(), parts.store().inFolder(), parts.replica()::compared);
     }
 
-    /// Waits until the other methods may be called: just after a start, the catalog can lack commits.
+    /// Waits until the other methods may be called. Just after the node has started, the catalog can be missing
+    /// commits.
     ///
-    /// @return false if that takes too long
+    /// @return false if the wait timed out
     boolean awaitCatalog() throws InterruptedException {
         return Futures.awaitOrCancel(compared.get(), PATIENCE).isPresent();
     }
 
-    /// Those of the contents that an entry has and its file in the folder lacks, each with one such entry. Reads
-    /// all entries, unless there is nothing left to search for.
+    /// Returns the given contents that some entry has in the catalog but not yet in the folder. Each content is
+    /// mapped to one such entry. This reads all entries, unless every content is found earlier.
     Map<Digest, EntryId> among(Set<Digest> contents) {
         Map<Digest, EntryId> awaited = new HashMap<>();
         EntryId after = EntryId.ROOT;
@@ -59,7 +60,7 @@ record AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<Comple
         return awaited;
     }
 
-    /// Whether a result of [#among] is still true.
+    /// Returns whether an entry that [#among] has returned still needs the content.
     boolean isAwaitedBy(Digest content, EntryId id) {
         Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(id));
         return entry != null
@@ -68,9 +69,10 @@ record AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<Comple
                 && !inFolder.holds(entry);
     }
 
-    /// The next files whose content the folder index lacks, in the order of their ids.
+    /// Returns the next files whose content is not recorded in the folder index, sorted by id.
     ///
-    /// @param count may be exceeded by one page; there are fewer only at the end of the catalog
+    /// @param count the number of files to return. The result can exceed it by up to one page, and is shorter
+    ///     only at the end of the catalog
     List<Entry> filesAfter(EntryId after, int count) {
         List<Entry> files = new ArrayList<>();
         List<Entry> page = page(after);

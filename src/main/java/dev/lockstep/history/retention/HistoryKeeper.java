@@ -15,15 +15,17 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Maintains old contents in the background: runs the [Pruner] and the anti-entropy of [Redundancy] in turn. One
-/// thread runs the rounds.
+/// Maintains old contents in the background, by alternately running the [Pruner] and the anti-entropy of
+/// [Redundancy]. Only one thread may run the rounds.
 public final class HistoryKeeper {
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    /// The pause while more work waits, as after a start: a long history must not take minutes.
+    /// The pause between rounds while there is a backlog, for example after a start. It is short so that checking
+    /// a long history does not take minutes.
     private static final Duration BEHIND_PAUSE = Duration.ofMillis(50);
-    /// The pause while somebody waits for the count.
+    /// The pause between rounds while a caller is waiting for the [HolderCount].
     private static final Duration AWAITED_PAUSE = Duration.ofMillis(250);
-    /// Without commits, only other programs that fill the disk give a reason for a round.
+    /// The maximum wait for the next commit. Rounds are needed even without commits, because other programs may
+    /// fill the disk.
     private static final Duration REST_MAX = Duration.ofSeconds(10);
 
     private static final Duration PRUNE_EVERY = Duration.ofMinutes(1);
@@ -38,7 +40,8 @@ public final class HistoryKeeper {
     private final LongFunction<Duration> age;
     private long pruneAtNanos;
 
-    /// @param age how long ago a time of the wall clock was, in nanoseconds since 1970, whatever the clock shows now
+    /// @param age returns how long ago a timestamp (in nanoseconds since 1970) was, unaffected by jumps of the
+    ///     wall clock
     public HistoryKeeper(
             Redundancy.Sources parts,
             FolderIndex index,
@@ -65,39 +68,39 @@ public final class HistoryKeeper {
         this.pruneAtNanos = parts.clock().getAsLong();
     }
 
-    /// The disk space of this node's old contents. Any thread.
+    /// Returns the disk usage of this node's old contents. Any thread may call this.
     public long bytes() {
         return pruner.bytes();
     }
 
-    /// Any thread.
+    /// Returns how far back this node's history reaches. Any thread may call this.
     public HistoryReach reach() {
         return pruner.reach();
     }
 
-    /// See [Redundancy#knownErasure]. Any thread.
+    /// See [Redundancy#knownErasure]. Any thread may call this.
     public long knownErasure() {
         return redundancy.knownErasure();
     }
 
-    /// Frees disk space by removing old contents.
+    /// Returns the component that frees disk space by pruning old contents.
     public Room.Maker roomMaker() {
         return pruner;
     }
 
-    /// Any thread.
+    /// Returns the current count of under-replicated contents. Any thread may call this.
     public HolderCount holders() {
         return redundancy.count();
     }
 
-    /// See [Redundancy#countWithout]. Any thread.
+    /// See [Redundancy#countWithout]. Any thread may call this.
     public HolderCount holdersWithout(NodeId voter) {
         HolderCount count = redundancy.countWithout(voter);
         progress.wake();
         return count;
     }
 
-    /// Like [#work]. With nothing left to do, waits for the next commit.
+    /// Runs [#work]. If nothing is left to do, this also waits for the next commit.
     public Optional<Duration> round() throws InterruptedException {
         long seenIndex = parts.catalog().appliedIndex();
         Duration pause = work();
@@ -107,9 +110,9 @@ public final class HistoryKeeper {
         return Optional.of(redundancy.isOutdated() && pause.equals(PAUSE) ? AWAITED_PAUSE : pause);
     }
 
-    /// Prunes, counts and copies.
+    /// Prunes old contents if that is due, and then counts and copies under-replicated contents.
     ///
-    /// @return the pause before the next call
+    /// @return how long to wait before the next call
     public Duration work() throws InterruptedException {
         try {
             boolean isRoomBack = pruner.isRoomBack();

@@ -1,15 +1,15 @@
 package dev.lockstep.history.retention;
 
-/// A reason for which old versions are pruned.
+/// A limit that can cause old versions to be pruned.
 public enum HistoryLimit {
     AGE("history-age"),
     BYTES("history-bytes"),
     COUNT("history-count"),
 
-    /// The free space or the free inodes.
+    /// The disk is short of free space or free inodes.
     DISK("disk"),
 
-    /// The number of records in the catalog.
+    /// The catalog has reached its maximum number of history records.
     RECORDS("records");
 
     private final String text;
@@ -18,7 +18,8 @@ public enum HistoryLimit {
         this.text = text;
     }
 
-    /// The name in the API, which is that of the setting if there is one.
+    /// Returns the name of this limit in the API. If a setting controls the limit, this is the name of the
+    /// setting.
     public String text() {
         return text;
     }

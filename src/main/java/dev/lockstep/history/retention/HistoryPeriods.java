@@ -18,14 +18,16 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets the leader advance the periods of the catalog's [PeakSizes], by its own `history-age` and running time. One
-/// thread runs the rounds.
+/// Advances the periods of the catalog's [PeakSizes] while this node is the leader. The length of a period is
+/// derived from the leader's own `history-age`, and is measured in its running time. Only one thread may run the
+/// rounds.
 ///
-/// The first period needs log format 6, which 1.0.0 cannot read. So it is only begun once the folder approaches the
-/// limits of 1.0.0. Later ones are only begun while a peak has yet to expire, so the log of an idle folder stays still.
+/// The first period needs log format 6, which release 1.0.0 cannot read. It is therefore begun only once the
+/// folder approaches the history limits of that release. Later periods are begun only while an old peak still has
+/// to expire, so that an idle folder adds nothing to the log.
 public final class HistoryPeriods {
 
-    /// The first period begins at this fraction of a limit.
+    /// The first period begins when the folder exceeds a limit divided by this number.
     private static final int APPROACH_PART = 5;
 
     private static final Logger log = LoggerFactory.getLogger(HistoryPeriods.class);
@@ -38,8 +40,8 @@ public final class HistoryPeriods {
     private final LongFunction<Duration> age;
     private CompletableFuture<Void> proposed = CompletableFuture.completedFuture(null);
 
-    /// @param isReadByAll whether every member can read a [HistoryCommand]
-    /// @param age         as in [HistoryKeeper]
+    /// @param isReadByAll reports whether every member can read a [HistoryCommand]
+    /// @param age returns how long ago a timestamp was, as in [HistoryKeeper]
     public HistoryPeriods(
             Catalog catalog,
             Consensus consensus,
@@ -55,8 +57,8 @@ public final class HistoryPeriods {
         this.age = age;
     }
 
-    /// Must be called soon after commits, and now and then without any. If the proposal fails, a later round repeats
-    /// it.
+    /// Proposes the next period if it is due. Call this soon after commits, and periodically when there are no
+    /// commits. If the proposal fails, a later round repeats it.
     public void round() {
         if (proposed.isDone()) {
             catalog.read(this::next)

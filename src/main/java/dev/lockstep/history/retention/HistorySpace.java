@@ -5,15 +5,15 @@ import dev.lockstep.cluster.catalog.records.FolderSize;
 import dev.lockstep.disk.content.OldContent;
 import dev.lockstep.disk.content.space.Room;
 
-/// Computes how much a node's history may hold. By default that is enough to undo the deletion or overwriting of the
-/// whole folder at its largest, as long as the disk has the space.
+/// Computes the size limits of a node's history. By default, the history is large enough to undo the deletion or
+/// overwriting of the whole folder at its peak size, provided that the disk has enough free space.
 ///
-/// @param folder the largest that it has been within the age of the history
+/// @param folder the largest size that the folder has had within `history-age`
 record HistorySpace(Retention configured, FolderSize folder) {
-    /// This share of the disk stays free even if the whole folder can then not be undone.
+    /// One tenth of the disk is kept free, even if the history is then too small to restore the whole folder.
     private static final long FREE_PART = 10;
 
-    /// The limits of the settings.
+    /// Returns the limits that result from the settings.
     Retention allowed() {
         return new Retention(
                 configured.age(),
@@ -21,12 +21,12 @@ record HistorySpace(Retention configured, FolderSize folder) {
                 configured.countMax() + (configured.isCountAsFolder() ? folder.entries() : 0));
     }
 
-    /// The limits of the disk. The history may take half of the space that would be free without it, and more if a copy
-    /// of the folder needs that. A new content that cannot fit in any case is ignored, because removing others for
-    /// it would be useless.
+    /// Returns the limits that result from the free disk space. The history may use half of the space that would
+    /// be free without it, and more if that is needed for a full copy of the folder. A new content that could
+    /// never fit is ignored, because pruning for it would be useless.
     ///
-    /// @param withoutHistory the free space if the history were empty
-    /// @param wantedBytes    for a new content
+    /// @param withoutHistory the space that would be free if the history were empty
+    /// @param wantedBytes the space that is needed for a new content
     Retention fitting(Room withoutHistory, long wantedBytes) {
         long bytes = withoutHistory.bytes() - (wantedBytes > withoutHistory.bytes() ? 0 : wantedBytes);
         long files = withoutHistory.files();
@@ -36,7 +36,7 @@ record HistorySpace(Retention configured, FolderSize folder) {
                 Math.max(files / 2, Math.min(folder.entries(), files - files / FREE_PART)));
     }
 
-    /// At most: each file may leave most of its last block empty.
+    /// Returns an upper bound for the disk usage of the folder. It assumes that each file wastes one block.
     private long folderDiskBytes() {
         return folder.bytes() + folder.entries() * OldContent.diskBytes(1);
     }

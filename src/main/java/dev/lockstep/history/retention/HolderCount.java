@@ -2,19 +2,19 @@ package dev.lockstep.history.retention;
 
 import java.util.List;
 
-/// The contents that a server lacks and too few others hold. Each content counts on one server only, so the sum over
-/// the servers is the figure of the cluster.
+/// Counts the contents that this server does not have and that too few other servers have. Each content is
+/// counted on only one server, so the sum over all servers is the total for the cluster.
 ///
-/// @param logIndex   the count covers the commits up to here; -1 until it covers those before the last change of
-/// members
-/// @param few        current and old contents with fewer holders than a majority of the servers, but at least one
-/// @param isLasting  whether `few` has not fallen for a minute
-/// @param nowhere    the number of files that no voter holds
-/// @param leaving    files, and old versions of them, that only the voter that is leaving holds
+/// @param logIndex the log index up to which commits have been counted; -1 until the count covers all commits
+///     before the last membership change
+/// @param few the number of current and old contents that at least one server has, but fewer than a majority
+/// @param isLasting whether `few` has not decreased for a minute
+/// @param nowhere the number of files whose content no voter has
+/// @param leaving the files and old versions that only the leaving voter has
 public record HolderCount(long logIndex, long few, boolean isLasting, long nowhere, Files leaving) {
     static final HolderCount UNKNOWN = new HolderCount(-1, 0, false, 0, Files.NONE);
 
-    /// @param some of their paths
+    /// @param some the paths of a few of the counted files
     public record Files(long count, List<String> some) {
         static final Files NONE = new Files(0, List.of());
 

@@ -10,10 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The servers of which a majority has to hold each content.
+/// The set of servers that are responsible for storing contents. A majority of them must have each content.
 ///
-/// @param servers without the one that is leaving
-/// @param leaving a voter that is about to be removed: contents can be copied from it, but it does not count
+/// @param servers the servers, excluding the leaving voter
+/// @param leaving a voter that is about to be removed. Contents can be copied from it, but its copies do not
+///     count
 record Keepers(List<NodeId> servers, Optional<NodeId> leaving) {
 
     Keepers {
@@ -22,20 +23,21 @@ record Keepers(List<NodeId> servers, Optional<NodeId> leaving) {
                 .toList();
     }
 
-    /// The number of further copies that a content needs.
+    /// Returns how many more copies a content needs in order to be on a majority of the servers.
     int missing(Set<NodeId> holders) {
         return servers.size() / 2
                 + 1
                 - (int) servers.stream().filter(holders::contains).count();
     }
 
-    /// The servers in an order for one content that is the same on all nodes (rendezvous hashing).
+    /// Returns the servers in an order that depends on the content and is the same on all nodes (rendezvous
+    /// hashing).
     Stream<NodeId> inOrder(Digest content) {
         return servers.stream()
                 .sorted(Comparator.comparing((NodeId one) -> Digest.of(Bytes.utf8(content + " " + one))));
     }
 
-    /// The servers that answer and lack a content, [#inOrder].
+    /// Returns the reachable servers that do not have a content, sorted as by [#inOrder].
     List<NodeId> lacking(Digest content, Holders holders) {
         return inOrder(content)
                 .filter(one -> !holders.of(content).contains(one)
@@ -43,7 +45,7 @@ record Keepers(List<NodeId> servers, Optional<NodeId> leaving) {
                 .toList();
     }
 
-    /// Whether only the voter that is leaving holds a content.
+    /// Returns whether the leaving voter is the only holder of a content.
     boolean isLeavingWith(Set<NodeId> holders) {
         return leaving.isPresent() && holders.equals(Set.of(leaving.get()));
     }

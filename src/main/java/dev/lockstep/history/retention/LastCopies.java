@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Finds the old contents that this server must not give up for free space. Of the servers that hold a content, the
-/// first in the order of [Keepers] keeps it. So one copy stays also if all of them prune at the same moment. Calls
-/// block.
+/// Finds the old contents that this server should not prune to gain free space. Among the servers that have a
+/// content, the first server in the order of [Keepers] keeps it. One copy therefore survives even if all servers
+/// prune simultaneously. Calls block.
 record LastCopies(NodeId self, Supplier<List<NodeId>> servers, ContentSearch search) implements Pruner.OtherHolders {
     @Override
     public Set<Digest> keptHere(List<Digest> contents) {

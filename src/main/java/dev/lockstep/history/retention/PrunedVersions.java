@@ -18,7 +18,8 @@ import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Remembers the newest versions that this node has pruned, and computes the [HistoryReach] from them. Thread-safe.
+/// Remembers the times of the newest versions that this node has pruned, and computes the [HistoryReach] from
+/// them. Thread-safe.
 final class PrunedVersions {
     private static final String ANY = "pruned";
 
@@ -26,7 +27,8 @@ final class PrunedVersions {
 
     private final HistoryNotes notes;
 
-    /// By the name of their note: when the newest pruned version had become old, in milliseconds since 1970.
+    /// The time at which the newest pruned version had entered the history, in milliseconds since 1970. The key
+    /// is the name of the note under which the time is saved.
     private final Map<String, Long> newest = new ConcurrentHashMap<>();
 
     private final Set<String> unsaved = new TreeSet<>();
@@ -36,7 +38,8 @@ final class PrunedVersions {
         this.notes = notes;
     }
 
-    /// @param isLastVersion whether the content is or may be the last version of a file
+    /// @param isLastVersion whether the content is, or may be, the last version before a file was changed or
+    ///     deleted
     synchronized void add(OldContent content, boolean isLastVersion, HistoryLimit limit) {
         long millis = TimeUnit.NANOSECONDS.toMillis(content.sinceNanos());
         raise(ANY, millis);
@@ -53,7 +56,8 @@ final class PrunedVersions {
         }
     }
 
-    /// Call this at the end of a pass.
+    /// Saves the times, and logs a warning if last versions were pruned early. Call this at the end of a pruning
+    /// pass.
     synchronized void save() {
         unsaved.forEach(note -> notes.set(note, newest(note)));
         unsaved.clear();
@@ -61,11 +65,11 @@ final class PrunedVersions {
         unlogged.forEach((limit, files) -> log.atWarn()
                 .addKeyValue("files", files)
                 .addKeyValue("limit", limit.text())
-                .log("the last versions of files were pruned before history-age"));
+                .log("a limit forced the last old versions of some files to be pruned before history-age"));
         unlogged.clear();
     }
 
-    /// @param isTooOld whether a version that became old at a time is past `history-age`
+    /// @param isTooOld decides whether a version that was superseded at a given time is older than `history-age`
     HistoryReach reach(Catalog.View view, long nowMillis, LongPredicate isTooOld) {
         ToLongFunction<HistoryLimit> lastPruned =
                 limit -> limit == HistoryLimit.RECORDS ? view.forgottenDeletionMillis() : newest(note(limit));

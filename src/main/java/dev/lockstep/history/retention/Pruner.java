@@ -29,26 +29,33 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Evicts old contents from this node's history. [HistoryKeeper] runs a pass each minute (every ten minutes beyond
-/// 10,000 contents) and when free space halves; a write that lacks room runs one too. A pass removes:
+/// Prunes old contents from this node's history. Pruning only frees disk space on this node. It is not erasure: a
+/// pruned content may still exist on other nodes and in the log. Thread-safe.
 ///
-/// 1. contents older than the [Retention], by default 30 days;
-/// 2. those of least [RetentionRank], until bytes and count fit the retention; it spares those younger than a minute;
-/// 3. more of them, young ones too, until the history leaves enough free space ([HistorySpace]). It
-///    spares the [LastCopies] of each file's last version, unless the log needs their space; a new file waits instead.
+/// [HistoryKeeper] runs a pass every minute (every ten minutes if there are more than 10,000 contents), and
+/// whenever the free space halves. A write that does not have enough free space also runs a pass. A pass has
+/// three steps:
 ///
-/// It never removes a content that this node has yet to place. The content of a pending proposal is staged, not
-/// history, for as long as its proposer claims it ([StagedSweep]). Thread-safe.
+/// 1. It removes the contents that are older than the [Retention] allows, by default 30 days.
+/// 2. It removes the contents with the lowest [RetentionRank] until the total size and count are within the
+///    retention. Contents younger than a minute are spared.
+/// 3. It removes more contents, including young ones, until enough disk space is free ([HistorySpace]). The last
+///    copy of a file's last version ([LastCopies]) is spared unless the log needs the space. A new file has to
+///    wait instead.
+///
+/// A content that this node still has to write to its folder is never removed. The content of a pending proposal
+/// is not affected either, because it remains staged for as long as its proposer claims it ([StagedSweep]).
 final class Pruner implements Room.Maker {
-    /// Younger history stays, unless the disk needs the space.
+    /// Contents that entered the history less than this long ago are kept, unless the disk needs the space.
     private static final Duration FRESH = Duration.ofMinutes(1);
-    /// How far the file system's clock may be behind.
+    /// The maximum time by which file timestamps may lag behind the clock.
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /// The contents that a pass has in memory. It reads the directory again for each further part.
+    /// The maximum number of contents that a pass holds in memory. The pass reads the directory again for each
+    /// further batch.
     static final int PART_CONTENTS = 20_000;
     private static final int ASKED_AT_ONCE = 2048;
-    /// While history fills less than this share of its bounds, it accepts copies of all contents.
+    /// While the history uses at most this fraction of its limits, it accepts a copy of any content.
     private static final double FULL = 0.8;
 
     private static final Retention EVERYTHING = new Retention(Retention.FOR_EVER, Long.MAX_VALUE, Long.MAX_VALUE);
@@ -67,22 +74,23 @@ final class Pruner implements Room.Maker {
 
     @FunctionalInterface
     interface OtherHolders {
-        /// @return those of the contents that no other server is sure to keep
+        /// @return the given contents that no other server is guaranteed to keep
         Set<Digest> keptHere(List<Digest> contents);
     }
 
-    /// The reasons for which a content may not be removed.
+    /// The checks that can prevent a content from being pruned.
     ///
-    /// @param isSyncingFailing whether a power loss may leave only displaced contents
+    /// @param isSyncingFailing reports whether fsync is failing. After a power loss, the replaced contents in the
+    ///     history might then be the only remaining versions
     record Holds(AwaitedContents awaited, BooleanSupplier isSyncingFailing, OtherHolders otherHolders) {}
 
-    /// The state after the last call.
+    /// The state of the history after the most recent pass or accepted copy.
     ///
-    /// @param leastWorth the lowest worth of a content that stayed when others had to be removed;
-    ///     [Long#MAX_VALUE] if none stayed, [RetentionRank#NONE] if none had to be removed yet
+    /// @param leastWorth the lowest rank among the contents that were kept when others had to be pruned. It is
+    ///     [Long#MAX_VALUE] if no content was kept, and [RetentionRank#NONE] if nothing had to be pruned yet
     private record Last(Use use, Retention bounds, Room room, long leastWorth) {}
 
-    /// The number and disk space of old contents.
+    /// The number of old contents and their disk usage.
     private record Use(long count, long bytes) {
         Use with(long diskBytes) {
             return new Use(count + 1, bytes + diskBytes);
@@ -101,9 +109,9 @@ final class Pruner implements Room.Maker {
         }
     }
 
-    /// @param clock for the worth of contents
-    /// @param age how long ago a time of the file system was, in nanoseconds since 1970; whatever the wall clock
-    ///     shows now, because contents are deleted by it
+    /// @param clock the wall clock, which is used to rank contents
+    /// @param age returns how long ago a file timestamp (in nanoseconds since 1970) was. It must be unaffected by
+    ///     jumps of the wall clock, because contents are pruned by their age
     Pruner(
             Catalog catalog,
             ContentStore store,
@@ -137,7 +145,8 @@ final class Pruner implements Room.Maker {
         return catalog.read(view -> pruned.reach(view, clock.millis(), this::isTooOld));
     }
 
-    /// Whether a version that was superseded at a time, in milliseconds since 1970, is past the retention.
+    /// Returns whether a version that was superseded at this time (in milliseconds since 1970) is older than the
+    /// retention allows.
     boolean isTooOld(long millis) {
         return millis != 0
                 && age.apply(TimeUnit.MILLISECONDS.toNanos(millis))
@@ -147,21 +156,22 @@ final class Pruner implements Room.Maker {
 
     // --- removing ---
 
-    /// Whether free space has halved since the last call.
+    /// Returns whether the free space or the number of free inodes has halved since the last pass.
     boolean isRoomShrinking() throws IOException {
         Room now = store.room();
         Room before = last.room();
         return now.bytes() <= before.bytes() / 2 || now.files() <= before.files() / 2;
     }
 
-    /// Whether free space has doubled since the last call, so that contents that had to be removed may fit again.
+    /// Returns whether the free space or the number of free inodes has doubled since the last pass. Contents that
+    /// had to be pruned may then fit again.
     boolean isRoomBack() throws IOException {
         Room now = store.room();
         Room before = last.room();
         return now.bytes() / 2 > before.bytes() || now.files() / 2 > before.files();
     }
 
-    /// Runs one pass. With 0 bytes this is the regular pruning.
+    /// Runs one pruning pass that tries to make `bytes` of free space available. The periodic pass uses 0 bytes.
     @Override
     public boolean makeRoom(long bytes) throws IOException {
         try (Workspace.Scope scope = workspace.scope()) {
@@ -173,9 +183,9 @@ final class Pruner implements Room.Maker {
         }
     }
 
-    /// A content that may be removed. The natural order is that of removal.
+    /// A candidate for pruning. Candidates are pruned in their natural order.
     ///
-    /// @param fits false if it exceeds the bound on its own
+    /// @param fits false if this content alone exceeds the size limit
     private record Evictable(OldContent content, boolean fits, long worth) implements Comparable<Evictable> {
         private static final Comparator<Evictable> ORDER = Comparator.comparing(Evictable::fits)
                 .thenComparingLong(Evictable::worth)
@@ -190,20 +200,20 @@ final class Pruner implements Room.Maker {
 
     @FunctionalInterface
     private interface EvictableVisitor {
-        /// @return false to stop
+        /// @return false to stop visiting candidates
         boolean visit(Evictable candidate) throws IOException;
     }
 
-    /// One pass over all old contents.
+    /// One pruning pass over all old contents.
     private final class Pass {
         private final Retention retention = configured.get();
         private final long begunNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
         private Use use = new Use(0, 0);
-        /// Contents that would have been removed if they were not so young.
+        /// The contents that would have been pruned if they were not so young.
         private Use spared = new Use(0, 0);
 
         private boolean hasRemoved;
-        /// The part that is being visited.
+        /// The batch of candidates that is currently being visited.
         private List<Evictable> visited = List.of();
         private final Map<Digest, Boolean> lastCopies = new HashMap<>();
 
@@ -213,18 +223,20 @@ final class Pruner implements Room.Maker {
             this.scope = scope;
         }
 
-        /// @param wantedBytes to be free afterwards, in addition to the space that always stays free
-        /// @return whether any content was removed
+        /// @param wantedBytes the space that should be free afterwards, in addition to the space that is always
+        ///     kept free
+        /// @return whether any content was pruned
         boolean run(long wantedBytes) throws IOException {
-            // `retention` is configured, `allowed` is that grown with the folder, and `kept` is `allowed` unless syncs
-            // fail. `fitting` is the limit of the disk. `bounds` combines the limits for `admit`.
+            // `retention` holds the configured limits, and `allowed` adds the size of the folder to them. `kept`
+            // equals `allowed`, but is unlimited while fsync fails. `fitting` holds the limits of the disk.
+            // `bounds` is the stricter of `allowed` and `fitting`, and is used by `admit`.
             synchronized (Pruner.this) {
                 boolean keepsAll = isSyncingFailing.getAsBoolean();
                 removeOlderThan(keepsAll ? EVERYTHING.age() : retention.age());
                 HistorySpace space = new HistorySpace(retention, catalog.read(Catalog.View::largestSize));
                 Retention allowed = space.allowed();
                 Retention kept = keepsAll ? EVERYTHING : allowed;
-                Retention fitting = space.fitting(roomWithoutHistory(), wantedBytes);
+                Retention fitting = space.fitting(spaceWithoutHistory(), wantedBytes);
                 long leastWorth =
                         use.isWithin(kept) && use.isWithin(fitting) ? last.leastWorth() : shrink(kept, fitting);
                 Retention bounds = new Retention(
@@ -247,9 +259,9 @@ final class Pruner implements Room.Maker {
                     });
         }
 
-        /// Removes the contents of least worth.
+        /// Prunes the contents with the lowest rank until the history is within both limits.
         ///
-        /// @return the lowest worth of a content that stays; [Long#MAX_VALUE] if none does
+        /// @return the lowest rank among the remaining contents, or [Long#MAX_VALUE] if none remains
         private long shrink(Retention kept, Retention fitting) throws IOException {
             WorthTable worth = catalog.walk(view -> RetentionRank.ofAll(view, clock.millis(), scope));
             long bytesMax = Math.min(kept.bytesMax(), fitting.bytesMax());
@@ -272,7 +284,8 @@ final class Pruner implements Room.Maker {
             return leastWorth[0];
         }
 
-        /// Asks the peers about the next candidates, too.
+        /// Returns whether this server has to keep the content as the last copy of a file's last version. To save
+        /// requests, this also asks the peers about the following candidates and caches the answers.
         private boolean isLastCopy(Evictable one) {
             Digest content = one.content().digest();
             if (RetentionRank.isLastVersion(one.worth()) && !lastCopies.containsKey(content)) {
@@ -288,9 +301,10 @@ final class Pruner implements Room.Maker {
             return RetentionRank.isLastVersion(one.worth()) && lastCopies.getOrDefault(content, false);
         }
 
-        /// A content that is too young counts as removed, so that no content of higher worth is removed in its place.
+        /// Prunes a candidate if the history still exceeds the limits. A content that is too young to be pruned
+        /// is counted as if it had been pruned, so that no higher-ranked content is pruned in its place.
         ///
-        /// @return false if the rest is within the bounds without removing this one
+        /// @return false if the history is already within the limits
         private boolean thinOut(Evictable one, Retention bounds) throws IOException {
             Use rest = new Use(use.count() - spared.count(), use.bytes() - spared.bytes());
             if (rest.isWithin(bounds)) {
@@ -304,7 +318,8 @@ final class Pruner implements Room.Maker {
             return true;
         }
 
-        /// Visits the chosen contents in the order of removal, except those that are still to be placed.
+        /// Visits the chosen contents in pruning order, skipping contents that still have to be written to the
+        /// folder.
         private void inOrder(
                 Predicate<OldContent> isChosen, Function<OldContent, Evictable> ranking, EvictableVisitor visitor)
                 throws IOException {
@@ -314,7 +329,7 @@ final class Pruner implements Room.Maker {
             } while (after != null);
         }
 
-        /// Reads the directory, which also measures [#use] again.
+        /// Reads the history directory to find the next batch of candidates. This also recomputes [#use].
         private List<Evictable> partAfter(
                 @Nullable Evictable after, Predicate<OldContent> isChosen, Function<OldContent, Evictable> ranking)
                 throws IOException {
@@ -330,7 +345,7 @@ final class Pruner implements Room.Maker {
             return first.toList();
         }
 
-        /// @return the last candidate if another part is to be visited, else null
+        /// @return the last candidate of this batch if another batch has to be visited; otherwise null
         private @Nullable Evictable visit(List<Evictable> part, EvictableVisitor visitor) throws IOException {
             Set<Digest> needed = awaited.among(
                             part.stream().map(one -> one.content().digest()).collect(Collectors.toSet()))
@@ -356,21 +371,22 @@ final class Pruner implements Room.Maker {
             return age.apply(one.sinceNanos());
         }
 
-        /// As of the start of the pass: a content that has arrived since is not ranked.
+        /// Returns whether a content was older than [#FRESH] when the pass began. A content that has arrived
+        /// since then has not been ranked.
         private boolean isSettled(OldContent one) {
             return age(one).minus(age.apply(begunNanos)).compareTo(FRESH) > 0;
         }
 
-        /// Whether a content may be removed for free space. The commit that needs a very new one may
-        /// not be in the catalog yet.
+        /// Returns whether a content may be pruned to gain free space. A very new content is kept, because the
+        /// commit that needs it may not be in the catalog yet.
         private boolean isEvictable(OldContent one) {
             Duration since = age(one);
-            // It may have just left staging, while a proposal whose commit is on its way relies on this copy.
+            // The content may have just been moved from staging, and a proposal in flight may rely on this copy.
             boolean mayBeProposed = !one.wasPlaced() && since.compareTo(FRESH) <= 0;
             return !mayBeProposed && since.compareTo(TICK) > 0;
         }
 
-        private Room roomWithoutHistory() throws IOException {
+        private Room spaceWithoutHistory() throws IOException {
             Room room = store.room();
             long files = Math.min(room.files(), Long.MAX_VALUE - use.count()) + use.count();
             return new Room(room.bytes() + use.bytes(), files, room.diskBytes());
@@ -383,10 +399,11 @@ final class Pruner implements Room.Maker {
 
     // --- copies ---
 
-    /// Selects the contents that this node should copy. While history is nearly full, it accepts only those of
-    /// higher worth than one that it has. Others would be removed at once and copied again.
+    /// Selects the contents that this node should copy from other nodes. While the history is nearly full, it
+    /// accepts only contents that outrank a content that it already has. Other contents would be pruned
+    /// immediately, and then be copied again.
     ///
-    /// @return is asked about each of the contents just before it would be copied
+    /// @return a predicate that the caller has to test for each content just before copying it
     Predicate<Content.File> welcome(List<Content.File> contents) {
         Map<Digest, Long> worth = new HashMap<>();
         return content -> admit(content, () -> {

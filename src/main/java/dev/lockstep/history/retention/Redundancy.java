@@ -26,31 +26,35 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Anti-entropy for contents: has each one held by a majority of the servers. Readers do not count.
+/// Anti-entropy for file contents: ensures that a majority of the servers have each content. Readers do not
+/// count. Only one thread may run the rounds.
 ///
-/// 1. Each server reads the history records, the new ones as they come and all again every ten minutes, and asks the
-///    voters who holds the old contents that it lacks ([Shortfall], with backoff).
-/// 2. If too few do, rendezvous hashing ([Keepers]) names the servers that copy it; after four attempts any does.
-/// 3. Nothing is copied that is past the retention, or that the [Pruner] would remove at once.
+/// 1. Each server reads new history records as they arrive, and rereads all records every ten minutes. For each
+///    old content that the server does not have, it asks the voters who has it ([Shortfall], with backoff).
+/// 2. If too few servers have the content, rendezvous hashing ([Keepers]) selects the servers that copy it. After
+///    four attempts, any server copies it.
+/// 3. A content is not copied if it is older than the retention allows, or if the [Pruner] would remove it
+///    immediately.
 ///
-/// Current contents are fetched when they are placed; [UnplacedContents] only counts their holders. A change of
-/// members starts the count anew. One thread runs the rounds.
+/// Current contents are fetched when they are written to the folder, so [UnplacedContents] only counts their
+/// holders. A membership change restarts the count.
 public final class Redundancy {
     private static final int BATCH_RECORDS = 256;
     private static final int ASKED_FOR_MAX = 2 * BATCH_RECORDS;
-    /// Further ones are checked again by the next pass.
+    /// The maximum number of tracked old versions that are still in the folder. The next pass checks the rest.
     private static final int UNREPLACED_MAX = 1024;
 
     static final int NAMED_MAX = 5;
     private static final long PASS_EVERY_NANOS = Duration.ofMinutes(10).toNanos();
-    /// After so long a round stops copying, so that the count stays fresh.
+    /// The time after which a round stops copying, so that the published count remains up to date.
     private static final long COPYING_NANOS = Duration.ofMillis(500).toNanos();
 
-    /// The longest that the records of many commits in a row wait for their end, and for the folder.
+    /// The maximum time that new records are left unread while a burst of commits continues or the folder catches
+    /// up.
     private static final long FOLLOWING_NANOS = Duration.ofSeconds(30).toNanos();
 
     private static final long LASTING_NANOS = Duration.ofMinutes(1).toNanos();
-    /// A removal that nobody asks about any more has been given up.
+    /// The removal of a voter is considered abandoned if nobody has requested its count for this long.
     private static final long LEAVING_NANOS = Duration.ofMinutes(2).toNanos();
 
     private final Sources parts;
@@ -61,8 +65,8 @@ public final class Redundancy {
     private @Nullable Pass pass;
     private long fallenNanos;
 
-    /// @param servers the voters that have the folder
-    /// @param clock monotonic, nanoseconds
+    /// @param servers supplies the voters that have a folder
+    /// @param clock a monotonic clock, in nanoseconds
     public record Sources(
             NodeId self,
             Supplier<List<NodeId>> servers,
@@ -81,18 +85,21 @@ public final class Redundancy {
         this.pruner = pruner;
     }
 
-    /// Contents that were erased up to this log index are no longer copied. Any thread.
+    /// Returns the log index up to which erasures are known here. This node has stopped copying the contents that
+    /// they erased. Any thread may call this.
     long knownErasure() {
         return knownErasure;
     }
 
-    /// Any thread.
+    /// Returns the most recent count, or an incomplete count if the servers have changed since. Any thread may
+    /// call this.
     public HolderCount count() {
         Published last = published;
         return last.keepers().equals(keepers()) ? last.count() : HolderCount.UNKNOWN;
     }
 
-    /// Counts and copies as if a voter had left already, for as long as somebody keeps asking. Any thread.
+    /// Makes this node count and copy as if a voter had already left, and returns the current count. The caller
+    /// has to keep calling this for as long as the removal is in progress. Any thread may call this.
     public HolderCount countWithout(NodeId voter) {
         leaving = new Leaving(voter, parts.clock().getAsLong());
         return count();
@@ -106,13 +113,14 @@ public final class Redundancy {
         return new Keepers(parts.servers().get(), going);
     }
 
-    /// Whether a commit is not the only reason for another round. Any thread.
+    /// Returns whether another round is needed even without a new commit, because the servers have changed or a
+    /// voter is leaving. Any thread may call this.
     boolean isOutdated() {
         Published last = published;
         return !last.keepers().equals(keepers()) || last.keepers().leaving().isPresent();
     }
 
-    /// Whether nothing is left to ask for or to copy.
+    /// Returns whether no lookups or copies are pending.
     boolean isIdle() {
         return pass != null && pass.isIdle() && !parts.store().files().hasLost();
     }
@@ -128,14 +136,14 @@ public final class Redundancy {
         if (pass == null || !pass.keepers.equals(keepers)) {
             pass = new Pass(keepers, pass == null);
         } else if (erasure != knownErasure) {
-            // The pass may be waiting to copy erased contents.
+            // Restart the pass, because it may have queued erased contents for copying.
             pass = new Pass(keepers, pass.isAlone);
         }
         knownErasure = erasure;
         return pass.round();
     }
 
-    /// The work for one list of servers.
+    /// The state of counting and copying for one set of servers.
     private final class Pass {
         private final Keepers keepers;
         private final boolean isKeeper;
@@ -143,28 +151,32 @@ public final class Redundancy {
         private final long beganNanos = parts.clock().getAsLong();
         private final Shortfall shortfall;
         private final long firstIndex = parts.catalog().appliedIndex();
-        /// Old versions that are still in the folder here: a program may overwrite them before they are replaced.
+        /// Old versions that are still in this node's folder. They are checked again in each round, because an
+        /// application may overwrite them before Lockstep moves them to the history.
         private final Map<EntryId, HistoryRecord> unreplaced = new LinkedHashMap<>();
 
         private @Nullable HistoryRecord last;
-        /// The latest time of the records since the oldest one.
+        /// The latest timestamp among the history records that were read since the scan started at the oldest
+        /// record.
         private long latestMillis;
 
         private long againNanos = parts.clock().getAsLong() + PASS_EVERY_NANOS;
-        /// Contents that were damaged on this node. It copies them again even if another node could.
+        /// Contents that were found damaged on this node. This node copies them again, even if it is another
+        /// node's turn.
         private Set<Digest> damaged = Set.of();
-        /// All records that were superseded up to here have been read.
+        /// All history records that were superseded up to this log index have been read.
         private long readIndex = -1;
 
         private long countedIndex = -1;
-        /// The applied index of the last round.
+        /// The applied index of the catalog in the previous round.
         private long seenIndex = -1;
-        /// Since when more than one batch of new records waits.
+        /// The time since which at least one full batch of new records has been waiting.
         private OptionalLong followingSinceNanos = OptionalLong.empty();
 
         private final UnplacedContents current;
 
-        /// @param isAlone whether only this server counts again: after its start, or when its disk has free space again
+        /// @param isAlone whether only this server is restarting its count, because it has just started or has
+        ///     regained free space
         Pass(Keepers keepers, boolean isAlone) {
             this.keepers = keepers;
             this.isAlone = isAlone;
@@ -185,7 +197,8 @@ public final class Redundancy {
         boolean round() throws IOException, InterruptedException {
             boolean isBehind;
             List<Digest> due;
-            // A removal waits for the count, so all records are read before anything is copied.
+            // If a voter is leaving, its removal waits for the count, so read all records before copying
+            // anything.
             do {
                 try (var _ = parts.store().stay()) {
                     isBehind = !shortfall.isFull() && read();
@@ -201,9 +214,10 @@ public final class Redundancy {
 
         // --- old contents ---
 
-        /// Reads the next records. Starts over with the oldest at intervals, and after damage.
+        /// Reads the next batch of history records. The scan restarts at the oldest record periodically, and
+        /// after a damaged content was found.
         ///
-        /// @return whether more are waiting
+        /// @return whether more records are waiting
         private boolean read() throws IOException, InterruptedException {
             long nowNanos = parts.clock().getAsLong();
             long appliedIndex = parts.catalog().appliedIndex();
@@ -218,8 +232,8 @@ public final class Redundancy {
                 return false;
             }
             for (HistoryRecord line : batch) {
-                // Records arrive in log order: none is older than one before it, even if the clock of its node was
-                // behind.
+                // Records arrive in log order, so a record cannot be older than an earlier record, even if the
+                // clock of its node was behind.
                 latestMillis =
                         Math.max(latestMillis, line.superseded().orElseThrow().clockMillis());
                 if (!pruner.isTooOld(latestMillis)) {
@@ -244,8 +258,9 @@ public final class Redundancy {
             return true;
         }
 
-        /// While a large deletion or rewrite is under way, its contents move to the history on all nodes. Until then
-        /// each would be searched in every other place, and once more afterwards.
+        /// Returns whether reading this batch should wait for the folder. During a bulk deletion or rewrite, all
+        /// nodes are still moving the old contents to their history. Reading the records earlier would cause a
+        /// useless search for each content, which would have to be repeated afterwards.
         private boolean isAheadOfFolder(List<HistoryRecord> batch, long appliedIndex, long nowNanos)
                 throws InterruptedException {
             boolean isLogMoving = appliedIndex != seenIndex;
@@ -266,7 +281,7 @@ public final class Redundancy {
         }
 
         private void take(HistoryRecord line, long nowNanos) throws IOException {
-            // An undone version stays on the node that has undone it.
+            // A reverted version is stored only on the node that reverted it, and is not copied.
             if (!(line.state().map(HistoryRecord.State::content).orElse(null) instanceof Content.File file)
                     || line.what() == HistoryRecord.What.UNDONE
                     || !(isKeeper || damaged.contains(file.digest()))) {
@@ -281,7 +296,10 @@ public final class Redundancy {
             }
         }
 
-        /// After the restore of a disk, the records of the lost contents arrive again while the node catches up.
+        /// Queues an old content that this node does not have. If only this server is recounting, it may have
+        /// lost the content without the other servers noticing. That also applies to records that arrive in the
+        /// first minute, because a node whose disk was restored receives the records of its lost contents again
+        /// while it catches up.
         private void addLacking(Content.File file, HistoryRecord line, long nowNanos) {
             boolean isEarlier = line.superseded().orElseThrow().by().logIndex() <= firstIndex
                     || nowNanos - beganNanos < LASTING_NANOS;
@@ -311,7 +329,7 @@ public final class Redundancy {
             }
         }
 
-        /// @return whether more copies are waiting
+        /// @return whether more contents are waiting to be copied
         private boolean copy() {
             long untilNanos = parts.clock().getAsLong() + COPYING_NANOS;
             List<Shortfall.Waiting> mine = shortfall.mine(ASKED_FOR_MAX);

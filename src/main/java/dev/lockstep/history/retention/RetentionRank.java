@@ -13,16 +13,19 @@ import java.util.Map;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The worth of old contents to users. It depends only on the records of the catalog, so nodes that cannot keep
-/// everything keep the same versions.
+/// Ranks old contents by their value to users (their *worth*). The rank depends only on the catalog's records and
+/// the current time, so nodes that cannot keep everything keep the same versions. From highest to lowest:
 ///
-/// The last version before a file was deleted or changed is worth most, the more the later that happened: so the
-/// newest mistakes can be undone completely. Next are the last version of a busy file, the first version of each file,
-/// and versions that were current at a round time: midnight is worth more than a full hour. The older the
-/// version, the rounder the time must be, so a file that changes constantly keeps fewer of its older versions.
-/// Unfinished versions are worth least, unless the file has no others.
+/// 1. The last version before a file was deleted or changed. A more recent deletion or change ranks higher, so
+///    that the newest mistakes can be undone completely.
+/// 2. The last old version of a frequently saved (*busy*) file.
+/// 3. All other complete versions. The first version of each file is preferred, followed by versions that were
+///    current at a *round* time (a timestamp that ends in many zero bits). The older a version is, the rounder
+///    its time has to be for the same rank. The history of a constantly changing file therefore becomes sparser
+///    with age.
+/// 4. Unfinished versions, unless the file has no complete version.
 final class RetentionRank {
-    /// For a content without a record: users cannot request it any more.
+    /// The rank of a content that has no history record. Users cannot request such a content.
     static final long NONE = 0;
 
     private static final long UNFINISHED = NONE + 1;
@@ -30,15 +33,15 @@ final class RetentionRank {
     private static final int LAST_OF_QUIET_FILE = 3 * LAST_VERSION;
     private static final int TIME_BITS = 48;
 
-    /// A file is busy if it was saved so many times within the hour up to its last change.
+    /// A file is busy if it was saved this many times within the hour before its last change.
     private static final int BUSY_SAVES = 5;
 
     private static final long HOUR_MILLIS = 3_600_000;
 
     private RetentionRank() {}
 
-    /// @param nowMillis since 1970
-    /// @return a higher value for a content that is to be kept longer
+    /// @param nowMillis the current time, in milliseconds since 1970
+    /// @return the rank of each content. A content with a higher rank should be kept longer
     static Map<Digest, Long> of(Catalog.View view, Collection<Digest> contents, long nowMillis) {
         Map<Digest, Long> worth = new HashMap<>();
         contents.forEach(content -> worth.put(content, NONE));
@@ -46,24 +49,25 @@ final class RetentionRank {
         return worth;
     }
 
-    /// Whether a content of this worth is the last version before a file was changed or deleted.
+    /// Returns whether a content with this rank is the last version before a file was changed or deleted.
     static boolean isLastVersion(long worth) {
         return worth >> TIME_BITS >= LAST_VERSION;
     }
 
-    /// Like [#isLastVersion], but false for a file that is being saved all the time.
+    /// Like [#isLastVersion], but returns false for the last version of a frequently saved file.
     static boolean isLastOfQuietFile(long worth) {
         return worth >> TIME_BITS >= LAST_OF_QUIET_FILE;
     }
 
-    /// Like [#of(Catalog.View, Collection, long)], for any number of contents.
+    /// Like [#of(Catalog.View, Collection, long)], but ranks all contents, using a bounded amount of memory.
     static WorthTable ofAll(Catalog.View view, long nowMillis, Workspace.Scope scope) {
         WorthTable worth = new WorthTable(scope);
         rank(view, nowMillis, worth::add);
         return worth;
     }
 
-    /// @param worth may receive a content several times; the highest value counts
+    /// @param worth receives the ranks. It may receive several ranks for one content, of which the highest
+    ///     applies
     private static void rank(Catalog.View view, long nowMillis, ObjLongConsumer<Digest> worth) {
         view.forEachHistory(lines -> {
             int last = last(view, lines);
@@ -74,7 +78,8 @@ final class RetentionRank {
                     && live.content() instanceof Content.File file
                     && state(lines.get(last)) instanceof Content.File before
                     && before.sizeBytes() < file.sizeBytes()) {
-                // The copy of a growing file holds its earlier versions, too.
+                // If the file was only appended to, the stored copy of its longer content also holds the earlier
+                // versions.
                 worth.accept(file.digest(), ofLast);
             }
             boolean isAnyWhole = lines.stream().anyMatch(RetentionRank::isWhole);
@@ -84,7 +89,8 @@ final class RetentionRank {
                 long own = isAnyWhole && line.isUnfinished()
                         ? UNFINISHED
                         : i == last ? ofLast : of(line, i == 0 && last > 0, false, nowMillis);
-                // The shorter versions of a grown file are removed with the longest one.
+                // Pruning the longest version of an appended file also removes its shorter versions, so it
+                // inherits their rank.
                 before = isGrown(line) ? Math.max(before, own) : own;
                 Digest content = content(line);
                 if (content != null) {
@@ -104,9 +110,11 @@ final class RetentionRank {
                 : ((long) LAST_OF_QUIET_FILE << TIME_BITS) + end.by().logIndex();
     }
 
-    /// The index of the last version that differs from the file's current one, and is whole if any is.
+    /// Returns the index of the newest version that differs from the current content of the file. Unfinished
+    /// versions are skipped if the file has any complete version.
     ///
-    /// @return -1 for a loser, or if a file that was deleted later at the same path has the last version
+    /// @return -1 if there is no such version, if the records describe a dropped or reverted version, or if
+    ///     another file was deleted at the same path later
     private static int last(Catalog.View view, List<HistoryRecord> lines) {
         HistoryRecord end = lines.getLast();
         if (end.what().isLoser() || (end.what().isEnd() && !view.isLastDeleted(end))) {

@@ -15,14 +15,18 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Old contents that this node lacks, until it is known that enough servers hold them, or none. The node asks for
-/// each again with exponential backoff, because answers may be incomplete: a node that is displacing a content has it
-/// neither in its folder nor in its history, and a stopped node does not answer. For one thread.
+/// Tracks the old contents that this node does not have, until it is known that enough servers have them or that
+/// no server has them. Not thread-safe.
+///
+/// The lookup of each content is retried with exponential backoff, because answers may be incomplete. A node that
+/// is moving a content from its folder to its history briefly has it in neither location, and a stopped node does
+/// not answer.
 final class Shortfall {
     private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /// A content that only a silent node may hold is then left to the next pass, after two minutes in all.
+    /// After this many retries (about two minutes), a content that only an unreachable node may have is left to
+    /// the next pass.
     private static final int ATTEMPTS_MAX = 7;
-    /// From then on this node copies a content although it is another one's turn.
+    /// After this many attempts, this node copies a content even if it is another server's turn.
     private static final int PATIENT_ATTEMPTS = 4;
 
     private static final int WAITING_MAX = 10_000;
@@ -38,11 +42,12 @@ final class Shortfall {
         private int attempts;
         private long dueNanos;
         private SortedSet<NodeId> holders = new TreeSet<>();
-        /// Among the servers that lack it.
+        /// The position of this node among the servers that do not have the content. Lower positions copy it
+        /// first.
         private int rank;
 
         private boolean hasFailed;
-        /// The other servers may still believe that this node holds it.
+        /// Whether the other servers may still believe that this node has the content.
         private boolean isUnnoticed;
 
         private Waiting(Content.File content, HistoryRecord line, long dueNanos) {
@@ -69,7 +74,7 @@ final class Shortfall {
         this.keepers = keepers;
     }
 
-    /// Whether no more should be added for now.
+    /// Returns whether the queue is full, so that the caller should stop adding contents for the moment.
     boolean isFull() {
         return waiting.size() >= WAITING_MAX;
     }
@@ -78,19 +83,19 @@ final class Shortfall {
         return waiting.isEmpty();
     }
 
-    /// A known content keeps its pause.
+    /// Queues a content for a lookup. A content that is already queued keeps its current backoff.
     void add(Content.File lacking, HistoryRecord line, long nowNanos) {
         waiting.putIfAbsent(lacking.digest(), new Waiting(lacking, line, nowNanos));
     }
 
-    /// Like [#add], for a content that this node may have lost without the others noticing. If too few servers hold it,
-    /// this node counts and copies it, whoever's turn it is.
+    /// Like [#add], but for a content that this node may have lost without the other servers noticing. If too few
+    /// servers have the content, this node counts and copies it, regardless of whose turn it is.
     void addUnnoticed(Content.File lacking, HistoryRecord line, long nowNanos) {
         add(lacking, line, nowNanos);
         Objects.requireNonNull(waiting.get(lacking.digest())).isUnnoticed = true;
     }
 
-    /// The contents to ask the nodes for now.
+    /// Returns the contents whose next lookup is due.
     List<Digest> due(long nowNanos, int limit) {
         return waiting.values().stream()
                 .filter(one -> nowNanos - one.dueNanos >= 0)
@@ -100,14 +105,14 @@ final class Shortfall {
                 .toList();
     }
 
-    /// Whether nobody was asked for the content yet.
+    /// Returns whether the content has not been looked up yet.
     boolean isNew(Digest content) {
         return Objects.requireNonNull(waiting.get(content)).attempts == 0;
     }
 
-    /// Takes the answers about a content that was due.
+    /// Records the result of a lookup, and schedules the next lookup if one is needed.
     ///
-    /// @param isWanted whether this node wants a copy even if enough others have one
+    /// @param isWanted whether this node wants a copy even if enough other servers have the content
     void answered(Digest content, Holders holders, boolean isWanted, long nowNanos) {
         Waiting one = Objects.requireNonNull(waiting.get(content));
         one.holders = holders.of(content);
@@ -122,7 +127,7 @@ final class Shortfall {
         }
     }
 
-    /// The contents that this node should copy.
+    /// Returns the contents that this node should copy.
     List<Waiting> mine(int limit) {
         return held().filter(one -> !one.hasFailed)
                 .filter(one -> one.rank < keepers.missing(one.holders) || one.attempts > PATIENT_ATTEMPTS)
@@ -130,30 +135,30 @@ final class Shortfall {
                 .toList();
     }
 
-    /// Copying has failed: the holders are asked for again before the next attempt.
+    /// Records that copying a content has failed. Its holders are looked up again before the next attempt.
     void failed(Digest content) {
         Waiting one = Objects.requireNonNull(waiting.get(content));
         one.hasFailed = true;
     }
 
-    /// Stops asking for a content.
+    /// Removes a content from the queue.
     void settle(Digest content) {
         waiting.remove(content);
     }
 
-    /// The number of contents with too few holders that no other node counts.
+    /// Returns the number of under-replicated contents that this node is responsible for counting.
     long few() {
         return held().filter(one -> one.rank == 0).count();
     }
 
-    /// The records of the contents that only the voter that is leaving holds.
+    /// Returns the history records of the contents that only the leaving voter has.
     List<HistoryRecord> leaving() {
         return held().filter(one -> keepers.isLeavingWith(one.holders))
                 .map(Waiting::line)
                 .toList();
     }
 
-    /// The holders are known of all contents that became old up to this log index.
+    /// Returns the log index up to which the holders of all superseded contents are known.
     long knownIndex() {
         return waiting.values().stream()
                 .filter(one -> one.holders.isEmpty() && one.attempts <= 1)

@@ -33,20 +33,26 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves the staged contents that nobody needs to the history, where the [Pruner] may remove them later. A content
-/// stays staged while this node has yet to place it, or while a member claims it, which a proposer does until its
-/// change is decided, however long that takes. All members are asked every 15 s. A content moves after two rounds
-/// without a claim, or after an hour if a voter does not answer. A member that does not answer may still count on it,
-/// so its session is revoked first (fencing): its proposals are refused, and it copies their contents again. The
-/// unclaimed first bytes of a broken transfer are deleted after ten minutes. One thread runs the rounds.
+/// Moves staged contents that nobody needs to the history, where the [Pruner] may remove them later. Only one
+/// thread may run the rounds.
+///
+/// A content remains staged while this node still has to write it to the folder, or while a member claims it. A
+/// proposer claims a content until its change is decided, however long that takes.
+///
+/// All members are asked for their claims every 15 s. A content is moved after two rounds without a claim, or
+/// after an hour if a voter does not answer. A member that does not answer may still rely on the content, so its
+/// session is revoked first (fencing). Its proposals are then refused, and it copies their contents again.
+///
+/// A partial download that no member claims is deleted after ten minutes.
 public final class StagedSweep {
     public static final Duration ROUND = Duration.ofSeconds(15);
-    /// A node that has just started needs time to read a large file before it claims it again.
+    /// The number of rounds for which an unclaimed partial download is kept. A node that has just started needs
+    /// time to read a large file before it claims the content again.
     private static final int BEGUN_ROUNDS = 40;
-    /// An hour. A node that does not answer may rely on a staged content, but not for ever.
+    /// The number of rounds (one hour) for which a staged content is kept for a node that does not answer.
     private static final int UNANSWERED_ROUNDS = 240;
 
-    /// Further staged contents are left to later rounds.
+    /// The maximum number of staged contents that one round examines. Later rounds handle the rest.
     private static final int CONTENTS_MAX = 10_000;
     private static final Logger log = LoggerFactory.getLogger(StagedSweep.class);
 
@@ -58,21 +64,24 @@ public final class StagedSweep {
     private final AwaitedContents awaited;
     private final Log cluster;
     private final CopyLeases.Observer leases;
-    /// For how many rounds in a row nobody has claimed a content.
+    /// For each unclaimed content, the number of consecutive rounds in which no member has claimed it.
     private Map<Digest, Idle> idle = Map.of();
-    /// Contents that were found to be needed, with an entry that needs them. They cause no further search.
+    /// The contents that are known to be needed, each with an entry that needs it. This cache avoids searching
+    /// the catalog for them again.
     private final Map<Digest, EntryId> needed = new HashMap<>();
-    /// The commit index after the last round: a claim that had ended by then has its commit in the log.
+    /// The commit index after the previous round. If a claim had ended by then because its change was committed,
+    /// this index includes that commit.
     private CompletableFuture<Long> committed = new CompletableFuture<>();
 
-    /// The members that did not answer in the last round, and in the one before.
+    /// The members that did not answer in the most recent round. `silentBefore` is the same for the previous
+    /// round.
     private Set<NodeId> silent = Set.of();
     private Set<NodeId> silentBefore = Set.of();
 
-    /// The calls of `Consensus` with the same names.
+    /// The two methods of `Consensus` that this class needs.
     public record Log(Supplier<CompletableFuture<Long>> readIndex, Function<Bytes, CompletableFuture<Long>> propose) {}
 
-    /// @param answeredRounds the last of the rounds, in which every voter has answered
+    /// @param answeredRounds the number of most recent consecutive rounds in which every voter has answered
     private record Idle(int rounds, int answeredRounds) {
         static final Idle NOT = new Idle(0, 0);
     }
@@ -88,14 +97,14 @@ public final class StagedSweep {
         this.leases = store.leases().newObserver();
     }
 
-    /// Must be called every [#ROUND]; a failure is logged.
+    /// Runs one round, and logs a failure instead of throwing it. Call this at the interval [#ROUND].
     public void tryRound() throws InterruptedException {
         try {
             round();
         } catch (IOException failed) {
             log.atWarn()
                     .addKeyValue("cause", failed.toString())
-                    .log("staged contents that nobody needs were not moved to the history");
+                    .log("moving unused staged contents to the history failed");
         }
     }
 
@@ -127,14 +136,16 @@ public final class StagedSweep {
                 .toList();
     }
 
-    /// The catalog is searched only now, because most staged contents are placed before they are idle for so long.
+    /// Cleans up the idle contents that no entry needs. The expensive search of the catalog is delayed until this
+    /// point, because most staged contents are written to the folder before they have been idle for this long.
     private void sweep(List<Digest> staged, List<Digest> begun) throws IOException, InterruptedException {
         Set<Digest> all = new HashSet<>(staged);
         all.addAll(begun);
         if (all.isEmpty() || !awaited.awaitCatalog()) {
             return;
         }
-        // Before the search: it then finds every commit of the sessions that have ended.
+        // Read the sessions before searching the catalog, so that the search sees every commit of the sessions
+        // that have ended.
         List<NodeId> unfenced = Stream.concat(silent.stream(), silentBefore.stream())
                 .filter(node -> session(node).isRevocable())
                 .distinct()
@@ -142,7 +153,7 @@ public final class StagedSweep {
         needed.putAll(awaited.among(all));
         List<Digest> unneeded =
                 staged.stream().filter(content -> !needed.containsKey(content)).toList();
-        // A reader's copies do not count towards a quorum.
+        // The copies on a reader do not count towards a quorum, so a reader needs no fencing.
         if (unneeded.isEmpty() || unfenced.isEmpty() || !search.isVoter(self)) {
             for (Digest content : unneeded) {
                 leases.end(content, () -> store.stagedToHistory(content));
@@ -161,7 +172,8 @@ public final class StagedSweep {
         return catalog.read(view -> view.session(node));
     }
 
-    /// A later round finds the result in the catalog.
+    /// Proposes to revoke the session of a node, without waiting. A later round reads the result from the
+    /// catalog.
     private void revoke(NodeId node) {
         Session open = session(node);
         if (open.isRevocable()) {

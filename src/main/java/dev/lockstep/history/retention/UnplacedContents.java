@@ -17,17 +17,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Counts the holders of the current contents that this node has yet to place. A server that has placed an entry holds
-/// its content, so these are all current contents that it lacks. They are searched in the stores, one part at a time,
-/// and only if the folder stays behind the log. For one thread.
+/// Counts the holders of the current contents that this node still has to write to its folder. A server has the
+/// content of every entry that it has written, so these are the only current contents that it can be missing. The
+/// search runs in batches, and only if the folder keeps lagging behind the log. Not thread-safe.
 final class UnplacedContents {
-    /// Most entries are placed sooner, and nobody is asked for their contents.
+    /// The interval between counts. Most entries are written to the folder sooner, so their contents are never
+    /// looked up.
     private static final long EVERY_NANOS = Duration.ofSeconds(3).toNanos();
-    /// The pause after a search is at least so many times as long as the search.
+    /// The pause after a search is at least this many times as long as the search took.
     private static final long PAUSE_FACTOR = 50;
-    /// A node that is further behind asks for one such part only, unless a voter is leaving.
+    /// The number of contents in one lookup. A node that is missing more contents looks up only one batch, unless
+    /// a voter is leaving.
     private static final int ASKED_MAX = 4096;
-    /// Further contents without a holder are only counted.
+    /// The maximum number of contents without a holder that are remembered individually. The rest are only
+    /// counted.
     private static final int UNHELD_MAX = 20_000;
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -39,7 +42,7 @@ final class UnplacedContents {
     private long searchedNanos;
     private long searchTookNanos;
     private long logIndex = -1;
-    /// The log index that the control loop had at the last count.
+    /// The log index that the control loop had handled at the previous count.
     private long seenIndex = -1;
 
     private boolean isEmpty = true;
@@ -47,9 +50,11 @@ final class UnplacedContents {
 
     /// The result of one search.
     private static final class Census {
-        /// A content that is being moved on all its holders is in this set for one count.
+        /// The contents for which no holder was found. A content that all its holders are just moving also
+        /// appears here, but only for one count.
         private final Set<Digest> unheld = new HashSet<>();
-        /// The sum of the hash codes of those that do not fit into it: equal sums mean that none is new.
+        /// The sum of the hash codes of the contents that do not fit into `unheld`. If two counts have the same
+        /// sum, none of these contents is new.
         private long furtherUnheld;
 
         private final List<Digest> gone = new ArrayList<>();
@@ -57,7 +62,8 @@ final class UnplacedContents {
         private long few;
         private long nowhere;
         private long leaving;
-        /// The contents that were asked for although they were not known to have no holder.
+        /// The number of contents that were looked up, excluding those that already had no holder in the previous
+        /// count.
         private long asked;
 
         private boolean hasNewUnheld;
@@ -72,9 +78,10 @@ final class UnplacedContents {
         this.searchedNanos = countedNanos;
     }
 
-    /// Counts if it is time.
+    /// Updates the count if an update is due.
     ///
-    /// @param wantedIndex until the count covers this log index, it does not wait for entries to be placed
+    /// @param wantedIndex until the count covers this log index, it is updated immediately instead of first
+    ///     giving the folder time to catch up
     void count(long wantedIndex) throws InterruptedException {
         boolean isUrgent = logIndex < wantedIndex || keepers.leaving().isPresent();
         if (isUrgent || parts.clock().getAsLong() - countedNanos >= EVERY_NANOS) {
@@ -102,7 +109,8 @@ final class UnplacedContents {
         } else {
             return;
         }
-        // While its deletions are halted, a server lacks files that it does not place.
+        // While deletions are halted, a server is missing files that it will not write, so the count is
+        // incomplete.
         boolean isWhole = !found.isPartial && (!isUrgent || status.deletionsHalted() == null);
         boolean isCertain =
                 !found.hasNewUnheld && (found.furtherUnheld == 0 || found.furtherUnheld == last.furtherUnheld);
@@ -111,7 +119,7 @@ final class UnplacedContents {
         last = found;
     }
 
-    /// @param dueIndex contents of later commits are left out
+    /// @param dueIndex the contents of commits after this log index are skipped
     private Census search(long dueIndex) {
         Census found = new Census();
         EntryId after = EntryId.ROOT;
@@ -125,7 +133,7 @@ final class UnplacedContents {
                 }
             }
             Holders holders = parts.search().holders(due.keySet());
-            due.forEach((content, entry) -> judge(content, entry, holders, found));
+            due.forEach((content, entry) -> classify(content, entry, holders, found));
             found.isPartial = files.size() >= ASKED_MAX
                     && found.asked >= ASKED_MAX
                     && keepers.leaving().isEmpty();
@@ -136,7 +144,7 @@ final class UnplacedContents {
         }
     }
 
-    private void judge(Digest content, Entry entry, Holders holders, Census found) {
+    private void classify(Digest content, Entry entry, Holders holders, Census found) {
         Set<NodeId> having = holders.of(content);
         found.asked += last.unheld.contains(content) ? 0 : 1;
         boolean isUnheldAgain = having.isEmpty() && addUnheld(content, found);
@@ -162,7 +170,7 @@ final class UnplacedContents {
         }
     }
 
-    /// @return whether the content had no holder at the last count either
+    /// Records a content without a holder, and returns whether it also had no holder in the previous count.
     private boolean addUnheld(Digest content, Census found) {
         if (found.unheld.size() >= UNHELD_MAX) {
             found.furtherUnheld += Integer.toUnsignedLong(content.hashCode()) + 1;
@@ -173,7 +181,8 @@ final class UnplacedContents {
         return last.unheld.contains(content);
     }
 
-    /// A witness keeps a current content until the servers have it, so it counts.
+    /// Returns whether a content has too few holders. A witness counts as a holder, because it keeps a current
+    /// content until the servers have it.
     private boolean isShort(Set<NodeId> holders) {
         long witnesses = holders.stream()
                 .filter(one ->
@@ -186,27 +195,28 @@ final class UnplacedContents {
         return isEmpty;
     }
 
-    /// The count covers the commits up to here.
+    /// Returns the log index up to which commits have been counted.
     long logIndex() {
         return logIndex;
     }
 
-    /// The number of contents with too few holders that no other node counts.
+    /// Returns the number of under-replicated contents that this node is responsible for counting.
     long few() {
         return last.few;
     }
 
-    /// The number of contents that no voter holds.
+    /// Returns the number of contents that no voter has.
     long nowhere() {
         return last.nowhere;
     }
 
-    /// The number of entries whose content only the voter that is leaving holds, or may hold if it does not answer.
+    /// Returns the number of entries whose content only the leaving voter has. If that voter does not answer,
+    /// this counts the contents that no other voter has.
     long leaving() {
         return last.leaving;
     }
 
-    /// The first of these entries.
+    /// Returns the first few of the entries that [#leaving] counts.
     List<Entry> someLeaving() {
         return last.someLeaving;
     }

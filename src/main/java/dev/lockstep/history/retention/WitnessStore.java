@@ -14,20 +14,22 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The contents on a witness: the third voter beside two servers, which has the log and the catalog but no folder,
-/// and leads only while no server can. Small contents reach it in the log. A large one does only if a server is away,
-/// slow or full (`QuorumWrites`), and only while 128 MiB stay free.
+/// Manages the file contents on a witness. A witness is the third voter next to two servers. It has the log and
+/// the catalog but no folder, and it acts as leader only while no server can. Only one thread may run the rounds.
 ///
-/// Every 15 s it asks the servers, and removes a content that both have had for two rounds, or after an hour in which
-/// they lacked nothing and no member claimed it. While a server is away it removes nothing, even on a full disk. One
-/// thread runs the rounds.
+/// Small contents reach the witness in the log. A large content is sent to it only if a server is offline, slow
+/// or full (`QuorumWrites`), and only if 128 MiB remain free.
+///
+/// Every 15 s, the witness asks the servers which contents they have. It removes a content once both servers have
+/// had it for two rounds. It also removes a content after an hour in which the servers were up to date and no
+/// member claimed it. While a server is offline, the witness removes nothing, even if its disk is full.
 public final class WitnessStore implements Room.Maker {
-    /// Stay free for the log and small contents, so that a full witness still votes.
+    /// The disk space that is kept free for the log and small contents, so that a full witness can still vote.
     private static final long SPARE_BYTES = 128L << 20;
-    /// Longer than a server takes to make a placed content durable.
+    /// The interval between rounds. It is longer than a server needs to make a written file durable.
     public static final Duration ROUND = Duration.ofSeconds(15);
-    /// After an hour in which the servers lacked nothing, a content that they do not have is one that they have pruned,
-    /// or that was never proposed.
+    /// The number of rounds in an hour. If the servers have been up to date for this long and still do not have a
+    /// content, they have pruned it or it was never proposed.
     static final int ROUNDS_MAX = 240;
     private static final int CONTENTS_MAX = 50_000;
     private static final Logger log = LoggerFactory.getLogger(WitnessStore.class);
@@ -37,15 +39,15 @@ public final class WitnessStore implements Room.Maker {
     private Set<Digest> everywhere = Set.of();
     private Map<Digest, Integer> rounds = Map.of();
 
-    /// Asks the members that have the folder.
+    /// Queries the members that have a folder.
     public interface Servers {
-        /// @return those of the contents that each server has now
+        /// @return the given contents that every server currently has
         Set<Digest> everywhere(List<Digest> contents) throws IOException;
 
-        /// @return those of the contents that a member is about to propose
+        /// @return the given contents that a member is about to propose
         Set<Digest> claimed(List<Digest> contents);
 
-        /// Whether each has placed every commit that this node knows.
+        /// Returns whether every server has written all commits that this node knows to its folder.
         boolean lackNothing() throws InterruptedException;
 
         boolean areAnswering() throws InterruptedException;
@@ -56,12 +58,13 @@ public final class WitnessStore implements Room.Maker {
         this.servers = servers;
     }
 
-    /// Must be called every [#ROUND]; a failure is logged.
+    /// Runs one round, and logs a failure instead of throwing it. Call this at the interval [#ROUND].
     public void tryRound() throws InterruptedException {
         try {
             round();
         } catch (IOException failed) {
-            log.atWarn().addKeyValue("cause", failed.toString()).log("contents that the servers have were not removed");
+            log.atWarn().addKeyValue("cause", failed.toString())
+                    .log("the witness failed to remove contents that the servers already have");
         }
     }
 
@@ -82,13 +85,14 @@ public final class WitnessStore implements Room.Maker {
         }
         everywhere = now;
         rounds = next;
-        // A transfer that broke off is not continued here: the other server takes the content now.
+        // The servers are up to date, so interrupted transfers to the witness will not be resumed.
         if (step > 0) {
             store.partialDownloads().dropOld(_ -> ChronoUnit.FOREVER.getDuration());
         }
     }
 
-    /// Every content here may be the only copy besides that of one server.
+    /// Never frees any space, because each content on a witness may be the only copy besides the copy on one
+    /// server.
     @Override
     public boolean makeRoom(long bytes) {
         return false;

@@ -6,8 +6,9 @@ import dev.lockstep.disk.index.SpillingMap;
 import dev.lockstep.disk.index.Workspace;
 import java.util.Objects;
 
-/// The [RetentionRank] of all contents that have a record, as a hash table of numbers: 4 MB at most. Further
-/// contents spill to the disk. A key is the first 63 bits of a digest; contents that share them get the higher worth.
+/// Stores the [RetentionRank] of every content that has a history record. The ranks are kept in a primitive hash
+/// table of at most 4 MB, and further contents spill to disk. The key is the first 63 bits of the digest.
+/// Contents with the same key share the higher rank.
 final class WorthTable {
     static final int HEAP_CONTENTS_MAX = 190_000;
 
@@ -20,7 +21,7 @@ final class WorthTable {
         further = scope.map(Codec.NUMBER, Codec.NUMBER);
     }
 
-    /// Raises the worth of a content.
+    /// Sets the rank of a content, unless the content already has a higher rank.
     void add(Digest content, long worth) {
         long key = key(content);
         if (size < HEAP_CONTENTS_MAX || keys[slot(key)] != 0) {
@@ -30,7 +31,7 @@ final class WorthTable {
         }
     }
 
-    /// @return [RetentionRank#NONE] for a content without a record
+    /// @return the rank of the content, or [RetentionRank#NONE] if it has no history record
     long of(Digest content) {
         int slot = slot(key(content));
         return keys[slot] != 0
@@ -61,7 +62,7 @@ final class WorthTable {
         }
     }
 
-    /// The slot of the key, or the free one that it would get (linear probing).
+    /// Returns the slot that contains the key, or the free slot in which it would be inserted (linear probing).
     private int slot(long key) {
         int slot = (int) (key >>> 1) & (keys.length - 1);
         while (keys[slot] != 0 && keys[slot] != key) {
@@ -70,7 +71,7 @@ final class WorthTable {
         return slot;
     }
 
-    /// Never 0.
+    /// Returns the key of a content. A key is never 0, because 0 marks a free slot.
     private static long key(Digest content) {
         return content.shortKey() | 1;
     }

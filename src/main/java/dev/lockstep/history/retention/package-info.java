@@ -1,5 +1,7 @@
-/// Keeps, repairs and prunes old contents. In: the catalog's records, and the contents that each server holds. Out:
-/// copies until a majority holds each content (anti-entropy), and removals beyond the retention.
+/// Keeps, repairs and prunes old contents. It reads the catalog's records and asks which contents each server
+/// has. It then copies contents until a majority of the servers have each of them (anti-entropy), and prunes the
+/// contents that exceed the retention limits. Pruning only frees disk space. To remove a version from all members
+/// and from the log, see the package `erase`.
 ///
 /// May use `catalog`, `catalog.records`, `consensus`, `content`, `content.space`, `index`, `query`, `replica` and
 /// `transfer`.

@@ -8,10 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the entries of an earlier tree in a later one. An entry that exists in both is its own counterpart. The
-/// counterpart of a deleted one is a new entry of the same kind at its path. One thread.
+/// Matches the entries of an earlier tree to the entries of a later tree. An entry that exists in both trees is
+/// its own counterpart. The counterpart of a deleted entry is a new entry of the same kind at the same path. Not
+/// thread-safe.
 final class Counterparts {
-    /// The cache is emptied at this size.
+    /// The cache of directories is cleared when it reaches this size.
     private static final int DIRECTORIES_MAX = 4096;
 
     private final Catalog.View then;
@@ -23,7 +24,7 @@ final class Counterparts {
         this.now = now;
     }
 
-    /// The counterpart of an earlier directory.
+    /// Returns the counterpart, in the later tree, of a directory from the earlier tree.
     Optional<EntryId> directory(EntryId id) {
         if (id.equals(EntryId.ROOT) || now.entry(id) != null) {
             return Optional.of(id);
@@ -40,14 +41,14 @@ final class Counterparts {
         return known;
     }
 
-    /// The counterpart of an earlier entry that was deleted.
+    /// Returns the new entry that has taken the path of a deleted entry from the earlier tree, if there is one.
     Optional<Entry> successor(Entry earlier) {
         return directory(earlier.parent())
                 .map(parent -> now.child(parent, earlier.name()))
                 .filter(entry -> then.entry(entry.id()) == null && isSameKind(earlier, entry));
     }
 
-    /// Whether a new entry is the counterpart of a deleted one.
+    /// Returns whether a new entry is the counterpart of a deleted entry.
     boolean isSuccessor(Entry entry) {
         return predecessor(entry) != null;
     }

@@ -22,38 +22,41 @@ import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Returns entries to their earlier state, in steps that the caller proposes: first deletions, new directories and
-/// moves, then contents. A step depends only on the trees, so an interrupted rewind can be started again. One thread.
+/// Produces the steps that return entries to their earlier state. The caller proposes these steps. Deletions, new
+/// directories and moves come first, and file contents come last. Each step depends only on the trees, so an
+/// interrupted rewind can simply be started again. Not thread-safe.
 final class Rewind {
-    /// The contents of one result of [#next] that are in memory.
+    /// Limits the total size of the inline contents, which are held in memory, in one result of [#next].
     private static final long BYTES_MAX = 8 << 20;
-    /// Further entries that wait for others are considered once these have moved.
+    /// The maximum number of blocked entries that are tracked. Further blocked entries are considered once these
+    /// have moved.
     private static final int BLOCKERS_MAX = 20_000;
 
     private final Catalog.View then;
     private final Catalog.View planned;
     private final Counterparts atPlan;
 
-    /// The entries that are not settled: those that only lack their content, and the others.
+    /// The unfinished entries that only need their content restored. `moving` holds all other unfinished entries.
     private final SpillingSet<EntryId> filling;
 
     private final SpillingSet<EntryId> moving;
 
     private final List<RewindResult.Left> left = new ArrayList<>();
     private final Map<EntryId, EntryId> blockers = new LinkedHashMap<>();
-    /// Entries that were moved aside, or could not be.
+    /// The blocking entries for which a move to a temporary name has been attempted.
     private final Set<EntryId> aside = new HashSet<>();
     private final Set<EntryId> returned = new HashSet<>();
     private Cursor<EntryId> pass;
     private int settled;
     private int leftCount;
     private boolean isFilling;
-    /// Whether a step was accepted since the last time that no entry could be moved.
+    /// Whether the tree may have changed since the last pass over the entries began, so that another pass is
+    /// useful.
     private boolean isProgress = true;
 
     /// @param then the earlier tree
-    /// @param planned the tree when the rewind was planned
-    /// @param entries the ids of the entries to return; the rewind empties the set
+    /// @param planned the tree at the time when the rewind was planned
+    /// @param entries the ids of the entries to rewind. The rewind removes the ids from this set as it proceeds
     Rewind(Catalog.View then, Catalog.View planned, SpillingSet<EntryId> entries, Workspace.Scope scope) {
         this.then = then;
         this.planned = planned;
@@ -63,19 +66,19 @@ final class Rewind {
         this.pass = entries.cursor();
     }
 
-    /// One proposal.
+    /// One step of a rewind, which becomes one proposal.
     ///
-    /// @param item the entry that it returns; null if it only resolves a deadlock
-    /// @param content the bytes that the change needs, if it needs any
+    /// @param item the entry that this step rewinds; null if the step only helps to resolve a deadlock
+    /// @param content the file content that the change needs, if any
     record Reversal(@Nullable EntryId item, Change.Conditional change, Optional<Content.File> content) {
-        /// The size of the content if it travels in the proposal.
+        /// Returns the size of the content if it is sent inside the proposal, and 0 otherwise.
         long inlineBytes() {
             return content.map(Content.File::sizeBytes)
                     .filter(size -> size <= Limits.INLINE_BYTES_MAX)
                     .orElse(0L);
         }
 
-        /// The places that the change concerns; first the current one of the entry.
+        /// Returns the paths that the change affects, starting with the current path of the entry.
         List<RelativePath> paths() {
             return change.expected().stream()
                     .map(expected -> expected.entryPath().path())
@@ -84,7 +87,7 @@ final class Rewind {
         }
     }
 
-    /// The first entries that stay as they are, at most [RewindResult.Made#LEFT_MAX].
+    /// Returns the first entries that could not be rewound, up to [RewindResult.Made#LEFT_MAX].
     List<RewindResult.Left> left() {
         return left;
     }
@@ -99,9 +102,9 @@ final class Rewind {
 
     // --- steps ---
 
-    /// Steps that can be proposed at the same time.
+    /// Returns the next steps, which can be proposed concurrently.
     ///
-    /// @return an empty list at the end
+    /// @return an empty list if no steps are left
     List<Reversal> next(Catalog.View now, int limit) {
         RewindRules rules = new RewindRules(then, planned, now, atPlan);
         List<Reversal> steps = new ArrayList<>();
@@ -117,12 +120,12 @@ final class Rewind {
             }
             pass = moving.cursor();
             if (isProgress) {
-                // Entries may have been in the way of others.
+                // The last steps may have unblocked other entries, so make another pass.
                 isProgress = false;
                 isFilling = false;
                 blockers.clear();
             } else if (!isFilling) {
-                Optional<Change.Conditional> wayOut = wayOut(rules);
+                Optional<Change.Conditional> wayOut = resolveDeadlock(rules);
                 if (wayOut.isPresent()) {
                     blockers.clear();
                     return List.of(new Reversal(null, wayOut.get(), Optional.empty()));
@@ -136,7 +139,7 @@ final class Rewind {
         }
     }
 
-    /// Entries that were moved aside for nothing.
+    /// Returns the steps that move back the entries that are still under a temporary name.
     private List<Reversal> returning(RewindRules rules) {
         return aside.stream()
                 .filter(returned::add)
@@ -166,8 +169,9 @@ final class Rewind {
         return Optional.empty();
     }
 
-    /// A change for entries that wait for each other.
-    private Optional<Change.Conditional> wayOut(RewindRules rules) {
+    /// Returns a change that resolves a deadlock between entries that block each other, if there is such a
+    /// change.
+    private Optional<Change.Conditional> resolveDeadlock(RewindRules rules) {
         List<EntryId> cycle = cycle();
         return cycle.isEmpty()
                 ? blockers.values().stream()
@@ -177,7 +181,7 @@ final class Rewind {
                 : Optional.of(rules.exchange(cycle));
     }
 
-    /// Entries that are in each other's way.
+    /// Returns entries that block each other in a cycle, or an empty list if there is no cycle.
     private List<EntryId> cycle() {
         for (EntryId start : blockers.keySet()) {
             SequencedSet<EntryId> passed = new LinkedHashSet<>();
@@ -202,12 +206,13 @@ final class Rewind {
         }
     }
 
-    /// Another change came first: the entry is judged again.
+    /// Records that a step did not take effect, usually because another change came first. Its entry is evaluated
+    /// again.
     void again() {
         isProgress = true;
     }
 
-    /// The change cannot be made.
+    /// Records that a step was refused, so that its entry is left unchanged.
     void refused(Reversal step, String reason) {
         if (step.item() != null) {
             leave(step.item(), step.paths().getFirst(), reason);
@@ -232,7 +237,7 @@ final class Rewind {
         }
     }
 
-    /// Gives up the remaining entries.
+    /// Gives up on all entries that have not been rewound yet, and records the reason for each.
     void leaveRest(Catalog.View now) {
         RewindRules rules = new RewindRules(then, planned, now, atPlan);
         for (Cursor<EntryId> rest : List.of(moving.cursor(), filling.cursor())) {
@@ -242,13 +247,13 @@ final class Rewind {
                     case Next.Done() -> settle(item);
                     case Next.Stays(String reason) -> leave(item, now, reason);
                     case Next.Waits(@Nullable EntryId _, String reason) -> leave(item, now, reason);
-                    case Next.Proceed _ -> leave(item, now, "is being changed");
+                    case Next.Proceed _ -> leave(item, now, "kept changing during the rewind");
                 }
             }
         }
     }
 
-    /// The entry's current path, or its earlier one if it does not exist.
+    /// Returns the current path of an entry, or its earlier path if the entry does not exist.
     private RelativePath path(Catalog.View now, EntryId id) {
         RelativePath current = now.path(id);
         RelativePath earlier = current == null ? then.path(id) : current;

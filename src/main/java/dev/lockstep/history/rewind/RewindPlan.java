@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 
-/// The effect of a rewind.
+/// The effect that a rewind would have.
 ///
 /// @param at the log index to return to
-/// @param now the log index at which this was planned
-/// @param last the last change that stays; empty if none is known
-/// @param files the number of files and symlinks of each kind
-/// @param directories the number of directories of each kind
-/// @param some a few paths of each kind; a directory means everything in it
-/// @param growth the bytes by which the folder grows
+/// @param now the log index at which the rewind was planned
+/// @param last the last change that the rewind keeps; empty if it is unknown
+/// @param files the number of files and symlinks for each [Fate]
+/// @param directories the number of directories for each [Fate]
+/// @param some a few example paths for each [Fate]. A directory stands for everything in it
+/// @param growth the number of bytes by which the folder grows
 public record RewindPlan(
         long at,
         long now,
@@ -26,20 +26,21 @@ public record RewindPlan(
         Map<Fate, List<String>> some,
         long growth) {
     public enum Fate {
-        /// Deleted since then.
+        /// The entry was deleted after the target point in time, and is restored.
         BACK,
-        /// Content or attributes changed since then.
+        /// The content or the attributes changed after the target point in time, and are reverted.
         OLDER,
         MOVED,
-        /// Created since then.
+        /// The entry was created after the target point in time, and is deleted.
         GONE,
-        /// No node that answers has the old content, or the journal no longer says which one it was.
+        /// The entry cannot be rewound, because no reachable node has the old content or the journal does not
+        /// identify it.
         LOST,
-        /// Changed by the node, and later by another one.
+        /// The entry is left unchanged, because another node changed it after the selected node did.
         DISPUTED
     }
 
-    /// Counts entries. One thread.
+    /// Counts the entries of a plan by [Fate]. Not thread-safe.
     static final class Count {
         private static final int SHOWN_MAX = 3;
 
@@ -52,7 +53,7 @@ public record RewindPlan(
             (isDirectory ? directories : files).merge(kind, 1, Integer::sum);
         }
 
-        /// A file of the kind turned out to be lost.
+        /// Reclassifies a file that was counted as `kind` as [Fate#LOST].
         void lose(Fate kind, String path) {
             files.merge(kind, -1, Integer::sum);
             add(Fate.LOST, false);

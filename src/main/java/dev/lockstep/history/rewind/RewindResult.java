@@ -3,29 +3,29 @@ package dev.lockstep.history.rewind;
 import dev.lockstep.base.model.RelativePath;
 import java.util.List;
 
-/// The result of planning or making a rewind.
+/// The result of planning or performing a rewind.
 public sealed interface RewindResult {
     record Planned(RewindPlan plan) implements RewindResult {}
 
-    /// @param done the number of entries that are as they were
-    /// @param left entries that stay as they are, at most [#LEFT_MAX]
-    /// @param undo the log index to return to for the state before
+    /// @param done the number of entries that were returned to their earlier state
+    /// @param left the entries that could not be rewound, up to [#LEFT_MAX]
+    /// @param undo the log index to rewind to in order to undo this rewind
     record Made(int done, int leftCount, List<Left> left, long undo) implements RewindResult {
         static final int LEFT_MAX = 1_000;
     }
 
     record Left(RelativePath path, String reason) {}
 
-    /// The moment or the path is unknown.
+    /// The path is unknown, or the log has not reached the requested index.
     record Missing(String reason) implements RewindResult {}
 
-    /// The moment is no longer known.
+    /// The requested point in time is older than the journal.
     record Gone(String reason) implements RewindResult {}
 
     record Refused(String reason) implements RewindResult {}
 
     record NoQuorum() implements RewindResult {}
 
-    /// The cluster stopped deciding. The same rewind can go on later.
+    /// The cluster stopped deciding proposals. Running the same rewind again later continues it.
     record Interrupted(int done, int of) implements RewindResult {}
 }

@@ -13,10 +13,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides the next change that returns an entry to its earlier state. Entries that somebody has changed since the
-/// rewind was planned stay as they are. One thread.
+/// Decides the next change that returns an entry to its earlier state. An entry that somebody has changed since
+/// the rewind was planned is left alone. Not thread-safe.
 ///
-/// Deleted entries come back as new ones, and each change depends on the state that it was decided from.
+/// A deleted entry is restored as a new entry. Each change is conditional on the state from which it was
+/// computed.
 final class RewindRules {
     private final Catalog.View then;
     private final Catalog.View planned;
@@ -25,7 +26,7 @@ final class RewindRules {
     private final Counterparts current;
 
     /// @param then the earlier tree
-    /// @param planned the tree when the rewind was planned
+    /// @param planned the tree at the time when the rewind was planned
     RewindRules(Catalog.View then, Catalog.View planned, Catalog.View now, Counterparts atPlan) {
         this.then = then;
         this.planned = planned;
@@ -35,18 +36,19 @@ final class RewindRules {
     }
 
     sealed interface Next {
-        /// The entry is as it was.
+        /// The entry is already in its earlier state.
         record Done() implements Next {}
 
-        /// The entry stays as it is.
+        /// The entry cannot be rewound, and is left unchanged.
         record Stays(String reason) implements Next {}
 
-        /// Another entry must change first.
+        /// Another entry has to change first.
         ///
-        /// @param blocker the entry in the way; null if a directory is missing, or one has entries
+        /// @param blocker the entry that is in the way; null if a parent directory is missing, or if a directory
+        ///     to be deleted is not empty
         record Waits(@Nullable EntryId blocker, String reason) implements Next {}
 
-        /// @param content the bytes that the change needs, if it needs any
+        /// @param content the file content that the change needs, if any
         record Proceed(Change.Conditional change, Optional<Content.File> content) implements Next {}
     }
 
@@ -72,10 +74,10 @@ final class RewindRules {
             return DONE;
         }
         if (!isUntouched(entry, seen)) {
-            return new Next.Stays("changed meanwhile");
+            return new Next.Stays("was changed after the rewind was planned");
         }
         if (entry.content().isDirectory() && !now.children(entry.id(), 1).isEmpty()) {
-            return new Next.Waits(null, "has other files");
+            return new Next.Waits(null, "the directory is not empty");
         }
         EntryPath entryPath = entryPath(entry.parent(), entry.name());
         return new Next.Proceed(
@@ -86,14 +88,14 @@ final class RewindRules {
     private Next create(Entry earlier) {
         Optional<EntryId> parent = current.directory(earlier.parent());
         if (parent.isEmpty()) {
-            return new Next.Waits(null, "its directory is missing");
+            return new Next.Waits(null, "its parent directory is missing");
         }
         Entry resident = now.child(parent.get(), earlier.name());
         if (resident != null) {
             boolean isNew = planned.entry(resident.id()) == null;
             return !isNew
-                    ? new Next.Waits(resident.id(), "something else has its name")
-                    : isAlike(resident, earlier) ? DONE : new Next.Stays("created meanwhile");
+                    ? new Next.Waits(resident.id(), "another file or directory has its name")
+                    : isAlike(resident, earlier) ? DONE : new Next.Stays("was created after the rewind was planned");
         }
         EntryPath entryPath = entryPath(parent.get(), earlier.name());
         return new Next.Proceed(
@@ -104,25 +106,25 @@ final class RewindRules {
                 file(earlier));
     }
 
-    /// @param seen the entry when the rewind was planned
+    /// @param seen the entry as it was when the rewind was planned
     private Next change(Entry earlier, Entry seen, @Nullable Entry entry) {
         if (entry == null) {
-            return new Next.Stays("deleted meanwhile");
+            return new Next.Stays("was deleted after the rewind was planned");
         }
         Optional<EntryId> parent = current.directory(earlier.parent());
         if (parent.isEmpty()) {
-            return new Next.Waits(null, "its directory is missing");
+            return new Next.Waits(null, "its parent directory is missing");
         }
         if (!isAt(entry, parent.get(), earlier.name())) {
             return isUntouched(entry, seen)
                     ? move(entry, parent.get(), earlier.name())
-                    : new Next.Stays("changed meanwhile");
+                    : new Next.Stays("was changed after the rewind was planned");
         }
         if (isAlike(entry, earlier)) {
             return DONE;
         }
         if (!isAlike(entry, seen)) {
-            return new Next.Stays("changed meanwhile");
+            return new Next.Stays("was changed after the rewind was planned");
         }
         EntryPath entryPath = entryPath(entry.parent(), entry.name());
         return new Next.Proceed(
@@ -140,12 +142,12 @@ final class RewindRules {
     private Next move(Entry entry, EntryId parent, Name name) {
         Entry resident = now.child(parent, name);
         if (resident != null) {
-            return new Next.Waits(resident.id(), "something else has its name");
+            return new Next.Waits(resident.id(), "another file or directory has its name");
         }
         EntryId inside = null;
         for (Entry above = now.entry(parent); above != null; above = now.entry(above.parent())) {
             if (above.id().equals(entry.id())) {
-                return new Next.Waits(inside, "its directory is inside it");
+                return new Next.Waits(inside, "cannot be moved into its own subdirectory");
             }
             inside = isToMove(above) ? above.id() : inside;
         }
@@ -159,7 +161,7 @@ final class RewindRules {
                         && current.directory(earlier.parent()).equals(Optional.of(entry.parent())));
     }
 
-    /// Moves entries at once that are in each other's way.
+    /// Returns one atomic move that gives entries that block each other their earlier names.
     Change.Conditional exchange(List<EntryId> entries) {
         List<Change.Relocation> relocations = entries.stream()
                 .map(id -> {
@@ -175,9 +177,11 @@ final class RewindRules {
         return new Change.Conditional(expected, List.of(new Change.Move(relocations)));
     }
 
-    /// Gives an entry another name for a moment, because another one waits for its path while it waits itself.
+    /// Returns a change that moves a blocking entry to a temporary name. This breaks a deadlock in which another
+    /// entry needs the path of this entry, while this entry is itself blocked.
     ///
-    /// @return empty if the entry stays at its path, or has entries that stay in it
+    /// @return empty if the entry is not meant to leave its path, or if it contains entries that have to remain
+    ///     in it
     Optional<Change.Conditional> aside(EntryId id) {
         Entry entry = now.entry(id);
         Entry seen = planned.entry(id);
@@ -200,7 +204,8 @@ final class RewindRules {
                 : isToMove(child);
     }
 
-    /// Returns an entry from [#aside] to the path that it had when the rewind was planned, or to its name at the top.
+    /// Returns a change that undoes [#aside]. The entry is moved to the path that it had when the rewind was
+    /// planned. If that is impossible, it gets its original name in the root directory.
     Optional<Change.Conditional> back(EntryId id) {
         Entry entry = now.entry(id);
         Entry seen = planned.entry(id);
@@ -238,7 +243,7 @@ final class RewindRules {
 
     private static Entry required(@Nullable Entry entry) {
         if (entry == null) {
-            throw new IllegalStateException("the entry was there a moment ago");
+            throw new IllegalStateException("an entry of a deadlock cycle is missing from the tree");
         }
         return entry;
     }
@@ -271,7 +276,7 @@ final class RewindRules {
 
     // --- states ---
 
-    /// Whether nobody has changed the entry since the rewind was planned.
+    /// Returns whether nobody else has changed the entry since the rewind was planned.
     private static boolean isUntouched(Entry entry, Entry seen) {
         return isAlike(entry, seen) && (isAt(entry, seen.parent(), seen.name()) || isAside(entry));
     }

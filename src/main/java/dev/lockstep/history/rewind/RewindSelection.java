@@ -17,7 +17,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Selects the entries that a rewind returns to their earlier state, and counts them. One thread.
+/// Selects and counts the entries that a rewind returns to their earlier state. Not thread-safe.
 final class RewindSelection {
     private final Rewinder.Wish wish;
     private final CatalogAsOf past;
@@ -28,7 +28,7 @@ final class RewindSelection {
     private final RewindPlan.Count count = new RewindPlan.Count();
 
     /// @param planned the tree at the log index of the plan
-    /// @param ignored whether a path is ignored now; the other argument says if it is a directory
+    /// @param ignored decides whether a path is currently ignored. Its second argument is true for a directory
     RewindSelection(
             Rewinder.Wish wish, CatalogAsOf past, Catalog.View planned, BiPredicate<RelativePath, Boolean> ignored) {
         this.wish = wish;
@@ -39,7 +39,7 @@ final class RewindSelection {
         this.ignored = ignored;
     }
 
-    /// Receives the contents that the selected entries need.
+    /// Receives the file contents that the selected entries need.
     @FunctionalInterface
     interface Needed {
         void accept(Fate kind, Content.File content, RelativePath path) throws IOException;
@@ -49,7 +49,7 @@ final class RewindSelection {
         return count;
     }
 
-    /// @param selected receives the entries to return
+    /// @param selected receives the ids of the entries to rewind
     void select(Consumer<EntryId> selected, Needed needed) throws IOException {
         for (Cursor<Map.Entry<EntryId, Revision>> changed = past.changed(); changed.hasNext(); ) {
             Map.Entry<EntryId, Revision> one = changed.next();
@@ -96,7 +96,8 @@ final class RewindSelection {
                 || !isWanted(then.path(id), planned.path(id), earlier)) {
             return false;
         }
-        // A file that was deleted or moved is more useful with a later version than not at all.
+        // If the exact version is unknown, skip a file that only changed its content. A deleted or moved file is
+        // still rewound, because a later version is more useful than no file.
         if (kind == Fate.OLDER && isSamePlace && past.hasLaterVersion(earlier)) {
             return skip(Fate.LOST, earlier);
         }
@@ -111,7 +112,8 @@ final class RewindSelection {
         return count(kind, id, earlier, seen == null ? then : planned);
     }
 
-    /// Whether an entry that stays has the path of a deleted one. Only possible if other nodes keep their changes.
+    /// Returns whether the path of a deleted entry is occupied by an entry that the rewind will not remove. This
+    /// can happen only if the rewind is limited to the changes of one node.
     private boolean isTaken(Entry earlier) {
         return atPlan.directory(earlier.parent())
                 .map(parent -> planned.child(parent, earlier.name()))
@@ -126,9 +128,9 @@ final class RewindSelection {
                 || !earlier.parent().equals(entry.parent());
     }
 
-    /// Counts an entry that stays as it is.
+    /// Counts an entry that the rewind leaves unchanged.
     ///
-    /// @return false
+    /// @return always false, which means that the entry is not selected
     private boolean skip(Fate kind, Entry entry) {
         RelativePath path = planned.path(entry.id());
         RelativePath shown = path == null ? then.path(entry.id()) : path;
@@ -141,7 +143,7 @@ final class RewindSelection {
         RelativePath path = earlier == null ? now : earlier;
         boolean isBelow =
                 (earlier != null && earlier.startsWith(wish.path())) || (now != null && now.startsWith(wish.path()));
-        // The marks are needed for the way back.
+        // The file with the marks is not rewound, because users need the marks to return to a later state.
         boolean isMarks =
                 path != null && path.equals(Rewinder.MARKS) && !wish.path().equals(path);
         return path != null
@@ -150,7 +152,7 @@ final class RewindSelection {
                 && !ignored.test(path, entry.content().isDirectory());
     }
 
-    /// @param tree in which the entry has the path to show
+    /// @param tree the tree in which to look up the path that is shown to the user
     private boolean count(Fate kind, EntryId id, Entry entry, Catalog.View tree) {
         count.add(kind, entry.content().isDirectory());
         if (count.wantsPath(kind)) {
@@ -167,7 +169,7 @@ final class RewindSelection {
         return true;
     }
 
-    /// Whether a directory comes back or goes with everything in it.
+    /// Returns whether the rewind restores or deletes a directory together with everything in it.
     private boolean isWhole(Fate kind, EntryId directory) {
         return switch (kind) {
             case BACK ->

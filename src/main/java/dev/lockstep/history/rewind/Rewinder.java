@@ -44,23 +44,27 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Returns a directory or the whole folder to an earlier moment, by ordinary new revisions. Any thread; blocks.
+/// Returns a directory or the whole folder to an earlier point in time, by proposing ordinary new revisions.
+/// Thread-safe; the methods block.
 ///
-/// [CatalogAsOf] rebuilds the earlier tree, as far back as the journal reaches. [RewindSelection] picks the entries
-/// that differ. [Rewind] orders their changes, and [RewindRules] decide each from three trees: the earlier, the
-/// planned and the current one. They are proposed up to 768 at a time, each only if its entry is unchanged.
+/// [CatalogAsOf] reconstructs the earlier tree, as far back as the journal reaches. [RewindSelection] picks the
+/// entries that differ, and [Rewind] orders their changes. [RewindRules] computes each change from three trees:
+/// the earlier tree, the tree at the time of the plan, and the current tree. Up to 768 changes are proposed at a
+/// time, each on the condition that its entry is unchanged.
 ///
-/// So a rewind is not atomic, but it can be repeated after an interruption. Entries that others change meanwhile
-/// stay, and so do those whose old content no answering server has. A node runs one rewind at a time.
+/// A rewind is therefore not atomic, but it can be repeated after an interruption. It skips entries that somebody
+/// else changes in the meantime, and entries whose old content no reachable server has. A node runs only one
+/// rewind at a time.
 public final class Rewinder {
-    /// Names of moments. They do not return to an earlier state with the folder.
+    /// The file in which `lockstep mark` stores named points in time. A rewind of the folder does not change this
+    /// file.
     static final RelativePath MARKS = RelativePath.of(".lockstepmarks");
 
-    /// Changes that wait for their decision at a time. Others can still propose theirs.
+    /// The maximum number of pending changes of a rewind. The limit leaves capacity for other proposals.
     private static final int STEPS_MAX = 768;
 
     private static final int STEPS_MIN = 4;
-    /// How long to try again while programs or people change the same files.
+    /// How long to keep retrying without progress while applications or users change the same files.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final Duration DECISION = Duration.ofSeconds(30);
@@ -78,7 +82,8 @@ public final class Rewinder {
     private final Workspace workspace;
     private final Semaphore running = new Semaphore(1);
 
-    /// @param readsLastChange whether all members can read [dev.lockstep.base.model.Change.Expected#changed] now
+    /// @param readsLastChange reports whether all members can currently read
+    ///     [dev.lockstep.base.model.Change.Expected#changed]
     public Rewinder(
             Catalog catalog,
             ReadPoint readPoint,
@@ -97,11 +102,15 @@ public final class Rewinder {
         this.readsLastChange = readsLastChange;
     }
 
+    /// A request for a rewind.
+    ///
     /// @param to the log index to return to
-    /// @param now the log index of the plan that a user has seen: later changes stay; empty for the last one
-    /// @param node returns only entries that this node changed, if no other node changed them later; null for all
-    /// @param keepsNew whether entries that were created since then stay
-    /// @param isDeletedOnly whether only deleted entries come back
+    /// @param now the log index of the plan that the user has seen. Changes after this index are kept. If empty,
+    ///     the current log index is used
+    /// @param node if not null, only entries that this node changed are rewound, and only if no other node
+    ///     changed them later
+    /// @param keepsNew whether to keep the entries that were created after `to`
+    /// @param isDeletedOnly whether to restore only deleted entries
     public record Wish(
             RelativePath path,
             long to,
@@ -113,7 +122,7 @@ public final class Rewinder {
     /// Receives the progress of a rewind.
     @FunctionalInterface
     public interface Progress {
-        /// @throws IOException to stop
+        /// @throws IOException to abort the rewind
         void made(int done, int of) throws IOException;
     }
 
@@ -125,7 +134,7 @@ public final class Rewinder {
             selection.select(_ -> isAnySelected.set(true), lost::add);
             lost.check();
             if (!isAnySelected.get() && !wish.path().isRoot() && isUnknown(wish.path(), past, planned)) {
-                return new RewindResult.Missing("nothing is known of " + wish.path());
+                return new RewindResult.Missing("no history was found for " + wish.path());
             }
             return new RewindResult.Planned(selection.count().plan(wish.to(), now, last(planned, wish.to())));
         });
@@ -136,7 +145,7 @@ public final class Rewinder {
     }
 
     private static Optional<JournalLine> last(Catalog.View view, long logIndex) {
-        // A commit may have no lines.
+        // Search backwards, because some commits have no journal records.
         for (long since = logIndex - 1; since >= Math.max(view.oldestMoment(), logIndex - 100); since--) {
             List<JournalLine> lines = view.journal(since, 1);
             if (!lines.isEmpty() && lines.getFirst().logIndex() <= logIndex) {
@@ -146,9 +155,9 @@ public final class Rewinder {
         return Optional.empty();
     }
 
-    /// Makes a rewind. Changes that other people make meanwhile stay.
+    /// Performs a rewind. Changes that other users make in the meantime are kept.
     ///
-    /// @param person who asked for it, for the journal
+    /// @param person the user who requested the rewind, for the journal
     public RewindResult make(Wish wish, String person, Progress progress) throws IOException, InterruptedException {
         return with(wish, (past, planned, now, scope) -> {
             RewindSelection selection = new RewindSelection(wish, past, planned, replica::isIgnored);
@@ -159,7 +168,7 @@ public final class Rewinder {
         });
     }
 
-    /// Works with the trees of the two moments.
+    /// An operation that needs both the earlier tree and the tree at the time of the plan.
     @FunctionalInterface
     private interface Work {
         RewindResult with(CatalogAsOf past, Catalog.View planned, long now, Workspace.Scope scope)
@@ -171,7 +180,7 @@ public final class Rewinder {
             return new RewindResult.NoQuorum();
         }
         if (!running.tryAcquire()) {
-            return new RewindResult.Refused("another rewind is being planned or made on this node: try again");
+            return new RewindResult.Refused("another rewind is being planned or run on this node: try again later");
         }
         try {
             return catalog.walk(view -> {
@@ -192,7 +201,7 @@ public final class Rewinder {
         }
     }
 
-    /// Carries a checked exception out of a reader of the catalog.
+    /// Wraps a checked exception, so that it can be thrown out of the function passed to [Catalog#walk].
     private static final class Failure extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -220,7 +229,7 @@ public final class Rewinder {
 
     // --- contents ---
 
-    /// Finds out which contents no node can send.
+    /// Finds the needed contents that no reachable node has, and counts their files as lost.
     private final class LostContents {
         private static final int ASKED_MAX = 1_000;
 
@@ -307,14 +316,15 @@ public final class Rewinder {
                 } else {
                     Thread.sleep(RETRY_MILLIS);
                 }
-                // A busy node takes few changes at a time: do not prepare many in vain.
+                // A busy node accepts few changes at a time, so reduce the batch size to avoid wasted
+                // preparation.
                 most = accepted < next.size() / 2 ? STEPS_MIN : Math.min(STEPS_MAX, 2 * most);
                 progress.made(rewind.settled(), total);
             }
         }
 
-        /// Prepares the small contents first and proposes their changes at once, so that many share an entry of the
-        /// log.
+        /// Proposes one batch of steps. All small contents are prepared first and their changes are proposed
+        /// together, so that many changes share one log entry.
         ///
         /// @return the number of accepted proposals
         private int propose(List<Rewind.Reversal> unsorted, ExecutorService threads)
@@ -379,12 +389,13 @@ public final class Rewinder {
                             .orTimeout(DECISION.toNanos(), TimeUnit.NANOSECONDS);
                 case Prepared.Nowhere _ ->
                     CompletableFuture.completedFuture(
-                            Optional.of(new Outcome.Refused("no server that answers has its old content")));
+                            Optional.of(new Outcome.Refused("no reachable server has its old content")));
                 case Prepared.NotInTime() -> CompletableFuture.failedFuture(new TimeoutException());
             };
         }
 
-        /// Reports the progress meanwhile, so that connections do not look idle.
+        /// Waits for a result. Progress is reported during the wait, so that the client's connection does not
+        /// appear idle.
         private <T> T await(Future<T> result) throws IOException, InterruptedException, TimeoutException {
             while (true) {
                 try {

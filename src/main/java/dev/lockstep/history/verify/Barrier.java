@@ -27,28 +27,34 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// `lockstep sync`: waits until the changes made in this folder are committed, or placed on other nodes. Thread-safe.
+/// Implements `lockstep sync`, which waits until the changes made in this folder are committed, and optionally
+/// until other nodes have written them to their folders. [Gathering] waits in the opposite direction.
+/// Thread-safe.
 ///
-/// 1. The watch is drained. `LocalBarriers` in the control loop waits until all paths reported so far are scanned and
-///    their changes decided. Files that are still open are read now.
-/// 2. A read index is taken from the leader; it includes these commits.
-/// 3. With a [Reach], each member waits until it has placed that index. One that is silent for 2 s is listed as
-///    absent and not waited for, except a server under `--all`. A server that is joining is listed, and not asked.
+/// 1. The pending file system events are drained. `LocalBarriers` in the control loop then waits until all
+///    reported paths are scanned and their changes are decided. Files that are still open are read immediately.
+/// 2. This node obtains a read index from the leader. That index includes the commits from step 1.
+/// 3. Depending on the [Reach], each member waits until its folder has reached that index. A member that does not
+///    respond within 2 s is listed as absent and is not waited for, unless it is a server and `--all` was given.
+///    A server that is still joining is listed, but not asked.
 ///
-/// A file that changes faster than it can be read is listed, and the sync succeeds for the others.
-/// An unreadable file or halted deletions fail the sync. An entry that a member cannot place (no room, open for
-/// writing) fails `--all` at the timeout; `--up` lists it and succeeds. [Gathering] is the opposite direction.
+/// A file that changes faster than it can be read is listed, and the sync still succeeds for the other files. An
+/// unreadable file or halted deletions make the sync fail. A member may be unable to write an entry, for example
+/// because its disk is full or the file is open for writing. In that case `--all` fails at the timeout, whereas
+/// `--up` lists the entry and succeeds.
 public final class Barrier {
     public static final String PLACED = "verify.placed";
-    /// A request [#PLACED] that every member answers at once.
+    /// A [#PLACED] request that every member can answer immediately. It is used to check whether a member
+    /// responds.
     static final Bytes SIGN_OF_LIFE = Bytes.utf8("0 0");
 
     private static final int PATHS_OF_MANY = 3;
     private static final Duration ASK_AGAIN = Duration.ofMillis(50);
     private static final long CALL_AGAIN_MILLIS = 250;
     private static final Duration SIGN_OF_LIFE_MAX = Duration.ofSeconds(2);
-    /// The third word of a request [#PLACED], whose answer has more lines then: path and reason of each entry that
-    /// the peer cannot place. Without it, as from older builds, the peer waits for these as well.
+    /// The optional third word of a [#PLACED] request. With this word, the peer does not wait for entries that it
+    /// cannot write, but adds a line with the path and the reason for each of them to its answer. Without the
+    /// word, as in requests from older versions, the peer waits for these entries too.
     private static final String LISTING = "listing";
 
     private final NodeId self;
@@ -58,7 +64,7 @@ public final class Barrier {
     private final PeerQuestions questions;
     private final Predicate<NodeId> isReader;
 
-    /// @param questions addressed to all members with the folder: the servers and the readers
+    /// @param questions sends requests to all members that have a folder, which are the servers and the readers
     public Barrier(
             NodeId self,
             Consensus consensus,
@@ -74,18 +80,19 @@ public final class Barrier {
         this.questions = questions;
     }
 
-    /// The members that have to place the changes.
+    /// Specifies which members must have written the changes to their folders.
     public enum Reach {
         NONE,
-        /// `--up`: those that answer, except for entries that their disks refuse.
+        /// `--up`: the members that respond. Entries that a member cannot write to its disk are not waited for.
         ANSWERING,
-        /// `--all`: every server, and the readers that answer.
+        /// `--all`: every server, and the readers that respond.
         ALL
     }
 
-    /// Waits until every change made in this folder before the call is committed, and placed by those members.
+    /// Waits until every change made in this folder before the call is committed, and has been written by the
+    /// members that `reach` selects.
     ///
-    /// @param rescan compare the whole folder first, to find changes whose events were lost
+    /// @param rescan whether to scan the whole folder first, to find changes whose events were lost
     public SyncReport sync(Reach reach, boolean rescan, Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         try {
@@ -131,7 +138,8 @@ public final class Barrier {
         }
     }
 
-    /// The other members with a folder that were not asked. A server that got its vote during the wait is among them.
+    /// Returns the other members that have a folder but were not asked. This includes a server that became a
+    /// voter during the wait.
     static List<String> joining(NodeId self, MemberList members, List<NodeId> asked) {
         return members.all().stream()
                 .filter(member -> !members.witness().equals(Optional.of(member)))
@@ -142,7 +150,8 @@ public final class Barrier {
                 .toList();
     }
 
-    /// Waits for a request to the control loop, and cancels it if the wait ends first, so that the loop drops it.
+    /// Waits for a request to the control loop. If the wait ends first, the request is cancelled so that the loop
+    /// discards it.
     private static <T extends @Nullable Object> T await(CompletableFuture<T> request, Duration timeout)
             throws IOException, InterruptedException {
         try {
@@ -152,7 +161,7 @@ public final class Barrier {
         }
     }
 
-    /// The barrier in the other direction: for the changes of the other members.
+    /// Returns the barrier for the opposite direction, which waits for the changes of the other members.
     public Gathering gathering() {
         return new Gathering(self, new OwnFolder(), questions);
     }
@@ -179,7 +188,7 @@ public final class Barrier {
             if (awaitOrCancel(replica.arrived(top, logIndex), deadline)) {
                 return List.of();
             }
-            List<String> lines = lines("placed", replica.unplaced(top, logIndex).join());
+            List<String> lines = lines("written", replica.unplaced(top, logIndex).join());
             return lines.isEmpty() ? List.of(self + " is still catching up to log index " + logIndex) : lines;
         }
 
@@ -207,7 +216,8 @@ public final class Barrier {
         }
     }
 
-    /// Retries until a leader answers: there is none right after a start and during an election.
+    /// Obtains a read index, and retries until a leader answers. There is no leader just after a start or during
+    /// an election.
     private long readIndex(long deadline) throws IOException, InterruptedException {
         try {
             return Polling.every(ASK_AGAIN)
@@ -222,7 +232,7 @@ public final class Barrier {
         return Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime()));
     }
 
-    /// The other members that do not answer and are not waited for.
+    /// Returns the other members that do not respond and are not waited for.
     private Set<NodeId> absent(Reach reach) throws InterruptedException {
         Set<NodeId> absent = new TreeSet<>(questions.addressees());
         absent.removeIf(
@@ -238,9 +248,11 @@ public final class Barrier {
         return Bytes.utf8(logIndex + " " + left(deadline).toMillis() + (isListing ? " " + LISTING : ""));
     }
 
-    /// @param absent    members that are asked like the others, but whose answers are not waited for
-    /// @param unsettled gains a line for each other member that lacks commits up to `logIndex` in the end
-    /// @param unplaced  gains the entries that were not waited for
+    /// Waits until the other members have written all commits up to `logIndex` to their folders.
+    ///
+    /// @param absent the members that receive the request, but whose answers are not waited for
+    /// @param unsettled receives a message for each member that is still missing commits at the deadline
+    /// @param unplaced receives the entries that a member cannot write and that were not waited for
     static void awaitPeers(
             PeerQuestions questions,
             long logIndex,
@@ -274,7 +286,8 @@ public final class Barrier {
         }
     }
 
-    /// Calls a member again until the deadline if it cannot be reached: it may be starting.
+    /// Waits for the answer of a member. An unreachable member is called again until the deadline, because it may
+    /// be starting.
     private static Bytes answer(
             PeerQuestions questions,
             NodeId peer,
@@ -301,7 +314,7 @@ public final class Barrier {
         }
     }
 
-    /// Answers the request [#PLACED] of a peer.
+    /// Answers a [#PLACED] request from a peer.
     public Bytes placed(Bytes request) throws InterruptedException {
         String[] words = request.toUtf8().split(" ");
         long logIndex = Long.parseLong(words[0]);
@@ -320,9 +333,10 @@ public final class Barrier {
         return Bytes.utf8(answer.toString());
     }
 
-    /// Waits for every entry, also for those that this node cannot place at present.
+    /// Waits until the folder has every commit up to `logIndex`, including entries that this node currently
+    /// cannot write.
     ///
-    /// @return the reason why the folder lacks commits up to `logIndex`; empty once all are placed
+    /// @return the reason why commits are still missing at the timeout, or empty if all commits have been written
     public Optional<String> awaitPlaced(long logIndex, Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         PlacedResult placement = Polling.every(ASK_AGAIN)
@@ -334,12 +348,12 @@ public final class Barrier {
                 .late()
                 .or(() -> placement.unplaced().stream()
                         .findFirst()
-                        .map(first -> self + " cannot place " + first.path() + ": " + first.reason()));
+                        .map(first -> self + " cannot write " + first.path() + " to its folder: " + first.reason()));
     }
 
-    /// Waits until the folder has every commit up to `logIndex`, except for entries that this node cannot place.
+    /// Waits until the folder has every commit up to `logIndex`, except for entries that this node cannot write.
     ///
-    /// @param entries whose commits are waited for; empty for all
+    /// @param entries the entries whose commits are waited for; an empty set means all entries
     public PlacedResult awaitPlaceable(long logIndex, Set<EntryId> entries, Duration timeout)
             throws InterruptedException {
 
@@ -355,7 +369,7 @@ public final class Barrier {
     }
 
     private String late(ReplicaStatus status, long logIndex) {
-        return self + " has placed up to " + status.placedIndex() + " of " + logIndex
+        return self + " has updated its folder only up to log index " + status.placedIndex() + " of " + logIndex
                 + status.unplaceable().stream()
                         .findFirst()
                         .map(problem -> ": " + problem.path() + ": " + problem.reason())

@@ -18,14 +18,15 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares this node's catalog with those of the other members at fixed log indexes, where all must be equal. A
-/// node whose catalog differs stops, so that the difference does not spread. Thread-safe.
+/// Compares this node's catalog with the catalogs of the other members at fixed log indexes, where all catalogs
+/// must be equal. A node whose catalog differs stops, so that the difference does not spread. Thread-safe.
 public final class CatalogComparison {
     public static final String DIGESTS = "verify.digests";
 
-    /// The catalog's digest is kept at every multiple of this log index.
+    /// The digest of the catalog is recorded at every log index that is a multiple of this number.
     static final long EVERY_ENTRIES = 4096;
-    /// Number of digests kept. A member that lags further behind is compared later.
+    /// The maximum number of recorded digests. A member that lags further behind is compared once it has caught
+    /// up.
     static final int KEPT_MAX = 64;
 
     public static final Duration ASK_EVERY = Duration.ofSeconds(20);
@@ -42,9 +43,10 @@ public final class CatalogComparison {
         this.catalog = catalog;
     }
 
-    /// Called by the applying thread after each log index.
+    /// The thread that applies commits calls this after each log index.
     public void applied(long logIndex) {
-        // While entries are applied again after a restart, the catalog already has a later index.
+        // While the log is replayed after a restart, the catalog is already at a later index and has another
+        // digest.
         if (logIndex % EVERY_ENTRIES == 0 && catalog.appliedIndex() == logIndex) {
             keep(logIndex, catalog.read(Catalog.View::digest));
         }
@@ -57,9 +59,9 @@ public final class CatalogComparison {
         }
     }
 
-    /// Compares the digests that the members have not agreed on yet. Must be called every [#ASK_EVERY].
+    /// Compares the digests that not all members have confirmed yet. Call this at the interval [#ASK_EVERY].
     ///
-    /// @param failed called with the reason if this node must stop
+    /// @param failed receives the reason if this node must stop
     public void compare(PeerQuestions questions, Consumer<Throwable> failed) throws InterruptedException {
         if (hasNews()) {
             ask(questions).ifPresent(why -> failed.accept(new LostStore(why)));
@@ -79,14 +81,14 @@ public final class CatalogComparison {
                 log.atWarn()
                         .addKeyValue("peer", node)
                         .addKeyValue("cause", malformed.toString())
-                        .log("a peer sent no catalog digests");
+                        .log("a peer sent a malformed list of catalog digests");
             }
         });
         return judge(others, questions.addressees().size());
     }
 
-    /// @param members number of members, this node included
-    /// @return the reason why this node must stop; empty if it may continue
+    /// @param members the number of members, including this node
+    /// @return the reason why this node must stop, or empty if it may continue
     synchronized Optional<String> judge(Map<NodeId, SortedMap<Long, Digest>> others, int members) {
         for (Map.Entry<Long, Digest> own : kept.tailMap(agreedIndex, false).entrySet()) {
             int same = 1;
@@ -97,15 +99,15 @@ public final class CatalogComparison {
                 differing = theirs == null || own.getValue().equals(theirs) ? differing : other.getKey();
             }
             if (differing != null && 2 * same <= members) {
-                return Optional.of("the catalog of " + self + " differs from that of " + differing + " at log index "
-                        + own.getKey() + ": this node ends, its files are untouched. Bring it back by: lockstep members"
-                        + " replace " + self);
+                return Optional.of("the catalog of " + self + " differs from the catalog of " + differing
+                        + " at log index " + own.getKey() + ": this node exits without changing its files."
+                        + " To let it rejoin, run: lockstep members replace " + self);
             }
             if (differing != null) {
                 log.atError()
                         .addKeyValue("peer", differing)
                         .addKeyValue("logIndex", own.getKey())
-                        .log("a peer's catalog differs from the majority's");
+                        .log("the catalog of a peer differs from the catalog of the majority");
             }
             if (same == members) {
                 agreedIndex = own.getKey();
@@ -114,7 +116,7 @@ public final class CatalogComparison {
         return Optional.empty();
     }
 
-    /// One line for each index: the index and the digest.
+    /// Encodes the recorded digests as text. Each line contains a log index and its digest.
     public synchronized Bytes encode() {
         StringBuilder text = new StringBuilder();
         kept.forEach((logIndex, digest) ->
@@ -132,7 +134,7 @@ public final class CatalogComparison {
             }
             return digests;
         } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
-            throw new IOException("not digests: " + malformed.getMessage(), malformed);
+            throw new IOException("malformed list of catalog digests: " + malformed.getMessage(), malformed);
         }
     }
 }

@@ -4,14 +4,16 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// How far a node has checked itself; survives restarts. Times are running time of the node.
+/// The progress of a node's [SelfCheck], which is saved across restarts. The due times are measured in the
+/// running time of the node.
 ///
-/// @param readDue        when to begin the next reading of all contents
-/// @param compareDue     when to compare the folder with the catalog again
-/// @param after          the last file or old content of the reading under way; empty if there is none
-/// @param finishedMillis when the last reading ended, since 1970, for people; 0 if there was none
+/// @param readDue when the next pass over all contents should begin
+/// @param compareDue when the folder should next be compared with the catalog
+/// @param after the last file or old content that the current pass has read; empty if no pass is in progress
+/// @param finishedMillis when the last pass finished, in milliseconds since 1970, for display; 0 if no pass has
+///     finished
 record CheckProgress(Duration readDue, Duration compareDue, String after, long finishedMillis) {
-    /// A node that was just started has other things to do.
+    /// The initial progress. The first checks are delayed by an hour, because a new node has other work to do.
     static final CheckProgress NONE = new CheckProgress(Duration.ofHours(1), Duration.ofHours(1), "", 0);
 
     private static final Pattern FORM = Pattern.compile("""

@@ -2,14 +2,14 @@ package dev.lockstep.history.verify;
 
 import java.util.List;
 
-/// Progress and result of a deep verification on one node, as the API reports it.
+/// The progress and result of a deep verification on one node, as the API reports them.
 ///
-/// @param running    whether the node is still reading
-/// @param files      number of files read so far, of `filesTotal`
-/// @param damaged    files whose bytes had changed although nothing had written to them, and the result of their
+/// @param running whether the node is still reading files
+/// @param files the number of files read so far, out of `filesTotal`
+/// @param damaged the files whose bytes changed although nothing wrote to them, each with the result of its
 ///     repair
-/// @param unreadable files that could not be read
-/// @param good       whether every file read so far is correct now
+/// @param unreadable the files that could not be read
+/// @param good whether every file read so far is intact or has been repaired
 public record DeepState(
         String node,
         boolean running,

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Makes every node read all its files again, and collects the progress. Thread-safe.
+/// Makes every node read and verify all its files, and collects their progress. Thread-safe.
 public final class DeepVerify {
     public static final String DEEP = "verify.deep";
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final String START = "start";
     private static final String LOOK = "look";
 
@@ -24,7 +24,7 @@ public final class DeepVerify {
     private final Consumer<Throwable> failed;
     private final PeerQuestions questions;
 
-    /// @param failed receives a defect that ends the reading
+    /// @param failed receives an unexpected exception that aborts the verification
     public DeepVerify(NodeId self, Scrub scrub, PeerQuestions questions, Consumer<Throwable> failed) {
         this.self = self;
         this.scrub = scrub;
@@ -32,15 +32,16 @@ public final class DeepVerify {
         this.questions = questions;
     }
 
-    /// Starts on every reachable node that is not reading already.
+    /// Starts the verification on every reachable node on which it is not already running.
     void start() throws InterruptedException {
         scrub.start(failed);
         var _ = questions.answers(DEEP, Bytes.utf8(START), ASK_TIMEOUT);
     }
 
-    /// @return the state of every member that answers, once all have finished or the timeout has passed
+    /// @return the state of every member that answers, once all these members have finished or the timeout has
+    ///     expired
     List<DeepState> await(Duration timeout) throws InterruptedException {
-        return Polling.every(LOOK_EVERY)
+        return Polling.every(POLL_INTERVAL)
                 .atMost(timeout)
                 .poll(this::states, states -> states.stream().noneMatch(DeepState::running));
     }
@@ -63,7 +64,7 @@ public final class DeepVerify {
         return new DeepState(node.value(), false, 0, 0, 0, List.of(), problem, false);
     }
 
-    /// Answers a request of a peer.
+    /// Answers a [#DEEP] request from a peer.
     public Bytes serve(Bytes request) {
         if (request.toUtf8().equals(START)) {
             scrub.start(failed);
@@ -84,7 +85,8 @@ public final class DeepVerify {
                 now.isAllRepaired() && now.unreadable().isEmpty());
     }
 
-    /// A line of numbers, then a line for each file: path, tab, reason.
+    /// Encodes a state as text. The first line has the totals. Each further line describes a damaged (`d`) or
+    /// unreadable (`u`) file, with a tab between the path and the reason.
     static Bytes encode(DeepState state) {
         StringBuilder text = new StringBuilder();
         text.append(state.running())
@@ -106,7 +108,7 @@ public final class DeepVerify {
         List<String> lines = bytes.toUtf8().lines().toList();
         String[] words = lines.isEmpty() ? new String[0] : lines.getFirst().split(" ");
         if (words.length != 5) {
-            throw new IOException("not an answer");
+            throw new IOException("the peer sent a malformed verification result");
         }
         return new DeepState(
                 node.value(),

@@ -9,8 +9,8 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Walks through the files of the folder index, with one page of them in memory. It ends at the file that was the
-/// last one when it was opened, so that a folder that keeps growing cannot prolong it indefinitely. One thread.
+/// Iterates over the files in the folder index, holding one page in memory. The iteration ends at the file that
+/// was last when the cursor was opened, so a growing folder cannot prolong it indefinitely. Not thread-safe.
 final class FileCursor {
     static final int PAGE_RECORDS = 512;
 
@@ -20,9 +20,9 @@ final class FileCursor {
     private final long total;
     private Inode position;
 
-    /// Reads the records once, to count the files.
+    /// Opens the cursor, and reads the remaining records once to count the files.
     ///
-    /// @param after the last file of an earlier cursor; [Inode#ROOT] to start with the first file
+    /// @param after the last file that an earlier cursor returned, or [Inode#ROOT] to start with the first file
     FileCursor(FolderIndex index, Inode after) {
         this.index = index;
         this.position = after;
@@ -38,12 +38,12 @@ final class FileCursor {
         this.total = files;
     }
 
-    /// The number of files when the cursor was opened.
+    /// Returns the number of files that were left to visit when the cursor was opened.
     long total() {
         return total;
     }
 
-    /// @return null at the end
+    /// @return the next file, or null if all files have been visited
     @Nullable
     Inode next() {
         while (page.isEmpty() && !position.equals(last)) {

@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Compares catalog, folder index and disk of one node. Read-only. Any thread.
+/// Compares the catalog, the folder index and the files on disk of one node, without changing anything.
+/// Thread-safe.
 public final class FolderAudit {
     private static final int DIFFERENCES_MAX = 200;
     private static final int COMPARISONS_MAX = 3;
@@ -36,8 +37,8 @@ public final class FolderAudit {
         this.root = root;
     }
 
-    /// Commits that are still being placed look like differences, so the comparison is repeated while new commits
-    /// arrive.
+    /// Compares the folder with the catalog. Commits that are still being written look like differences, so the
+    /// comparison runs up to three times while new commits arrive.
     public TreeState tree() {
         TreeState tree = compare();
         for (int again = 1; again < COMPARISONS_MAX && hasMovedOn(tree); again++) {
@@ -60,7 +61,7 @@ public final class FolderAudit {
             }
             TreeDigest folder = new TreeDigest();
             index.forEach(record -> folder.add(entry(record)));
-            // With equal digests the index has no other records than those of the entries.
+            // If the digests are equal, the index has no extra records, so this pass can be skipped.
             if (!folder.toDigest().equals(view.digest())) {
                 index.forEach(record -> compare(view, record, differences));
             }
@@ -74,7 +75,8 @@ public final class FolderAudit {
         });
     }
 
-    /// The entries of one page have few directories, whose paths are looked up once.
+    /// Compares one page of entries. They usually share a few directories, so each directory path is looked up
+    /// only once.
     private void compare(Catalog.View view, List<Entry> page, List<String> differences) {
         Map<EntryId, IndexRecord> records =
                 index.mains(page.stream().map(Entry::id).toList());
@@ -86,7 +88,7 @@ public final class FolderAudit {
                         .map(directory -> directory.child(want.name()))
                         .orElse(null);
                 IndexRecord have = records.get(want.id());
-                // The record may have moved to another file while the page was read.
+                // The entry may have been assigned to another file while the page was read, so look it up again.
                 compare(want, have == null ? index.main(want.id()) : have, path, differences);
             }
         }
@@ -97,14 +99,14 @@ public final class FolderAudit {
             return;
         }
         if (view.entry(record.id()) == null) {
-            add(differences, index.path(record), "is here, was deleted");
+            add(differences, index.path(record), "is still here although it was deleted");
         } else if (isSurplus(record)) {
             add(differences, index.path(record), "is here twice");
         }
     }
 
-    /// Whether another file of this folder holds the same entry. That passes within moments, unless a fault is the
-    /// cause.
+    /// Returns whether another file in this folder is the main file of the same entry. This state is normally
+    /// brief, and persists only because of a fault.
     private boolean isSurplus(IndexRecord record) {
         IndexRecord main = index.main(record.id());
         return main != null && !main.inode().equals(record.inode());
@@ -132,12 +134,12 @@ public final class FolderAudit {
         if (have == null) {
             add(differences, path, "is missing here");
         } else if (!have.content().equals(want.content())) {
-            add(differences, path, "has an older content here");
+            add(differences, path, "has outdated content here");
         } else if (!parent(have).equals(want.parent())
                 || !have.diskName().name().equals(want.name())) {
-            add(differences, path, "has another name here");
+            add(differences, path, "has a different path here");
         } else if (!have.attributes().equals(want.attributes())) {
-            add(differences, path, "has another mode, time or owner here");
+            add(differences, path, "has a different mode, mtime or owner here");
         } else if (path != null) {
             compareWithDisk(have, path, differences);
         }
@@ -162,7 +164,8 @@ public final class FolderAudit {
         }
     }
 
-    /// For a witness. Servers of older builds compare it like any other member.
+    /// Returns the state of a witness, which has no folder. Servers that run an older version compare a witness
+    /// like any other member.
     public TreeState catalogOnly() {
         return catalog.read(view -> new TreeState(
                 node.value(),

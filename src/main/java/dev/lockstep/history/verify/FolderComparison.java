@@ -19,7 +19,8 @@ public final class FolderComparison {
     public static final String TREE = "verify.tree";
     private static final Duration COMPARE_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration COMPARE_DAMAGED_TIMEOUT = Duration.ofSeconds(5);
-    /// A peer has this much more time for each entry of the catalog: 17 minutes for a million.
+    /// The time that is added to a peer's timeout for each entry in the catalog. A million entries add 17
+    /// minutes.
     private static final Duration TIME_PER_ENTRY = Duration.ofMillis(1);
 
     private final Barrier barrier;
@@ -28,7 +29,7 @@ public final class FolderComparison {
     private final DeepVerify deepVerify;
     private final PeerQuestions questions;
 
-    /// @param entries the number of entries in the catalog
+    /// @param entries supplies the number of entries in the catalog
     public FolderComparison(
             Barrier barrier,
             Supplier<TreeState> audit,
@@ -42,14 +43,15 @@ public final class FolderComparison {
         this.questions = questions;
     }
 
-    /// This node's tree.
+    /// Compares this node's folder with its catalog, and returns the result.
     public TreeState here() {
         return audit.get();
     }
 
-    /// All members compare their folders at the same time.
+    /// Makes all members compare their folders with their catalogs concurrently, and compares the results.
     ///
-    /// @param timeout for the changes that are under way; the comparison takes as long as the folder requires
+    /// @param timeout how long to wait for changes that are in progress. The comparison itself gets additional
+    ///     time, depending on the size of the folder
     public VerifyReport verify(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         long logIndex =
@@ -76,10 +78,11 @@ public final class FolderComparison {
         return new VerifyReport(isSame, trees, unreached, List.of());
     }
 
-    /// Makes every member read all its files again, then compares the members.
+    /// Makes every member read and verify all its files, and then compares the members.
     ///
-    /// @param isNew start a new run instead of waiting for the current one
-    /// @return the progress so far if a member has not finished in time; call again
+    /// @param isNew whether to start a new run instead of waiting for the current run
+    /// @return the result, or the progress so far if a member has not finished in time. The caller then has to
+    ///     call again
     public VerifyReport verifyDeep(boolean isNew, Duration timeout) throws InterruptedException {
         if (isNew) {
             deepVerify.start();
@@ -90,12 +93,12 @@ public final class FolderComparison {
         }
         boolean isGood = states.stream().allMatch(DeepState::good)
                 && states.size() >= questions.addressees().size();
-        // Do not wait long here for a damaged file whose intact copy is still missing.
+        // If a file is damaged, its intact copy may still be missing, so use a short timeout.
         VerifyReport compared = verify(isGood ? COMPARE_TIMEOUT : COMPARE_DAMAGED_TIMEOUT);
         return new VerifyReport(compared.same() && isGood, compared.trees(), compared.unreached(), states);
     }
 
-    /// Answers the request [#TREE] of a peer.
+    /// Answers a [#TREE] request from a peer.
     public Bytes tree(Bytes request) throws InterruptedException {
         String[] words = request.toUtf8().split(" ");
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Long.parseLong(words[1]));
@@ -104,7 +107,8 @@ public final class FolderComparison {
         return encode(audit.get(), report.done() ? List.of() : report.unsettled());
     }
 
-    /// One line of numbers, then one line per difference.
+    /// Encodes a tree state as text. The first line has the totals and digests, and each further line has one
+    /// difference.
     private static Bytes encode(TreeState tree, List<String> unsettled) {
         StringBuilder text = new StringBuilder();
         text.append(tree.node()).append(' ').append(tree.index()).append(' ').append(tree.catalogDigest());
@@ -118,7 +122,7 @@ public final class FolderComparison {
         List<String> lines = bytes.toUtf8().lines().toList();
         String[] words = lines.isEmpty() ? new String[0] : lines.getFirst().split(" ");
         if (words.length != 5) {
-            throw new IOException("not a tree");
+            throw new IOException("the peer sent a malformed comparison result");
         }
         return new TreeState(
                 words[0],

@@ -4,11 +4,12 @@ import java.util.List;
 
 /// The result of [Gathering].
 ///
-/// @param done      whether this folder has all that the answering members had saved in the subtree
-/// @param index     log index that includes these changes; -1 if they are not all committed
-/// @param unsettled the files and members that are still waited for, for the user
-/// @param absent    members that do not answer and were not waited for
-/// @param older     members of an older build, which were waited for until they had no uncommitted change at all
+/// @param done whether this folder has everything that the responding members had saved in the subtree
+/// @param index a log index that includes these changes, or -1 if they are not all committed
+/// @param unsettled messages for the user about the files and members that are still pending
+/// @param absent the members that did not respond and were not waited for
+/// @param older the members that run an older version. The wait for them lasted until they had no uncommitted
+///     changes anywhere in their folders
 public record GatherReport(boolean done, long index, List<String> unsettled, List<String> absent, List<String> older) {
     public GatherReport {
         unsettled = List.copyOf(unsettled);

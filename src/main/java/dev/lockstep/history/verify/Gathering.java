@@ -18,15 +18,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/// `lockstep sync --from-all`, the opposite direction of [Barrier]: waits until this folder has all that the other
-/// members have saved below a path. First each member that answers within 5 s commits its changes there. A read index
-/// that is taken afterwards includes these commits, and this node places them. Thread-safe.
+/// Implements `lockstep sync --from-all`, the opposite direction of [Barrier]. It waits until this folder has
+/// everything that the other members have saved below a path. Thread-safe.
+///
+/// First, each member that responds within 5 s commits its changes below the path. This node then obtains a read
+/// index, which includes these commits, and waits until it has written them to its folder.
 public final class Gathering {
     public static final String COMMITTED = "verify.committed";
 
-    /// Longer than for `sync --up`: the files of a slow member that counts as absent are missing afterwards.
+    /// How long a member may take to respond before it counts as absent. This is longer than for `sync --up`,
+    /// because the files of a slow member that counts as absent would be missing from the result.
     private static final Duration SIGN_OF_LIFE_MAX = Duration.ofSeconds(5);
-    /// For the answer of a member that has waited until the deadline.
+    /// The extra time for receiving the answer of a member that has waited until the deadline.
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
     private static final Duration CALL_AGAIN = Duration.ofMillis(250);
     private static final HexFormat HEX = HexFormat.of();
@@ -35,7 +38,8 @@ public final class Gathering {
     private final Folder folder;
     private final PeerQuestions questions;
 
-    /// The steps on this node. A wait returns the reasons why it has not ended by the deadline, a line each.
+    /// The steps that run on this node. A method that waits returns an empty list on success, or one message for
+    /// each reason why it did not finish by the deadline.
     interface Folder {
         List<String> awaitCommitted(RelativePath top, boolean rescan, long deadline) throws InterruptedException;
 
@@ -44,7 +48,7 @@ public final class Gathering {
         List<String> awaitArrived(RelativePath top, long logIndex, long deadline) throws InterruptedException;
     }
 
-    /// @param questions their `voters()` are all members with the folder: the servers, and the readers too
+    /// @param questions sends requests to all members that have a folder, which are the servers and the readers
     Gathering(NodeId self, Folder folder, PeerQuestions questions) {
         this.self = self;
         this.folder = folder;
@@ -67,8 +71,8 @@ public final class Gathering {
         }
     }
 
-    /// @param rescan  each member compares its whole folder first, to find changes without events
-    /// @param timeout counts from when it is known which members answer
+    /// @param rescan whether each member scans its whole folder first, to find changes that caused no events
+    /// @param timeout how long to wait, starting when it is known which members respond
     public GatherReport gather(RelativePath top, boolean rescan, Duration timeout) throws InterruptedException {
         Set<NodeId> answering = questions
                 .answers(Barrier.PLACED, Barrier.SIGN_OF_LIFE, SIGN_OF_LIFE_MAX)
@@ -102,7 +106,7 @@ public final class Gathering {
                 older);
     }
 
-    /// Answers the request [#COMMITTED] of a peer.
+    /// Answers a [#COMMITTED] request from a peer.
     public Bytes committed(Bytes request) throws InterruptedException {
         Order order = Order.decode(request);
         return Bytes.utf8(String.join("\n", folder.awaitCommitted(order.top(), order.rescan(), order.deadline())));
@@ -113,9 +117,10 @@ public final class Gathering {
                 peer, COMMITTED, order.encode(), left(order.deadline()).plus(ANSWER_MAX));
     }
 
-    /// A member that has answered may have changes, so it is called again until the deadline: it may be restarting.
+    /// Waits for the answer of a member. A member that has responded once may have changes, so a failed call is
+    /// retried until the deadline in case the member is restarting.
     ///
-    /// @param older gains the member if it lacks the call
+    /// @param older receives the name of the member if its version does not support the request
     private List<String> answer(NodeId peer, CompletableFuture<Bytes> first, Order order, List<String> older)
             throws InterruptedException {
         for (CompletableFuture<Bytes> answer = first; ; answer = ask(peer, order)) {
@@ -136,8 +141,9 @@ public final class Gathering {
         }
     }
 
-    /// An older build only reports how many changes of its whole folder are uncommitted. It must report none twice in a
-    /// row, because its first report may be ahead of the events of the last write.
+    /// Waits until a member with an older version has committed all its changes. Such a member reports only the
+    /// number of uncommitted changes in its whole folder. It has to report zero twice in a row, because the first
+    /// report may precede the events of the last write.
     private List<String> awaitIdle(NodeId peer, long deadline) throws InterruptedException {
         String waiting = peer + " runs an older build, and needs a longer timeout";
         boolean wasIdle = false;
@@ -163,7 +169,7 @@ public final class Gathering {
         return peer + " has stopped answering: " + failure.getMessage();
     }
 
-    /// @return false if the deadline has passed
+    /// Sleeps before the next attempt, or returns false immediately if the deadline has passed.
     private static boolean pause(long deadline) throws InterruptedException {
         if (System.nanoTime() - deadline >= 0) {
             return false;

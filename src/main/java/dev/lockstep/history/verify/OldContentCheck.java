@@ -6,19 +6,20 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the old versions that this node keeps.
+/// Lists and verifies the old contents that this node stores.
 public interface OldContentCheck {
-    /// The next contents, in the order of their digests.
+    /// Returns the next page of old contents, sorted by digest.
     ///
-    /// @param after the last one that the caller has read; null for the first ones
+    /// @param after the last digest of the previous page; null for the first page
     List<Digest> list(@Nullable Digest after, int limit) throws IOException;
 
-    /// The number of contents that [#list] would return without a limit.
+    /// Returns the number of contents that [#list] would return without a limit.
     long count(@Nullable Digest after) throws IOException;
 
-    /// Reads a content from the disk. A damaged one is removed, and copied again from another node.
+    /// Reads a content from the disk and verifies it. A damaged content is removed, and is later copied again
+    /// from another node.
     ///
     /// @param pace receives the number of bytes after each read
-    /// @return whether it is undamaged or gone
+    /// @return false if the content was damaged; true if it is intact or does not exist
     boolean verify(Digest digest, LongConsumer pace) throws IOException;
 }

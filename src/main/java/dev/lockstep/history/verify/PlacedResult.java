@@ -7,14 +7,15 @@ import java.util.Optional;
 
 /// The result of waiting until a folder has all commits up to a log index.
 ///
-/// @param late     why some commits are still missing; empty if none is
-/// @param unplaced entries that this node cannot place for a reason of its own disk, and that were not waited for
+/// @param late the reason why commits are still missing; empty if no commit is missing
+/// @param unplaced the entries that this node cannot write because of a local problem, and that were not waited
+///     for
 public record PlacedResult(Optional<String> late, List<Problem> unplaced) {
     public PlacedResult {
         unplaced = List.copyOf(unplaced);
     }
 
-    /// Whether more entries than the listed ones may be unplaced.
+    /// Returns whether the list of unplaced entries may have been truncated.
     public boolean isCut() {
         return unplaced.size() >= Limits.REFUSALS_MAX;
     }

@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/// Slows reading down, so that other programs do not notice it: it takes a twentieth of the time, and reads at most
-/// 8 MiB/s. One thread.
+/// Throttles background reads so that they do not slow down other programs. Reading is active for at most one
+/// twentieth of the time, and is limited to 8 MiB/s. Not thread-safe.
 public final class ReadThrottle implements LongConsumer {
     private static final long SHARE = 20;
     private static final long BYTES_PER_SECOND = 8 << 20;
-    /// Rests are at least this long, because many short ones cost more than they save.
+    /// The minimum length of a pause, because many short pauses cost more than they save.
     private static final Duration REST_MIN = Duration.ofMillis(100);
 
     private final LongSupplier nanoTime;
@@ -18,27 +18,27 @@ public final class ReadThrottle implements LongConsumer {
     private long bytes;
     private boolean isPaused;
 
-    /// Waits.
+    /// Sleeps for a given time. Tests replace it with a simulated sleep.
     @FunctionalInterface
     public interface Rest {
         void rest(Duration time);
     }
 
-    /// @param nanoTime monotonic
+    /// @param nanoTime a monotonic clock, in nanoseconds
     public ReadThrottle(LongSupplier nanoTime, Rest rest) {
         this.nanoTime = nanoTime;
         this.rest = rest;
         this.begunNanos = nanoTime.getAsLong();
     }
 
-    /// The time until the next call of [#accept] is no work.
+    /// Excludes the time until the next call of [#accept] from the measured working time.
     void pause() {
         isPaused = true;
     }
 
-    /// Call this after each piece of work.
+    /// Accounts for a piece of work, and sleeps if necessary. Call this after each piece of work.
     ///
-    /// @param read bytes since the last call
+    /// @param read the number of bytes read since the previous call
     @Override
     public void accept(long read) {
         long nowNanos = nanoTime.getAsLong();

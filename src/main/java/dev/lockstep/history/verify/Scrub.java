@@ -28,16 +28,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads every file of the folder from the disk and compares it with its revision. If the bytes differ although
-/// nothing has written to the file, it is damaged: it is restored from this node's stored contents or from a peer,
-/// and the damaged bytes are kept in the history under their own digest. Runs one at a time, on its own thread;
-/// all methods are thread-safe. Its memory does not depend on the number of files.
+/// Reads every file of the folder from the disk, and compares it with the digest of its revision.
+///
+/// A file is damaged if its bytes differ although nothing has written to it. A damaged file is restored from this
+/// node's stored contents or from a peer. The damaged bytes are kept in the history under their own digest.
+///
+/// Only one run is active at a time, on its own thread. Memory usage does not depend on the number of files.
+/// Thread-safe.
 public final class Scrub implements AutoCloseable {
     static final int BUFFER_BYTES = 1 << 16;
     private static final int LISTED_MAX = 200;
     private static final Duration REPAIR_PATIENCE = Duration.ofSeconds(30);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(20);
-    static final String REPAIRED = "was damaged on disk, placed again";
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    static final String REPAIRED = "was damaged on disk and has been restored";
     private static final Logger log = LoggerFactory.getLogger(Scrub.class);
 
     private final FolderIndex index;
@@ -54,11 +57,11 @@ public final class Scrub implements AutoCloseable {
 
     private record Found(IndexRecord record, Digest damaged, RelativePath path) {}
 
-    /// The progress of a run, or the result of the last one.
+    /// The progress of the current run, or the result of the last run.
     ///
-    /// @param files      number of files read so far, of `filesTotal`
-    /// @param damaged    damaged files, and the result of their repair
-    /// @param unreadable files that could not be read to the end
+    /// @param files the number of files read so far, out of `filesTotal`
+    /// @param damaged the damaged files, each with the result of its repair
+    /// @param unreadable the files that could not be read to the end
     public record Progress(
             boolean isRunning,
             long files,
@@ -73,12 +76,12 @@ public final class Scrub implements AutoCloseable {
         }
     }
 
-    /// @param repair restores a file, given its damaged content
+    /// @param repair restores a file. It receives the index record of the file and its damaged content
     public Scrub(FolderIndex index, FolderRoot root, BiConsumer<IndexRecord, Content.File> repair) {
         this(index, root, repair, _ -> {});
     }
 
-    /// @param pace receives the number of bytes after each read, and can wait
+    /// @param pace receives the number of bytes after each read, and may sleep to throttle the run
     public Scrub(FolderIndex index, FolderRoot root, BiConsumer<IndexRecord, Content.File> repair, LongConsumer pace) {
         this.index = index;
         this.root = root;
@@ -86,9 +89,10 @@ public final class Scrub implements AutoCloseable {
         this.pace = pace;
     }
 
-    /// Starts a run unless one is in progress.
+    /// Starts a run unless a run is already in progress.
     ///
-    /// @param failed receives a defect, since a run that ended early would pass for one that found nothing
+    /// @param failed receives an unexpected exception. Otherwise, an aborted run would look like a run that found
+    ///     no damage
     public synchronized void start(Consumer<Throwable> failed) {
         Thread before = running;
         if (before != null && before.isAlive()) {
@@ -106,7 +110,7 @@ public final class Scrub implements AutoCloseable {
                 .start(this::run);
     }
 
-    /// Begins anew without the results so far.
+    /// Discards the results so far, in preparation for a new run.
     synchronized void forget() {
         filesRead.set(0);
         bytesRead.set(0);
@@ -126,7 +130,8 @@ public final class Scrub implements AutoCloseable {
                             && !(held.content() instanceof Content.File file
                                     && file.digest().equals(one.damaged())));
             isAllRepaired &= isRepaired;
-            damaged.add(new Problem(one.path(), isRepaired ? REPAIRED : "is damaged on disk, waits for a good copy"));
+            damaged.add(new Problem(one.path(), isRepaired ? REPAIRED :
+                    "is damaged on disk and is waiting for an intact copy"));
         }
         return new Progress(
                 now != null && now.isAlive(),
@@ -179,7 +184,8 @@ public final class Scrub implements AutoCloseable {
         }
     }
 
-    /// @return null if the file was written to since it was recorded, so that the next scan handles it
+    /// @return the digest of the file, or null if the file was modified since it was indexed. The next scan
+    ///     handles a modified file
     private @Nullable Digest digestIfUntouched(RelativePath path, Stamp stamp, ByteBuffer buffer) throws IOException {
         try (FileHandle file = root.openRead(path)) {
             if (!file.stamp().isUnchangedSince(stamp)) {
@@ -220,7 +226,7 @@ public final class Scrub implements AutoCloseable {
 
     private void awaitRepair() {
         try {
-            Polling.every(LOOK_EVERY)
+            Polling.every(POLL_INTERVAL)
                     .atMost(REPAIR_PATIENCE)
                     .until(() -> isClosed || progress().isAllRepaired());
         } catch (InterruptedException interrupted) {

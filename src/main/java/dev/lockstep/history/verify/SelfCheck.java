@@ -18,22 +18,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The background scrub of this node. Once a day it compares the folder with the catalog, and repairs differences
-/// that last a minute. Every 30 days by default it reads all contents again: the files by [Scrub], which restores
-/// damaged ones from a good copy, and the history by [OldContentCheck], at the pace of [ReadThrottle]. Both intervals
-/// count running time, and a reading continues after a restart. It waits while the node is busy, for an hour at most.
-/// [DeepVerify] scrubs on request. One thread calls [#step]; any may call [#state].
+/// Runs the periodic background checks of this node. [DeepVerify] runs a scrub on request instead.
+///
+/// Once a day, this class compares the folder with the catalog, and repairs differences that persist for a
+/// minute. Every 30 days by default, it reads and verifies all contents at the pace of [ReadThrottle]. [Scrub]
+/// checks the files and restores damaged files from an intact copy, and [OldContentCheck] checks the history.
+///
+/// Both intervals are measured in running time, and an interrupted pass continues after a restart. While the node
+/// is busy, the checks are postponed for up to an hour. Only one thread may call [#step], but any thread may call
+/// [#state].
 public final class SelfCheck {
     private static final Duration COMPARE_EVERY = Duration.ofDays(1);
-    /// A difference that is still there after this time is no change on its way.
+    /// A difference that persists for this long is not just a change in progress.
     private static final Duration CONFIRM_AFTER = Duration.ofMinutes(1);
     private static final Duration BUSY_REST = Duration.ofSeconds(10);
-    /// A node that never rests is checked all the same.
+    /// The maximum time for which checks are postponed, so that a node that is always busy is still checked.
     private static final Duration BUSY_MAX = Duration.ofHours(1);
     private static final Duration IDLE_REST = Duration.ofMinutes(1);
     private static final Duration SAVE_EVERY = Duration.ofMinutes(10);
     private static final int LOGGED_MAX = 20;
-    /// The old contents in memory. Each such part needs one pass over the history.
+    /// The maximum number of old contents that are listed in memory. Each batch needs one pass over the history.
     static final int OLD_PART = 20_000;
     private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
 
@@ -46,27 +50,27 @@ public final class SelfCheck {
     private volatile CheckProgress progress;
     private Duration savedAt = Duration.ZERO;
     private @Nullable Duration busySince;
-    /// Null once all files were read.
+    /// The files that the current pass still has to read, or null once all files have been read.
     private @Nullable FileCursor files;
 
     private @Nullable Digest lastOld;
     private boolean isBegun;
     private volatile int filesLeft;
     private final AtomicInteger repaired = new AtomicInteger();
-    /// Differences between folder and catalog that were not repaired.
+    /// The differences between the folder and the catalog that could not be repaired.
     private volatile List<String> differences = List.of();
 
-    /// @param scrub reads files at the given pace
+    /// @param scrub the scrub that reads the files. It must be throttled by `pace`
     public record Reading(Scrub scrub, OldContentCheck old, ReadThrottle pace, ReadThrottle.Rest rest) {}
 
-    /// The node that is checked.
+    /// The interface to the node that is being checked.
     ///
-    /// @param differences between folder and catalog, except those that have a known reason
-    /// @param repair      compares catalog, index and folder again and removes the differences
-    /// @param isBusy      whether the node has other work
-    /// @param runningTime time that the node has run, over all its starts
-    /// @param wallClock   for the time that people see
-    /// @param save        keeps the progress for the next start
+    /// @param differences supplies the differences between the folder and the catalog that have no known cause
+    /// @param repair compares the catalog, the index and the folder again, and fixes the differences
+    /// @param isBusy reports whether the node has other work
+    /// @param runningTime supplies the total time that the node has been running, across all restarts
+    /// @param wallClock the clock for the times that are shown to users
+    /// @param save stores the progress for the next start
     public record Host(
             Supplier<List<String>> differences,
             Runnable repair,
@@ -75,19 +79,22 @@ public final class SelfCheck {
             InstantSource wallClock,
             Consumer<String> save) {}
 
-    /// @param isOn           whether the node reads its contents by itself
-    /// @param finishedMillis when it had last read all of them, since 1970; 0 if never
-    /// @param filesLeft      number of contents that the reading under way has yet to read
-    /// @param repaired       damaged or differing files that were repaired since the start
-    /// @param differences    not repaired, as `path problem`
+    /// The state of the checks, for the status report.
+    ///
+    /// @param isOn whether the periodic checks are enabled
+    /// @param finishedMillis when the last pass over all contents finished, in milliseconds since 1970; 0 if
+    ///     never
+    /// @param filesLeft the number of contents that the current pass still has to read
+    /// @param repaired the number of damaged or differing files that were repaired since the node started
+    /// @param differences the problems that were not repaired, each as a path followed by a description
     public record State(boolean isOn, long finishedMillis, int filesLeft, int repaired, List<String> differences) {
         public State {
             differences = List.copyOf(differences);
         }
     }
 
-    /// @param every time from one reading of all contents to the next; zero for no checks
-    /// @param saved the progress of earlier runs, empty if there is none
+    /// @param every supplies the interval between two passes over all contents. Zero disables all checks
+    /// @param saved the progress that was saved before the node restarted, or an empty string
     public SelfCheck(Supplier<Duration> every, String saved, Reading reading, Host host) {
         this.every = every;
         this.reading = reading;
@@ -166,7 +173,7 @@ public final class SelfCheck {
             log.atInfo()
                     .addKeyValue("repaired", found.size() - left.size())
                     .addKeyValue("left", left.size())
-                    .log("the folder was compared with the catalog again");
+                    .log("finished repairing the differences between the folder and the catalog");
         }
         repaired.addAndGet(found.size() - left.size());
         differences = left;
@@ -174,7 +181,7 @@ public final class SelfCheck {
         save(now);
     }
 
-    /// Those of the differences that are still there after a while.
+    /// Waits for [#CONFIRM_AFTER], and returns the given differences that still exist.
     private List<String> lasting(List<String> found) {
         if (found.isEmpty()) {
             return found;
@@ -204,7 +211,7 @@ public final class SelfCheck {
             end();
         }
         if (reading.scrub().isClosed()) {
-            // It may not have been read to its end.
+            // The node is stopping, so the file may not have been read completely. Do not record it as checked.
             return;
         }
         progress = progress.reading(progress.readDue(), name);
@@ -223,7 +230,7 @@ public final class SelfCheck {
         return lastOld;
     }
 
-    /// Begins a reading, or continues the one of an earlier run after its last file.
+    /// Begins a pass over all contents, or resumes an interrupted pass after the last file that it has read.
     private void begin(Duration now) throws IOException {
         String after = progress.after();
         if (after.isEmpty()) {
@@ -247,7 +254,7 @@ public final class SelfCheck {
         log.atInfo()
                 .addKeyValue("damaged", read.damaged().size())
                 .addKeyValue("unreadable", read.unreadable().size())
-                .log("all contents were read again");
+                .log("finished the periodic verification of all files and old versions");
     }
 
     private static String name(Inode file) {
@@ -268,7 +275,7 @@ public final class SelfCheck {
         save();
     }
 
-    /// Call this after the last [#step].
+    /// Saves the progress. Call this after the last [#step].
     public void save() {
         host.save().accept(progress.toString());
     }

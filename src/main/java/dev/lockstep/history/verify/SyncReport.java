@@ -2,16 +2,16 @@ package dev.lockstep.history.verify;
 
 import java.util.List;
 
-/// The result of a barrier.
+/// The result of waiting for a [Barrier].
 ///
-/// @param done      whether every change before the call is committed, and placed everywhere if that was requested
-/// @param index     log index that includes these changes
-/// @param unsettled reasons why the barrier has not passed, for the user
-/// @param absent    members that do not answer and were not waited for
-/// @param unplaced  entries that a member cannot place and that were not waited for
-/// @param joining   servers that have not finished joining and were not waited for
-/// @param changing  files of this folder that change faster than they can be read; they are not committed, even if
-///     `done` is true
+/// @param done whether every change before the call is committed and, if requested, written to the other folders
+/// @param index a log index that includes these changes
+/// @param unsettled messages for the user that explain why the wait did not succeed
+/// @param absent the members that did not respond and were not waited for
+/// @param unplaced the entries that a member cannot write to its folder, and that were not waited for
+/// @param joining the servers that have not finished joining and were not waited for
+/// @param changing the files in this folder that change faster than they can be read. They are not committed,
+///     even if `done` is true
 public record SyncReport(
         boolean done,
         long index,
@@ -28,6 +28,6 @@ public record SyncReport(
         changing = List.copyOf(changing);
     }
 
-    /// @param path in the form for people
+    /// @param path the path, formatted for display
     public record Unplaced(String node, String path, String reason) {}
 }

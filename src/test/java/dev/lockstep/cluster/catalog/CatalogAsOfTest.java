@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The tree of each earlier log index can be read.
+/// Tests that the tree can be reconstructed for every earlier log index.
 final class CatalogAsOfTest {
     static LongStream seeds() {
         return LongStream.rangeClosed(1, Effort.of(1, 8, 50));
@@ -34,7 +34,7 @@ final class CatalogAsOfTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void theTreeIsTheOneOfThatTime(long seed) {
+    void reconstructedTreeEqualsTheTreeAtThatLogIndex(long seed) {
         RandomProposals proposals = new RandomProposals(new Random(seed));
         Catalog catalog = new Catalog(new MemoryStore());
         List<Map<RelativePath, Entry>> trees = new ArrayList<>();
@@ -66,7 +66,7 @@ final class CatalogAsOfTest {
     }
 
     @Test
-    void earlierDirectoryOfSeveralPartsIsListedInOrder() {
+    void largeDirectoryOfAnEarlierTreeIsListedInOrder() {
         Scene scene = new Scene();
         int files = (Workspace.SCOPE_MEMORY_MAX / 200 + 3) * 200;
         for (int first = 0; first < files; first += 200) {
@@ -79,7 +79,7 @@ final class CatalogAsOfTest {
         long since = scene.catalog.appliedIndex();
         List<Entry> all = scene.catalog.read(view -> view.children(EntryId.ROOT, files));
         for (int first = 0; first < files; first += 200) {
-            // One of each 200 stays as it is.
+            // One file in every 200 is not deleted.
             scene.propose(
                     Scene.NODE1,
                     all.subList(first, first + 199).stream().map(scene::delete).toArray(Change[]::new));

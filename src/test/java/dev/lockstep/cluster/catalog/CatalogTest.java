@@ -58,11 +58,11 @@ final class CatalogTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void catalogsThatTookTheSameCommitsAreEqual(long seed) throws IOException {
+    void catalogsThatApplyTheSameCommitsAreEqual(long seed) throws IOException {
         Random random = new Random(seed);
         RandomProposals proposals = new RandomProposals(random);
         Set<String> seen = new HashSet<>();
-        // So tight that random commands go beyond each of them.
+        // These limits are low enough for the random commands to exceed each of them.
         HistoryLimits limits = new HistoryLimits(5, 2, 100);
         try (Catalog memory = new Catalog(new MemoryStore(), limits);
                 Catalog rocks = new Catalog(RocksStore.open(directory.resolve("rocks")), limits);
@@ -100,10 +100,10 @@ final class CatalogTest {
                             "would lie within itself");
             late.read(CatalogTest::requireSound);
             assertThat(late.<List<Entry>>read(CatalogTest::entries)).isEqualTo(memory.read(CatalogTest::entries));
-            List<HistoryRecord> told = memory.read(CatalogTest::histories);
-            assertThat(told).hasSizeGreaterThan(100);
-            assertThat(rocks.<List<HistoryRecord>>read(CatalogTest::histories)).isEqualTo(told);
-            assertThat(late.<List<HistoryRecord>>read(CatalogTest::histories)).isEqualTo(told);
+            List<HistoryRecord> expectedHistory = memory.read(CatalogTest::histories);
+            assertThat(expectedHistory).hasSizeGreaterThan(100);
+            assertThat(rocks.<List<HistoryRecord>>read(CatalogTest::histories)).isEqualTo(expectedHistory);
+            assertThat(late.<List<HistoryRecord>>read(CatalogTest::histories)).isEqualTo(expectedHistory);
         }
     }
 
@@ -122,7 +122,8 @@ final class CatalogTest {
         return entries;
     }
 
-    /// Every entry is reached from the root once, under its own name, and is counted.
+    /// Checks that every entry is reachable from the root exactly once, under its own name, and that the totals
+    /// match.
     private static boolean requireSound(Catalog.View view) {
         List<Entry> entries = entries(view);
         TreeDigest digest = new TreeDigest();
@@ -147,7 +148,7 @@ final class CatalogTest {
         return true;
     }
 
-    /// What every path that is or was tells.
+    /// Returns the history records of all existing and deleted paths.
     private static List<HistoryRecord> histories(Catalog.View view) {
         Set<RelativePath> paths = new TreeSet<>(view.deletedBelow(RelativePath.ROOT, Integer.MAX_VALUE));
         entries(view).forEach(entry -> paths.add(Objects.requireNonNull(view.path(entry.id()))));
@@ -156,8 +157,8 @@ final class CatalogTest {
                 .toList();
     }
 
-    /// Every record is counted and within the limits; every file and link has its current one, which says how it
-    /// stands; those of an entry follow each other.
+    /// Checks that the history records are counted correctly, that every file and symlink has a current record
+    /// that matches its state, and that the records of each entry form a chain without gaps.
     private static void requireSoundHistory(Catalog.View view, List<Entry> entries) {
         List<HistoryRecord> superseded = view.superseded(null, Integer.MAX_VALUE);
         assertThat(view.historyRecords()).isEqualTo(superseded.size());
@@ -198,7 +199,7 @@ final class CatalogTest {
     }
 
     @Test
-    void noContentIsLostWithoutBeingNamedAsSuperseded() {
+    void everyReplacedOrDeletedContentIsReportedAsSuperseded() {
         Random random = new Random(7);
         RandomProposals proposals = new RandomProposals(random);
         Catalog catalog = new Catalog(new MemoryStore());
@@ -220,7 +221,7 @@ final class CatalogTest {
     }
 
     @Test
-    void garbageIsUnreadableAndChangesNothing() {
+    void invalidCommandsDoNotCorruptTheCatalog() {
         Random random = new Random(11);
         Scene scene = new Scene();
         RandomProposals proposals = new RandomProposals(random);
@@ -233,7 +234,7 @@ final class CatalogTest {
             byte[] bytes = new byte[random.nextInt(60)];
             random.nextBytes(bytes);
             if (logIndex % 100 == 0) {
-                // What was damaged left a gap: begin anew.
+                // Corrupted proposals leave gaps in the sequence numbers, so start a new session.
                 proposals = new RandomProposals(random, logIndex);
             }
             if (logIndex % 2 == 0) {
@@ -253,7 +254,7 @@ final class CatalogTest {
     }
 
     @Test
-    void aCommitReplayedAfterARestartChangesNothingButGivesItsContents() {
+    void replayedCommitChangesNothingButReturnsItsContents() {
         Scene scene = new Scene();
         Bytes content = Bytes.utf8("one");
         var proposal = new Proposal(new OperationId(NODE1, 1, 1), List.of(scene.create("a", "one")), List.of(content));
@@ -300,7 +301,7 @@ final class CatalogTest {
     }
 
     @Test
-    void theLogMayGoOnWithoutCommands() {
+    void appliedIndexAdvancesWithoutCommandsAndNeverDecreases() {
         Catalog catalog = new Catalog(new MemoryStore());
         catalog.advance(4);
         catalog.advance(2);
@@ -309,9 +310,10 @@ final class CatalogTest {
         assertThat(catalog.<Long>read(Catalog.View::appliedIndex)).isEqualTo(4);
     }
 
-    /// Going on without it would fork the cluster; an older index is known already.
+    /// Skipping the command would make the catalogs diverge. At an index that was already applied, the command is
+    /// harmless.
     @Test
-    void aNewerFormatIsNotApplied() {
+    void commandInANewerFormatIsRejected() {
         Catalog catalog = new Catalog(new MemoryStore());
         catalog.advance(4);
         Bytes future = Bytes.wrap(new byte[] {8, CommandCodec.FORMAT + 1, 0x1a, 0});
@@ -324,7 +326,7 @@ final class CatalogTest {
     }
 
     @Test
-    void aWalkSeesOneStateWhileCommitsGoOn() throws IOException {
+    void walkSeesAConsistentStateDuringConcurrentCommits() throws IOException {
         for (OrderedStore store : List.of(new MemoryStore(), RocksStore.open(directory.resolve("walked")))) {
             try (Catalog catalog = new Catalog(store)) {
                 Scene scene = new Scene(catalog);
@@ -362,7 +364,7 @@ final class CatalogTest {
     }
 
     @Test
-    void aPinKeepsItsStateWhileCommitsGoOn() throws IOException {
+    void pinnedStateIsUnaffectedByLaterCommits() throws IOException {
         try (Catalog catalog = new Catalog(RocksStore.open(directory.resolve("rocks")))) {
             Scene scene = new Scene(catalog);
             scene.file("a", "one");
@@ -385,7 +387,7 @@ final class CatalogTest {
     }
 
     @Test
-    void aDamagedSnapshotLeavesTheStateAsItWas() throws IOException {
+    void damagedSnapshotIsRejectedAndLeavesTheCatalogUnchanged() throws IOException {
         Scene source = new Scene();
         source.file("d/a", "one");
         Path file = directory.resolve("snapshot");
@@ -415,9 +417,10 @@ final class CatalogTest {
         assertThat(target.tree()).containsExactly("kept");
     }
 
-    /// A sum without the files that were there before it was kept fell below zero when they were deleted.
+    /// An older version left pre-existing files out of the total size, so deleting them could make the total
+    /// negative.
     @Test
-    void sizesThatAnOlderBuildDidNotAddUpAreAddedUp() throws IOException {
+    void totalFileSizeIsRecomputedForACatalogFromAnOlderVersion() throws IOException {
         MemoryStore store = new MemoryStore();
         Scene old = new Scene(new Catalog(store));
         old.file("a", "one");

@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Changes that are made only if the tree is as expected: no conflict copy ever comes of them.
+/// Tests conditional changes, which are applied only if the tree is in the expected state. They never create a
+/// conflict copy.
 final class ConditionalRulesTest {
     private final Scene scene = new Scene();
 
@@ -56,7 +57,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void aLeafWhereADirectoryIsNeededIsNotMovedAside() {
+    void creationIsRefusedIfAFileBlocksAParentDirectory() {
         Change create = when(List.of(nothingAt("x/f")), scene.create("x/f", "one"));
         scene.file("x", "leaf");
 
@@ -74,7 +75,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void anEditOfWhatWasMovedAwayIsRefused() {
+    void editOfAMovedFileIsRefused() {
         Entry seen = scene.file("a", "one");
         Change edit = when(List.of(asSeen("a")), scene.edit(seen, "two"));
         scene.propose(NODE1, scene.move(seen, "b"));
@@ -83,7 +84,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void aCopyTakesThePlaceOfTheFileInOneStep() {
+    void conflictCopyReplacesTheOriginalFileAtomically() {
         Entry file = scene.file("f", "one");
         Entry copy = scene.file("f (conflict node2 1a2b3c4d)", "two");
         Change settle =
@@ -98,7 +99,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void ifOneChangeIsNotAcceptedNoneIsMade() {
+    void allChangesAreRolledBackIfOneIsNotAccepted() {
         Entry file = scene.file("f", "one");
         scene.file("d/inner", "two");
         Entry directory = scene.at("d");
@@ -107,7 +108,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void conditionsTravelInTheLog() {
+    void conditionalChangeSurvivesEncodingAndDecoding() {
         Entry file = scene.file("f", "one");
         Change conditional =
                 when(List.of(asSeen("f"), nothingAt("g/h")), scene.delete(file), scene.create("g/h", "two"));
@@ -118,7 +119,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void whatCannotBeMadeTogetherIsNoChange() {
+    void invalidCombinationsOfChangesAreRejected() {
         Entry file = scene.file("f", "one");
         assertThatThrownBy(() -> when(List.of())).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> when(List.of(), scene.delete(file), scene.edit(file, "two")))

@@ -23,7 +23,7 @@ final class ConflictNameTest {
     }
 
     @Test
-    void theMarkStandsBeforeTheExtension() {
+    void conflictMarkIsInsertedBeforeTheExtension() {
         assertThat(conflict("report.txt")).isEqualTo("report" + MARK + ".txt");
         assertThat(conflict("a.tar.gz")).isEqualTo("a.tar" + MARK + ".gz");
         assertThat(conflict("README")).isEqualTo("README" + MARK);
@@ -34,12 +34,12 @@ final class ConflictNameTest {
     }
 
     @Test
-    void laterAttemptsCount() {
+    void secondAttemptAddsANumberToTheName() {
         assertThat(conflict(Name.of("a.txt"), 2)).hasToString("a (conflict node1.lan 2d711642 2).txt");
     }
 
     @Test
-    void theCopyOfACopyHasOneMark() {
+    void conflictCopyOfAConflictCopyHasOnlyOneMark() {
         Name other = new ConflictName(Name.of("a.txt"), new NodeId("n2"), Digest.of(Bytes.EMPTY)).name(3);
         Name bare = new ConflictName(Name.of("README"), NODE, Digest.of(Bytes.EMPTY)).name(1);
 
@@ -49,7 +49,7 @@ final class ConflictNameTest {
     }
 
     @Test
-    void aNameOf255BytesIsCutAndKeepsItsExtension() {
+    void nameOf255BytesIsTruncatedAndKeepsItsExtension() {
         Name name = conflict(Name.of("x".repeat(251) + ".txt"), 1);
 
         assertThat(name.bytes().size()).isEqualTo(255);
@@ -57,7 +57,7 @@ final class ConflictNameTest {
     }
 
     @Test
-    void aUtf8NameIsNotCutInsideACharacter() {
+    void utf8NameIsNotTruncatedInsideACharacter() {
         for (int ascii = 0; ascii < 4; ascii++) {
             String wanted = "x".repeat(ascii) + "\uD83D\uDE00".repeat(62);
             Name name = conflict(Name.of(wanted), 1);
@@ -68,7 +68,7 @@ final class ConflictNameTest {
     }
 
     @Test
-    void aNameThatIsNotTextKeepsItsBytes() {
+    void nameThatIsNotUtf8KeepsItsBytes() {
         byte[] wanted = new byte[255];
         Arrays.fill(wanted, (byte) 0xbf);
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The history and the journal are sized by the largest that the folder has been.
+/// Tests that the limits of the history and the journal depend on the peak size of the folder.
 final class HistoryBoundsTest {
     private static final int FILES = 50;
     private static final HistoryLimits LIMITS = new HistoryLimits(1_000, 100, 10);
@@ -65,7 +65,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void limitsOfTheReleasedVersionApplyBeforeTheFirstPeriod() {
+    void fixedLimitsApplyBeforeTheFirstPeriod() {
         long moment = fillFolder();
         deleteFolder();
         assertThat(edited.catalog.<Long>read(Catalog.View::historyRecords)).isEqualTo(LIMITS.totalMax());
@@ -75,7 +75,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void busyFilesDoNotPushOutADeletedFolder() {
+    void frequentSavesDoNotEvictTheHistoryOfADeletedFolder() {
         long moment = fillFolder();
         edited.beginPeriod();
         deleteFolder();
@@ -86,7 +86,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void fileThatIsSavedByRenameDoesNotPushOutAnOverwrittenFolder() {
+    void savesByRenameDoNotEvictTheHistoryOfAnOverwrittenFolder() {
         edited.beginPeriod();
         long moment = fillFolder();
         IntStream.range(0, FILES).forEach(i -> edited.write("d/f" + i, "encrypted", 2));
@@ -100,7 +100,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void peakLastsForTheAgeAndThenTheHistoryShrinks() {
+    void historyShrinksOnlyAfterThePeakSizeExpires() {
         edited.beginPeriod();
         long moment = fillFolder();
         deleteFolder();
@@ -117,7 +117,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void repeatedCommandBeginsNoFurtherPeriod() {
+    void duplicateCommandDoesNotBeginAnotherPeriod() {
         edited.beginPeriod();
         edited.apply(new HistoryCommand.BeginPeriod(1, 5, new FolderSize(9, 9)));
         assertThat(edited.catalog.<FolderSize>read(Catalog.View::largestSize)).isEqualTo(FolderSize.EMPTY);

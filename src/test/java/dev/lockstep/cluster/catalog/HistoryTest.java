@@ -67,7 +67,7 @@ final class HistoryTest {
     }
 
     @Test
-    void everyRevisionIsToldNewestFirstWithItsContent() {
+    void revisionsAreListedNewestFirstWithTheirContents() {
         scene.file("a", "one");
         edit(scene, "a", "two");
         edit(scene, "a", "three");
@@ -79,7 +79,7 @@ final class HistoryTest {
     }
 
     @Test
-    void whatWasCurrentIsRememberedWithTheAttributesItHadAtLast() {
+    void supersededRevisionKeepsItsLatestAttributes() {
         Entry file = scene.file("a", "one");
         scene.outcome(NODE1, Scene.mode(file, 0600));
         edit(scene, "a", "two");
@@ -105,7 +105,7 @@ final class HistoryTest {
     }
 
     @Test
-    void whatIsMadeAnewAtAPathHasThePathsWholeHistory() {
+    void recreatedFileShowsTheWholeHistoryOfItsPath() {
         scene.file("a", "one");
         scene.outcome(NODE1, scene.delete(scene.at("a")));
         scene.file("a", "two");
@@ -116,7 +116,7 @@ final class HistoryTest {
     }
 
     @Test
-    void theHistoryFollowsAMove() {
+    void historyFollowsAMovedFile() {
         Entry file = scene.file("a", "one");
         scene.outcome(NODE1, scene.move(file, "d/b"));
 
@@ -127,7 +127,7 @@ final class HistoryTest {
     }
 
     @Test
-    void aMoveThatMadeACycleLeavesNoTrace() {
+    void moveThatWouldCreateACycleIsNotRecorded() {
         Entry outer = scene.directory("a");
         scene.file("a/b/c", "one");
         scene.outcome(NODE1, scene.move(outer, "a/b/d"));
@@ -136,7 +136,7 @@ final class HistoryTest {
     }
 
     @Test
-    void aConflictCopySaysSo() {
+    void conflictCopyIsLabeledInTheHistory() {
         Entry file = scene.file("a", "one");
         edit(scene, "a", "two");
         scene.outcome(NODE1, scene.edit(file, "three"));
@@ -146,7 +146,7 @@ final class HistoryTest {
     }
 
     @Test
-    void attributesAloneAreNoHistory() {
+    void attributeChangesCreateNoHistoryRecord() {
         Entry file = scene.file("a", "one");
         scene.outcome(NODE1, Scene.mtime(file, 5));
         scene.directory("d");
@@ -169,7 +169,7 @@ final class HistoryTest {
     }
 
     @Test
-    void theProposersClockIsToldAndDecidesNothing() {
+    void proposalTimeIsRecordedButDoesNotAffectTheEntry() {
         Change create = scene.create("a", "one");
         Scene other = new Scene();
         scene.propose(new Proposal(new OperationId(NODE1, 1, 1), List.of(create), List.of(), 1_234_567, ""));
@@ -183,7 +183,7 @@ final class HistoryTest {
     // --- limits ---
 
     @Test
-    void theOldestOfAnEntryGoesBeyondItsLimit() {
+    void oldestRecordsAreRemovedAtTheLimitPerEntry() {
         Scene bounded = bounded(new HistoryLimits(3, 100, 1_000));
         bounded.file("a", "0");
         for (int i = 1; i <= 20; i++) {
@@ -196,14 +196,14 @@ final class HistoryTest {
     }
 
     @Test
-    void theFirstDeletedOfAPathGoesBeyondItsLimit() {
+    void earliestDeletionsAreRemovedAtTheLimitPerPath() {
         Scene bounded = bounded(new HistoryLimits(100, 2, 1_000));
         Entry old = bounded.file("elsewhere", "old");
         for (int i = 0; i < 5; i++) {
             bounded.file("a", "text " + i);
             bounded.outcome(NODE1, bounded.delete(bounded.at("a")));
         }
-        // Made first, deleted last.
+        // This file was created first, but is deleted last.
         bounded.outcome(NODE1, bounded.move(old, "a"));
         bounded.outcome(NODE1, bounded.delete(bounded.at("a")));
 
@@ -213,7 +213,7 @@ final class HistoryTest {
     }
 
     @Test
-    void whatWasSupersededFirstGoesBeyondTheTotal() {
+    void earliestSupersededRecordsAreRemovedAtTheTotalLimit() {
         Scene bounded = bounded(new HistoryLimits(100, 100, 4));
         bounded.file("old", "one");
         bounded.file("gone", "one");
@@ -233,7 +233,7 @@ final class HistoryTest {
     }
 
     @Test
-    void theTotalHoldsForAnInstalledStateWhateverWasForgottenBefore() throws IOException {
+    void totalLimitStillAppliesAfterInstallingAnOlderSnapshot() throws IOException {
         Scene bounded = bounded(new HistoryLimits(100, 100, 2));
         bounded.file("a", "one");
         bounded.outcome(NODE1, bounded.edit(bounded.at("a"), "two"));
@@ -254,7 +254,7 @@ final class HistoryTest {
     }
 
     @Test
-    void aReleaseIsRememberedAsLongAsItsRecord() {
+    void releasedFlagExpiresWithItsHistoryRecord() {
         Scene bounded = bounded(new HistoryLimits(100, 1, 100));
         bounded.file(".lockstepignore", "a");
         Entry first = bounded.file("a", "one");
@@ -272,9 +272,8 @@ final class HistoryTest {
                 .isFalse();
     }
 
-    /// H05.
     @Test
-    void aHundredThousandVersionsTakeBoundedRoom() throws IOException {
+    void hundredThousandVersionsUseBoundedSpace() throws IOException {
         Entry file = scene.file("a", "0");
         for (int i = 1; i <= 100_000; i++) {
             scene.outcome(NODE1, scene.edit(file, "text " + i));
@@ -291,7 +290,7 @@ final class HistoryTest {
     }
 
     @Test
-    void aRevisionIsFoundWhereverItStoodAtThePath() {
+    void revisionsOfDeletedAndCurrentFilesAreFoundByPath() {
         scene.file("a", "one");
         scene.outcome(NODE1, scene.delete(scene.at("a")));
         scene.file("a", "two");
@@ -310,7 +309,7 @@ final class HistoryTest {
     }
 
     @Test
-    void recordsAreWalkedInTheOrderInWhichTheyWereSuperseded() {
+    void recordsAreListedInTheOrderInWhichTheyWereSuperseded() {
         scene.file("a", "one");
         scene.file("b", "one");
         edit(scene, "b", "two");
@@ -326,7 +325,7 @@ final class HistoryTest {
     }
 
     @Test
-    void aSnapshotCarriesTheHistory() throws IOException {
+    void snapshotIncludesTheHistory() throws IOException {
         scene.file("a", "one");
         edit(scene, "a", "two");
         scene.file("d/gone", "three");
@@ -346,7 +345,7 @@ final class HistoryTest {
     }
 
     @Test
-    void aLongPathIsForgottenWithItsDeletion() {
+    void deletedFileWithAnOverlongPathHasNoHistory() {
         String deep = String.join("/", java.util.Collections.nCopies(20, "x".repeat(250)));
         scene.file(deep, "one");
         scene.outcome(NODE1, scene.delete(scene.at(deep)));
@@ -356,7 +355,7 @@ final class HistoryTest {
     }
 
     @Test
-    void anOverlayIsReadAsIfItWereStored() {
+    void overlayMergesUncommittedWritesWithStoredRecords() {
         MemoryStore store = new MemoryStore();
         store.commit(new OrderedStore.Batch()
                 .put(Bytes.utf8("b"), Bytes.utf8("1"))

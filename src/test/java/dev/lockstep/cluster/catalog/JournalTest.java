@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Everything that commits do is in the journal once, in order, and it says from where on.
+/// Tests that the journal records every change exactly once and in order, and reports the log index from which it
+/// is complete.
 final class JournalTest {
     private static final int ALL = Integer.MAX_VALUE;
 
@@ -41,7 +42,7 @@ final class JournalTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void theLinesLeadFromEachStateToTheNextAndBack(long seed) {
+    void journalCanBeReplayedForwardsAndBackwards(long seed) {
         RandomProposals proposals = new RandomProposals(new Random(seed));
         Catalog catalog = new Catalog(new MemoryStore());
         Map<EntryId, Entry> tree = new TreeMap<>();
@@ -67,7 +68,7 @@ final class JournalTest {
     }
 
     @Test
-    void aLineSaysWhatHappened() {
+    void journalRecordsShowNodeKindOfChangeAndPaths() {
         Scene scene = new Scene();
         scene.file("d/a", "one");
         scene.propose(Scene.NODE1, scene.edit(scene.at("d/a"), "two"));
@@ -86,7 +87,7 @@ final class JournalTest {
     }
 
     @Test
-    void theOldestLinesAreRemovedAndSince() {
+    void removingOldRecordsAdvancesTheStartOfTheJournal() {
         MemoryStore store = new MemoryStore();
         Scene scene = new Scene(new Catalog(store, new HistoryLimits(10, 10, 20)));
         for (int i = 0; i < 100; i++) {
@@ -104,7 +105,7 @@ final class JournalTest {
     }
 
     @Test
-    void aCommitIsNeverDivided() {
+    void pageOfTheJournalNeverSplitsACommit() {
         Scene scene = new Scene();
         scene.file("a/b/c", "one");
         scene.file("d", "two");
@@ -120,7 +121,7 @@ final class JournalTest {
     }
 
     @Test
-    void itGoesOnAfterAKillAndInSnapshots() throws IOException {
+    void journalSurvivesRestartsAndSnapshots() throws IOException {
         Path file = directory.resolve("snapshot");
         Path stored = directory.resolve("rocks");
         List<JournalLine> known;
@@ -145,7 +146,7 @@ final class JournalTest {
     }
 
     @Test
-    void itBeginsAnewAfterCommitsOfABuildWithoutIt() throws IOException {
+    void journalRestartsAfterCommitsByAVersionWithoutAJournal() throws IOException {
         MemoryStore store = new MemoryStore();
         Scene scene = new Scene(new Catalog(store));
         scene.file("a", "one");
@@ -166,7 +167,7 @@ final class JournalTest {
     }
 
     @Test
-    void itBeginsAnewAfterAPathThatIsTooLong() {
+    void journalRestartsAfterAnOverlongPath() {
         Scene scene = new Scene();
         scene.file("a", "one");
         scene.file(String.join("/", Collections.nCopies(17, "x".repeat(250))), "two");

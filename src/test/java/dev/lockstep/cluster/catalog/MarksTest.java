@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// What format 3 adds to the history: how a content was written, and versions that lost.
+/// Tests what log format 3 adds to the history: marks that describe how a file was written, and dropped and
+/// reverted versions.
 final class MarksTest {
     private static final RelativePath F = RelativePath.of("d/f");
 
@@ -51,7 +52,7 @@ final class MarksTest {
     }
 
     @Test
-    void fileContinuesOnlyTheRevisionsSinceItWasLastSavedWhole() {
+    void appendedFileContinuesOnlyRevisionsSinceItsLastFullSave() {
         Revision first = scene.file("d/f", "a").revision();
         Revision saved = edit("ab").revision();
         Revision grown = edit("abc", Change.Mark.GROWN).revision();
@@ -76,7 +77,7 @@ final class MarksTest {
     }
 
     @Test
-    void finishThatComesLateLeavesTheNextVersionUnfinished() {
+    void lateFinishDoesNotMarkANewerVersionAsComplete() {
         scene.file("d/f", "one");
         Entry first = edit("t", Change.Mark.UNFINISHED);
         edit("th", Change.Mark.UNFINISHED);
@@ -85,7 +86,7 @@ final class MarksTest {
     }
 
     @Test
-    void partsOfALongDumpDoNotPushOutTheWholeVersion() {
+    void partialVersionsOfALongDumpDoNotEvictTheCompleteVersion() {
         scene.file("d/f", "last night");
         for (int part = 0; part < 20; part++) {
             edit("part " + part, Change.Mark.UNFINISHED);
@@ -96,7 +97,7 @@ final class MarksTest {
     }
 
     @Test
-    void losersAreInTheHistoryAndChangeNeitherTheTreeNorItsPast() {
+    void droppedAndRevertedVersionsAppearOnlyInTheHistory() {
         Entry old = scene.file("d/f", "one");
         long moment = scene.catalog.appliedIndex();
         Entry winner = edit("two");
@@ -124,7 +125,7 @@ final class MarksTest {
     }
 
     @Test
-    void manyLosersPushOutEachOtherAndNoDeletedFile() {
+    void revertedVersionsEvictEachOtherButNotADeletedFile() {
         scene.propose(Scene.NODE1, scene.delete(scene.file("d/f", "contract")));
         for (int i = 0; i < 10; i++) {
             scene.propose(

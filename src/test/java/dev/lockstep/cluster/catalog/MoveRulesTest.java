@@ -46,7 +46,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void movingADirectoryMovesWhatIsInIt() {
+    void movingADirectoryMovesItsChildren() {
         scene.file("d/x/f", "one");
         scene.directory("e");
 
@@ -57,7 +57,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void moveMakesMissingDirectories() {
+    void moveCreatesMissingDirectories() {
         Entry seen = scene.file("a", "one");
 
         scene.propose(NODE1, scene.move(seen, "x/y/a"));
@@ -78,7 +78,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void threeDirectoriesTurnInARing() {
+    void threeDirectoriesRotateTheirNames() {
         Entry a = scene.file("a/1", "one");
         Entry b = scene.file("b/2", "two");
         Entry c = scene.file("c/3", "three");
@@ -90,7 +90,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void parentAndChildMayChangePlaces() {
+    void parentAndChildDirectoriesCanSwapPositions() {
         Entry outer = scene.directory("outer");
         Entry inner = scene.directory("outer/inner");
         EntryPath below = new EntryPath(List.of(new EntryPath.Ancestor(inner.id(), inner.name())), outer.name());
@@ -122,7 +122,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void twoDirectoriesMovedIntoEachOtherByTwoNodesMakeNoCycle() {
+    void concurrentMovesOfTwoDirectoriesIntoEachOtherCreateNoCycle() {
         Entry a = scene.directory("a");
         Entry b = scene.directory("b");
         Change first = scene.move(a, "b/a");
@@ -135,7 +135,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void aRingAboveAnotherMovedEntryIsFound() {
+    void cycleAmongTheParentsOfAMovedEntryIsDetected() {
         Entry a = scene.directory("a");
         Entry b = scene.directory("b");
         Entry c = scene.file("c", "one");
@@ -170,7 +170,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void directoryMovedOntoADirectoryIsKeptBesideIt() {
+    void directoryMovedOntoADirectoryGetsAConflictName() {
         scene.file("a/1", "one");
         scene.file("b/2", "two");
 
@@ -194,7 +194,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void fileMovedOntoADirectoryIsKeptBesideIt() {
+    void fileMovedOntoADirectoryGetsAConflictName() {
         scene.directory("d");
         Entry file = scene.file("a", "file");
 
@@ -204,7 +204,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void moveToWhereItIsTouchesNothing() {
+    void moveToTheCurrentPathChangesNothing() {
         Entry seen = scene.file("a", "one");
 
         Applied applied = scene.propose(NODE1, scene.move(seen, "a"));
@@ -215,7 +215,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void moveOfDeletedEntriesIsOverruledAndLeavesTheOthers() {
+    void moveSkipsDeletedEntriesAndStillMovesTheRest() {
         Entry gone = scene.file("gone", "one");
         Entry here = scene.file("here", "two");
         scene.propose(NODE1, scene.delete(gone));
@@ -227,7 +227,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void theLastOfTwoMovesCounts() {
+    void laterOfTwoMovesWins() {
         Entry seen = scene.file("a", "one");
         scene.propose(NODE1, scene.move(seen, "b"));
 
@@ -237,7 +237,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void moveIntoADirectoryThatMovedFollowsIt() {
+    void moveFollowsARenamedTargetDirectory() {
         Entry seen = scene.file("a", "one");
         scene.directory("d");
         Change move = scene.move(seen, "d/a");
@@ -249,7 +249,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void conflictCopyThatIsGivenAnotherNameIsAnOrdinaryFile() {
+    void renamedConflictCopyBecomesAnOrdinaryFile() {
         scene.file("a", "one");
         scene.propose(NODE2, scene.create("a", "two"));
         Entry copy = scene.at(conflict("a", NODE2, "two"));
@@ -264,7 +264,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void nameFreedByAMoveIsTakenByACreationOfTheSameProposal() {
+    void nameFreedByAMoveCanBeReusedInTheSameProposal() {
         Entry seen = scene.file("a", "one");
 
         scene.propose(NODE1, scene.move(seen, "a.old"), scene.create("a", "two"));

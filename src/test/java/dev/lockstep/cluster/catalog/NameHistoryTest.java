@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The calls by which programs save, each committed by itself.
+/// Replays the file operations with which common applications save a document. Each operation is a separate
+/// commit.
 final class NameHistoryTest {
     private final Scene scene = new Scene();
 
@@ -59,7 +60,7 @@ final class NameHistoryTest {
         return scene.catalog.walk(view -> view.versions(RelativePath.of(path)));
     }
 
-    /// @param texts newest first
+    /// @param texts the expected contents, newest first
     private void assertVersions(String path, String... texts) {
         List<HistoryRecord> lines = versions(path).records();
         assertThat(lines.stream()
@@ -110,7 +111,7 @@ final class NameHistoryTest {
     }
 
     @Test
-    void fileInReplacedDirectoryIsAVersionUntilItLeft() {
+    void historyIncludesAFileOfAReplacedDirectoryOnlyUntilTheReplacement() {
         scene.directory("shop");
         scene.file("shop/main.php", "1");
         scene.directory("new");

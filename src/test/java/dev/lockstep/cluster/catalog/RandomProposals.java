@@ -21,8 +21,9 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
-/// Commands of several nodes that know the tree badly: few names, few contents, ids and bases often wrong, so that
-/// everything meets everything. The same generator gives the same commands.
+/// Generates proposals from several nodes that have an outdated view of the tree. It uses few names and contents,
+/// and often wrong ids and base revisions, so that every kind of conflict occurs. The same random seed produces
+/// the same proposals.
 public final class RandomProposals {
     private static final String[] NAMES = {"a", "b", "c.txt", "x".repeat(255), "\u00e4".repeat(127)};
     private static final int CONTENTS = 4;
@@ -42,7 +43,7 @@ public final class RandomProposals {
         this.incarnation = incarnation;
     }
 
-    /// @param seen what the catalog held some time ago
+    /// @param seen a view of the catalog, which may be outdated
     public Proposal next(Catalog.View seen) {
         known.clear();
         seen.forEachEntry(entry -> known.add(entry.id()));
@@ -56,7 +57,7 @@ public final class RandomProposals {
             changes.add(change(seen));
         }
         NodeId node = new NodeId("node" + random.nextInt(3));
-        // Now and then an old number, or one too far on.
+        // Occasionally use a sequence number that is a duplicate or leaves a gap.
         long sequence = random.nextInt(10) == 0
                 ? random.nextLong(1, sequences.getOrDefault(node, 0L) + 3)
                 : sequences.merge(node, 1L, Long::sum);

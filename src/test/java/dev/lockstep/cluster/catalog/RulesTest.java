@@ -20,12 +20,12 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// What becomes of new content, deletions and attributes. Moves: [MoveRulesTest].
+/// Tests the rules for creations, edits, deletions and attribute changes. [MoveRulesTest] covers moves.
 final class RulesTest {
     private final Scene scene = new Scene();
 
     @Test
-    void creationMakesAnEntryOfThisRevision() {
+    void newEntryGetsTheRevisionOfItsCommit() {
         Applied applied = scene.propose(NODE1, scene.create("a.txt", "one"));
 
         Entry made = scene.at("a.txt");
@@ -44,7 +44,7 @@ final class RulesTest {
     }
 
     @Test
-    void creationMakesMissingDirectories() {
+    void creationAddsMissingParentDirectories() {
         Applied applied = scene.propose(NODE1, scene.create("a/b/c", "one"));
 
         assertThat(scene.tree()).containsExactly("a/", "a/b/", "a/b/c");
@@ -57,7 +57,7 @@ final class RulesTest {
     }
 
     @Test
-    void creationsOfOneProposalMeetInTheDirectoryMadeByTheFirst() {
+    void filesAreCreatedInADirectoryFromTheSameProposal() {
         Applied applied = scene.propose(
                 NODE1, scene.createDirectory("d"), scene.create("d/one", "1"), scene.create("d/two", "2"));
 
@@ -79,7 +79,7 @@ final class RulesTest {
     }
 
     @Test
-    void creationInADeletedDirectoryMakesItAgain() {
+    void creationInADeletedDirectoryRecreatesTheDirectory() {
         Entry gone = scene.directory("d");
         Change create = scene.create("d/f", "one");
         scene.propose(NODE2, scene.delete(gone));
@@ -91,7 +91,7 @@ final class RulesTest {
     }
 
     @Test
-    void aLeafInTheWayOfADirectoryOnAPathStepsAside() {
+    void fileThatBlocksAParentDirectoryGetsAConflictName() {
         Change create = scene.create("x/f", "one");
         Entry leaf = scene.file("x", "leaf");
 
@@ -135,7 +135,7 @@ final class RulesTest {
     }
 
     @Test
-    void staleEditWithTheSameContentMergesAndTheLastAttributesCount() {
+    void staleEditWithTheSameContentOnlyUpdatesTheAttributes() {
         Entry seen = scene.file("a", "one");
         scene.propose(NODE1, scene.edit(seen, "two"));
         Revision current = scene.at("a").revision();
@@ -166,7 +166,7 @@ final class RulesTest {
     }
 
     @Test
-    void conflictCopyLiesBesideTheCurrentPlaceOfTheEntry() {
+    void conflictCopyIsCreatedNextToTheMovedOriginal() {
         Entry seen = scene.file("a", "one");
         Change late = scene.edit(seen, "late");
         scene.propose(NODE1, scene.edit(seen, "two"), scene.createDirectory("d"));
@@ -211,7 +211,7 @@ final class RulesTest {
     }
 
     @Test
-    void deletionBelowAMovedDirectoryHolds() {
+    void deletionInsideAMovedDirectoryIsAccepted() {
         Entry seen = scene.file("d/a", "one");
         Change delete = scene.delete(seen);
         scene.propose(NODE1, scene.move(scene.at("d"), "e"));
@@ -222,7 +222,7 @@ final class RulesTest {
     }
 
     @Test
-    void deletionMakesNoDirectories() {
+    void deletionCreatesNoDirectories() {
         Entry seen = scene.file("a", "one");
         Change delete = new Change.Delete(seen.id(), seen.revision(), scene.entryPath("x/y/a"));
 
@@ -231,7 +231,7 @@ final class RulesTest {
     }
 
     @Test
-    void releaseHoldsUnderTheRulesItWasDecidedBy() {
+    void releaseIsAcceptedOnlyIfTheIgnoreFileIsUnchanged() {
         Entry rules = scene.file(".lockstepignore", "a");
         Entry seen = scene.file("a", "one");
 
@@ -244,7 +244,7 @@ final class RulesTest {
     }
 
     @Test
-    void withoutRulesNothingIsReleased() {
+    void releaseIsOverruledIfTheIgnoreFileIsMissing() {
         Entry seen = scene.file("a", "one");
         Entry rules = scene.file(".lockstepignore", "a");
         scene.outcome(NODE1, scene.move(rules, "rules"));
@@ -255,7 +255,7 @@ final class RulesTest {
     }
 
     @Test
-    void whatWasEditedIsNotReleased() {
+    void releaseOfAnEditedFileIsOverruled() {
         scene.file(".lockstepignore", "a");
         Entry seen = scene.file("a", "one");
         scene.outcome(NODE2, scene.edit(seen, "two"));
@@ -264,7 +264,7 @@ final class RulesTest {
     }
 
     @Test
-    void deletionRemovesTheEntryAndNamesItsContent() {
+    void deletionRemovesTheEntryAndReportsItsContentAsSuperseded() {
         Entry seen = scene.file("a", "one");
 
         Applied applied = scene.propose(NODE2, scene.delete(seen));
@@ -321,7 +321,7 @@ final class RulesTest {
     }
 
     @Test
-    void filesCreatedAlikeAreOneFile() {
+    void twoNewFilesWithTheSameNameAndContentShareOneEntry() {
         Entry first = scene.file("a", "one");
 
         Outcome outcome = scene.outcome(NODE2, scene.create("a", "one"));
@@ -330,9 +330,9 @@ final class RulesTest {
         assertThat(scene.tree()).containsExactly("a");
     }
 
-    /// Clocks differ between nodes, and programs set times as they like.
+    /// Clocks differ between nodes, and applications can set any mtime.
     @Test
-    void timesDecideNoConflict() {
+    void newerMtimeDoesNotWinAConflict() {
         Entry seen = scene.file("a.txt", "one");
         scene.propose(NODE1, scene.edit(seen, "two"));
         Change.Put late = scene.edit(seen, "three");
@@ -368,7 +368,7 @@ final class RulesTest {
     }
 
     @Test
-    void fileCreatedWhereADirectoryLiesBecomesConflictCopy() {
+    void newFileWithTheNameOfADirectoryBecomesConflictCopy() {
         scene.directory("d");
 
         scene.propose(NODE2, scene.create("d", "file"));
@@ -377,7 +377,7 @@ final class RulesTest {
     }
 
     @Test
-    void directoryCreatedWhereAFileLiesTakesTheName() {
+    void newDirectoryTakesTheNameFromAnExistingFile() {
         Entry file = scene.file("d", "file");
 
         Applied applied = scene.propose(NODE2, scene.createDirectory("d"));
@@ -390,7 +390,7 @@ final class RulesTest {
     }
 
     @Test
-    void fileReplacedByADirectoryOfItsNameStepsAside() {
+    void fileReplacedByADirectoryGetsAConflictName() {
         Entry file = scene.file("d", "file");
         Change.Put put = new Change.Put(
                 scene.entryPath("d"),
@@ -422,7 +422,7 @@ final class RulesTest {
     }
 
     @Test
-    void theSameConflictTwiceGivesOneCopy() {
+    void repeatedConflictCreatesOnlyOneCopy() {
         Entry seen = scene.file("a", "one");
         scene.propose(NODE1, scene.edit(seen, "two"));
         Outcome first = scene.outcome(NODE2, scene.edit(seen, "three"));
@@ -434,7 +434,7 @@ final class RulesTest {
     }
 
     @Test
-    void aTakenConflictNameIsCountedOn() {
+    void conflictNameThatIsInUseGetsANumber() {
         Entry seen = scene.file("a", "one");
         scene.propose(NODE1, scene.edit(seen, "two"));
         scene.propose(NODE2, scene.edit(seen, "three"));
@@ -464,7 +464,7 @@ final class RulesTest {
     }
 
     @Test
-    void ownerAloneNeverConflictsAndTheLastOneCounts() {
+    void ownerChangesNeverConflictAndTheLaterChangeWins() {
         Entry seen = scene.file("a", "one");
         Attributes before = seen.attributes();
         scene.propose(NODE1, scene.edit(seen, "two"));
@@ -478,14 +478,14 @@ final class RulesTest {
     }
 
     @Test
-    void attributesThatAreThereAlreadyTouchNothing() {
+    void settingUnchangedAttributesModifiesNoEntry() {
         Entry seen = scene.file("a", "one");
 
         assertThat(scene.propose(NODE1, Scene.mode(seen, 0644)).touched()).isEmpty();
     }
 
     @Test
-    void directoriesKeepNoMtimeAndSymlinksNoMode() {
+    void directoryMtimeAndSymlinkModeAreNotStored() {
         Entry directory = scene.directory("d");
         scene.propose(NODE1, scene.createSymlink("l", "d"));
 
@@ -496,7 +496,7 @@ final class RulesTest {
     }
 
     @Test
-    void attributesOfADeletedEntryAreOverruled() {
+    void attributeChangeOfADeletedEntryIsOverruled() {
         Entry seen = scene.file("a", "one");
         scene.propose(NODE1, scene.delete(seen));
 
@@ -504,7 +504,7 @@ final class RulesTest {
     }
 
     @Test
-    void anEntryMadeAndRemovedByOneCommitIsTouched() {
+    void entryCreatedAndDeletedInOneCommitIsReportedAsTouched() {
         EntryPath entryPath = scene.entryPath("a");
         EntryId first = new EntryId(1);
 

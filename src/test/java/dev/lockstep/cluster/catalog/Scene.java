@@ -28,7 +28,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 
-/// A catalog and the nodes that propose to it, told in few words.
+/// A test fixture with a catalog, and short methods that build changes and commit them on behalf of a node.
 public final class Scene {
     public static final NodeId NODE1 = new NodeId("node1");
     public static final NodeId NODE2 = new NodeId("node2");
@@ -48,7 +48,7 @@ public final class Scene {
         logIndex = catalog.appliedIndex();
     }
 
-    /// The proposal commits under the next index and the node's next operation id.
+    /// Commits the changes as one proposal, with the next log index and the node's next operation id.
     public Applied propose(NodeId node, Change... changes) {
         return propose(node, List.of(changes), List.of());
     }
@@ -67,7 +67,7 @@ public final class Scene {
         return propose(node, change).outcomes().getFirst();
     }
 
-    /// Makes a file, and its directories, as it stands on node 1.
+    /// Creates a file and its parent directories on behalf of node 1.
     public Entry file(String path, String text) {
         outcome(NODE1, create(path, text));
         return at(path);
@@ -91,7 +91,7 @@ public final class Scene {
         return new Change.Put(entryPath(path), Optional.empty(), Revision.NONE, link, new Attributes(0777, 5));
     }
 
-    /// An edit of the entry as `seen`.
+    /// Returns an edit that is based on the revision in `seen`.
     public Change.Put edit(Entry seen, String text) {
         return new Change.Put(entryPathOf(seen), Optional.of(seen.id()), seen.revision(), content(text), PLAIN);
     }
@@ -104,7 +104,7 @@ public final class Scene {
         return new Change.Delete(seen.id(), seen.revision(), entryPathOf(seen));
     }
 
-    /// A release of the entry as `seen`, under rules that hold the text.
+    /// Returns a release that is based on the revision in `seen`, and on an ignore file with the content `rules`.
     public Change.Release release(Entry seen, String rules) {
         return new Change.Release(seen.id(), seen.revision(), entryPathOf(seen), content(rules));
     }
@@ -124,7 +124,7 @@ public final class Scene {
         return new Content.File(Digest.of(bytes), bytes.size());
     }
 
-    /// The place of a path, its directories known as far as they exist now.
+    /// Converts a path to the form that changes use, with the ids of the parent directories that currently exist.
     public EntryPath entryPath(String path) {
         RelativePath whole = RelativePath.of(path);
         List<EntryPath.Ancestor> steps = new ArrayList<>();
@@ -136,7 +136,7 @@ public final class Scene {
         return new EntryPath(steps, whole.name());
     }
 
-    /// The place where an entry lies now, or lay in the root.
+    /// Returns the current path of an entry. A deleted entry is assumed to have been in the root directory.
     private EntryPath entryPathOf(Entry entry) {
         RelativePath path = catalog.read(view -> view.path(entry.id()));
         return path == null
@@ -153,7 +153,7 @@ public final class Scene {
     }
 
     public Entry at(String path) {
-        return find(RelativePath.of(path)).orElseThrow(() -> new AssertionError("nothing at " + path + ": " + tree()));
+        return find(RelativePath.of(path)).orElseThrow(() -> new AssertionError("no entry at " + path + ": " + tree()));
     }
 
     public Entry entry(EntryId id) {
@@ -164,7 +164,7 @@ public final class Scene {
         return entry;
     }
 
-    /// All paths, directories with a slash at their end.
+    /// Returns all paths in the tree. The path of a directory ends with a slash.
     public NavigableSet<String> tree() {
         NavigableSet<String> paths = new TreeSet<>();
         catalog.read(view -> {
@@ -177,7 +177,8 @@ public final class Scene {
         return paths;
     }
 
-    /// The conflict name that `node` gives to what wanted `name` with this content.
+    /// Returns the conflict name for a file with this name and content, if `node` proposed the conflicting
+    /// change.
     public static String conflict(String name, NodeId node, String text) {
         return new ConflictName(Name.of(name), node, content(text).digest())
                 .name(1)

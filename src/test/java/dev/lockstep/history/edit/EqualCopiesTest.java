@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/// One node that applies each proposal at once. Its worker runs when a test says so.
+/// Uses a single node that applies each proposal immediately. Background tasks run only when a test calls `work`.
 final class EqualCopiesTest {
     private final Catalog catalog = new Catalog(new MemoryStore());
     private final Deque<Runnable> tasks = new ArrayDeque<>();
@@ -93,7 +93,7 @@ final class EqualCopiesTest {
         return new EntryPath(List.of(), Name.of(name));
     }
 
-    /// Another node creates the file without knowing of this one.
+    /// Simulates another node that creates the same path concurrently, and returns the path of the conflict copy.
     private String conflict(String path, String text) {
         Outcome.Copied copied = (Outcome.Copied) apply(put(path, Optional.empty(), text));
         return catalog.read(view -> Optional.ofNullable(view.path(copied.copy())))
@@ -107,7 +107,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void aCopyGoesOnceItsFileHasTheSameContentAndStaysInTheHistory() {
+    void copyThatEqualsItsOriginalIsDeletedAndRemainsInTheHistory() {
         edit("f.txt", "one");
         String copy = conflict("f.txt", "two");
         work();
@@ -126,7 +126,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void aCopyThatSomebodyTriesOutStaysUntilItHasBeenEqualForADay() {
+    void olderCopyIsDeletedOnlyAfterBeingEqualForADay() {
         edit("f", "one");
         String copy = conflict("f", "two");
         now = now.plus(Duration.ofDays(3));
@@ -146,7 +146,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void aCopyGoesOnceItIsEditedToTheContentOfItsFile() {
+    void copyIsDeletedWhenEditedToMatchItsOriginal() {
         edit("f", "one");
         String copy = conflict("f", "two");
         work();
@@ -156,7 +156,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void aCopyGoesWhenAnEqualFileIsRenamedToItsPlace() {
+    void copyIsDeletedWhenAnEqualFileIsRenamedOverItsOriginal() {
         edit("f", "one");
         String copy = conflict("f", "two");
         edit("new", "two");
@@ -168,7 +168,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void aCopyThatSomebodyRenamedStays() {
+    void copyThatAUserRenamedIsKept() {
         edit("f", "one");
         String copy = conflict("f", "two");
         String other = conflict("f", "three");
@@ -182,11 +182,11 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void anEditThatComesFirstIsKept() {
+    void concurrentEditOfTheOriginalPreventsDeletionOfTheCopy() {
         edit("f", "one");
         String copy = conflict("f", "two");
         edit("f", "two");
-        // The deletion is planned by the first task, and committed after the edit.
+        // The deletion is planned before the next edit, but is committed after it.
         Deque<Change> held = new ArrayDeque<>();
         EqualCopies slow = new EqualCopies(
                 catalog,
@@ -206,7 +206,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void onlyTheLeaderProposesAndEachNewOneComparesAllCopies() {
+    void onlyTheLeaderProposesAndANewLeaderComparesAllCopies() {
         List<String> equal = new ArrayList<>();
         edit("other", "one");
         String other = conflict("other", "two");
@@ -229,7 +229,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void copiesOfAnEarlierRunGo() {
+    void equalCopiesFromBeforeARestartAreDeleted() {
         edit("f", "one");
         String copy = conflict("f", "two");
         edit("f", "two");
@@ -243,7 +243,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void whatABusyNodeCannotProposeIsProposedAfterTheNextCommit() {
+    void deletionThatCannotBeProposedIsRetriedAfterTheNextCommit() {
         isBusy = true;
         edit("f", "one");
         String copy = conflict("f", "two");
@@ -259,7 +259,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void withoutCopiesNothingIsCompared() {
+    void noComparisonRunsIfThereAreNoConflictCopies() {
         edit("f", "one");
         edit("f", "two");
         assertThat(tasks).isEmpty();

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Which records an erasure removes from the catalog, and which it leaves.
+/// Tests which records an erasure removes from the catalog, and which records it keeps.
 final class ErasureTest {
     private static final long HOUR = 3_600_000;
     private static final Member MEMBER =
@@ -66,9 +66,10 @@ final class ErasureTest {
         edited.apply(new HistoryCommand.OrderErasure(progress().orderIndex(), target, erasure));
     }
 
-    /// Each part comes from a new leader, and is committed twice.
+    /// Erases the records in batches. Each batch is computed from scratch, as after a change of leader, and is
+    /// committed twice.
     ///
-    /// @return the number of parts
+    /// @return the number of batches
     private int eraseRecords() {
         Digest tree = catalog.read(Catalog.View::digest);
         int parts = 0;
@@ -90,7 +91,7 @@ final class ErasureTest {
         return plan;
     }
 
-    /// Those of the contents that the members keep.
+    /// Returns the given contents that the catalog still refers to. The members would keep these contents.
     private List<String> recorded(String... texts) {
         RecordedContents recorded = new RecordedContents(catalog, MemoryIndexStore.scope());
         return Stream.of(texts)
@@ -98,7 +99,7 @@ final class ErasureTest {
                 .toList();
     }
 
-    /// All bytes that a new member receives. It must accept them.
+    /// Returns the snapshot that a new member would receive, and checks that the snapshot can be installed.
     private String snapshot() throws IOException {
         Path file = directory.resolve("snapshot");
         try (Catalog.Pinned pinned = catalog.pin()) {
@@ -113,7 +114,7 @@ final class ErasureTest {
     }
 
     @Test
-    void deletedDirectoryLeavesNeitherNamesNorContents() throws IOException {
+    void erasingADeletedDirectoryRemovesItsNamesAndContents() throws IOException {
         save("secrets/db.env", "one", "two");
         save("secrets2", "old", "new");
         edited.delete("secrets/db.env", 2);
@@ -130,7 +131,7 @@ final class ErasureTest {
     }
 
     @Test
-    void currentFileLosesTheVersionsUnderItsFormerNameToo() {
+    void erasureIncludesVersionsUnderAFormerName() {
         save("draft", "one", "two");
         edited.move("draft", "final", 2);
         save("final", "current");
@@ -139,7 +140,7 @@ final class ErasureTest {
     }
 
     @Test
-    void onlyOlderVersionsAreErasedOnRequest() {
+    void erasureUpToALogIndexKeepsNewerVersions() {
         save("file", "one", "two");
         long moment = catalog.appliedIndex();
         save("file", "three");
@@ -150,7 +151,7 @@ final class ErasureTest {
     }
 
     @Test
-    void otherPathsWithTheSameContentAreNamedAndKeepIt() {
+    void otherPathsWithTheSameContentAreListedAndNotErased() {
         save("secret", "one", "two", "three", "clean");
         save("copy", "one");
         save("former", "two", "other");
@@ -159,7 +160,7 @@ final class ErasureTest {
     }
 
     @Test
-    void backupOfAnEditorIsErased() throws IOException {
+    void backupFileOfAnEditorIsErased() throws IOException {
         save("db.env", "password");
         edited.move("db.env", "db.env~", 2);
         save("db.env", "clean");
@@ -170,7 +171,7 @@ final class ErasureTest {
     }
 
     @Test
-    void fileThatWasMovedAwayKeepsTheVersionThatItTookAlong() throws IOException {
+    void versionThatWasMovedToAnotherPathIsNotErased() throws IOException {
         save("incoming", "one", "two");
         edited.move("incoming", "archived", 2);
         edited.delete("archived", HOUR);
@@ -181,7 +182,7 @@ final class ErasureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"old/sub/secret", "new/sub/secret", "new"})
-    void deletedFileIsFoundUnderBothNamesOfItsDirectory(String path) {
+    void deletedFileIsErasedUnderTheOldOrNewNameOfItsDirectory(String path) {
         save("old/sub/secret", "password");
         edited.delete("old/sub/secret", 2);
         edited.delete("old/sub", 2);
@@ -204,7 +205,7 @@ final class ErasureTest {
     }
 
     @Test
-    void largeErasureContinuesAfterEachPart() throws IOException {
+    void largeErasureCanResumeAfterEveryBatch() throws IOException {
         for (int i = 0; i < ErasureParts.PART_SIZE / 2; i++) {
             save("old/sub/secret" + i, "text " + i);
             edited.delete("old/sub/secret" + i, 2);
@@ -238,7 +239,7 @@ final class ErasureTest {
     }
 
     @Test
-    void repeatedProposalWithBytesMakesTheMembersEraseAgain() {
+    void duplicateProposalWithFileContentMakesMembersEraseAgain() {
         edited.node = new NodeId("away");
         save("file", "password", "clean");
         erase("file");

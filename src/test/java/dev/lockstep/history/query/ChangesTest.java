@@ -19,7 +19,7 @@ final class ChangesTest {
     }
 
     @Test
-    void aTimeLeadsToTheLastChangeBeforeIt() {
+    void timeResolvesToTheLastEarlierCommit() {
         for (int i = 1; i <= 50; i++) {
             edited.write("a", "text " + i, i * 1_000L);
         }
@@ -31,7 +31,7 @@ final class ChangesTest {
     }
 
     @Test
-    void pagesOfDeepPathsAreShortAndLeaveNothingOut() {
+    void journalPagesWithDeepPathsAreShorterButOmitNoRecords() {
         for (int i = 1; i <= 300; i++) {
             edited.write("d/".repeat(1_000) + i, "text", i);
         }
@@ -52,7 +52,7 @@ final class ChangesTest {
     }
 
     @Test
-    void listOfDeletedDeepPathsEndsEarly() {
+    void listOfDeletedFilesIsTruncatedIfPathsAreDeep() {
         for (int i = 1; i <= 200; i++) {
             edited.write("d/".repeat(1_000) + i, "text", i);
             edited.delete("d/".repeat(1_000) + i, i);
@@ -63,7 +63,7 @@ final class ChangesTest {
     }
 
     @Test
-    void oneWrongClockAmongSeveralDoesNotMatter() {
+    void oneWrongClockAmongSeveralBarelyAffectsTheLookupByTime() {
         for (int i = 1; i <= 100; i++) {
             edited.write("a", "text " + i, 10_000_000 + i * 1_000L + (i % 3 == 0 ? 3_600_000 : 0));
         }

@@ -15,9 +15,10 @@ final class NameSearchTest {
                 .toList();
     }
 
-    /// The names are read by directory, which is another order.
+    /// The search reads names directory by directory, which differs from the order in which the entries were
+    /// created.
     @Test
-    void ofEqualNamesTheOlderEntryComesFirst() {
+    void olderEntryRanksFirstIfNamesAreEqual() {
         for (String path : List.of("a/other", "b/report", "a/report", "a/reports")) {
             edited.write(path, "text", 0);
         }

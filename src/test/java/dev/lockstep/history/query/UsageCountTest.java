@@ -52,7 +52,7 @@ final class UsageCountTest {
     }
 
     @Test
-    void prunedAndRepeatedContentsAndRenamesAddNothing() {
+    void prunedVersionsDuplicatesAndRenamesAreNotCounted() {
         List.of("pruned", "twice", "x", "twice", "current").forEach(text -> edited.write("a", text, 1));
         edited.move("a", "b", 2);
         pruned.add(Edited.digest("pruned"));

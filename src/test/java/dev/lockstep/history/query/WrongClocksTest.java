@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Lists of deletions although a clock was wrong or set.
+/// Tests that deletions are grouped correctly if a clock is wrong or has been set back.
 final class WrongClocksTest {
     private static final long NOON = Instant.parse("2026-12-22T12:00:00Z").toEpochMilli();
     private static final long HOUR = Duration.ofHours(1).toMillis();
@@ -30,7 +30,7 @@ final class WrongClocksTest {
     }
 
     @Test
-    void clockSetBackJoinsNoDeletions() {
+    void deletionsAreNotGroupedWhenTheClockWasSetBack() {
         write("plan", "notes");
         edited.delete("plan", NOON);
         edited.delete("notes", NOON - HOUR);
@@ -41,7 +41,7 @@ final class WrongClocksTest {
     }
 
     @Test
-    void clockOfAnotherNodeHidesNoFile() {
+    void wrongClockOfAnotherNodeDoesNotHideADeletedFile() {
         write("a1", "a2", "b1", "b2");
         edited.delete("a1", NOON);
         NodeId first = edited.node;

@@ -17,7 +17,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The JDK reads the archives back, by their central directory.
+/// Writes archives and reads them back with the JDK, which uses their central directory.
 final class ZipWriterTest implements ZipWriter.Overflow {
     private static final Instant MODIFIED = Instant.parse("2026-06-01T12:00:01Z");
 
@@ -36,9 +36,9 @@ final class ZipWriterTest implements ZipWriter.Overflow {
         sink.write(ByteBuffer.wrap(overflow.toByteArray()));
     }
 
-    /// More entries than 16 bits count; in the soak also sizes and offsets beyond 32 bits.
+    /// The archive has more than 65,535 entries. In the soak run, its sizes and offsets also exceed 32 bits.
     @Test
-    void largeArchiveIsReadBack() throws IOException {
+    void jdkReadsALargeZip64Archive() throws IOException {
         int mebibytes = Effort.of(1, 4_200);
         Path archive = home.resolve("large.zip");
         try (OutputStream out = Files.newOutputStream(archive);

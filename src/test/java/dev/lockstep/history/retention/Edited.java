@@ -28,7 +28,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.assertj.core.api.Assertions;
 
-/// A catalog in which files were edited at given times.
+/// A test fixture that commits writes, moves and deletions to a catalog, each with a given timestamp.
 public final class Edited {
     /// The node that proposes the next changes.
     public NodeId node = new NodeId("node1");

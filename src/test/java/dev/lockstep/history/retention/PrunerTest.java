@@ -37,7 +37,7 @@ final class PrunerTest {
     private static final Retention ALL = new Retention(Duration.ofDays(1), 1L << 40, 1_000);
     private static final int BLOCK = 4096;
     private static final Retention LOW_FLOOR = new Retention(Duration.ofDays(1), 2 * BLOCK, 2, true, true);
-    /// When what was just written is neither fresh nor old.
+    /// A time after which new contents are old enough to be pruned for space, but are still within the age limit.
     private static final Duration SOON = Duration.ofMinutes(10);
 
     @TempDir
@@ -68,8 +68,8 @@ final class PrunerTest {
         index = RocksIndexStore.open(directory.resolve("index"));
         disk = new SmallDisk(state, 1L << 40);
         store = new ContentStore(disk.root(), folder, new FolderIndex(index));
-        // The clock of files lags by up to a tick. A content from before the opening would count as one of an earlier
-        // run.
+        // File timestamps lag behind the clock by up to one tick. Wait for the next tick, because a content that
+        // seems older than the opening of the store would be treated as left over from an earlier run.
         Instant opened = Instant.now();
         Path probe = directory.resolve("probe");
         Awaitility.await()
@@ -102,7 +102,7 @@ final class PrunerTest {
         return pruner;
     }
 
-    /// One second after the last change.
+    /// Returns the time for the next change, which is one second after the previous change.
     private long nextMillis() {
         return startMillis + 1_000L * edited.catalog.appliedIndex();
     }
@@ -111,7 +111,7 @@ final class PrunerTest {
         return (name + " " + version + " ").repeat(BLOCK).substring(0, BLOCK);
     }
 
-    /// Writes versions of a file one second after the other; all but the last become history.
+    /// Writes versions of a file at intervals of one second, and adds all but the last version to the history.
     private void change(String name, int times) throws IOException {
         for (int i = 0; i <= times; i++) {
             edited.write(name, text(name, i), nextMillis());
@@ -121,9 +121,10 @@ final class PrunerTest {
         }
     }
 
-    /// As ramfs, a tmpfs without a limit, and file systems in user space that do not answer the question.
+    /// This applies to ramfs, to tmpfs without a size limit, and to FUSE file systems that do not report their
+    /// size.
     @Test
-    void diskThatReportsNoSizeIsNotTakenForFull() throws IOException {
+    void diskThatReportsNoSizeIsNotTreatedAsFull() throws IOException {
         change("a", 5);
         disk.sizeBytes = 0;
         Pruner pruner = pruner(ALL);
@@ -145,7 +146,7 @@ final class PrunerTest {
     }
 
     @Test
-    void nothingGoesWithinTheBounds() throws IOException {
+    void nothingIsPrunedWithinTheLimits() throws IOException {
         change("file", 5);
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 5 * BLOCK, 5));
         pruner.makeRoom(0);
@@ -156,7 +157,7 @@ final class PrunerTest {
     }
 
     @Test
-    void aBusyFileDoesNotPushOutADeletedOne() throws IOException {
+    void frequentlySavedFileDoesNotEvictADeletedFile() throws IOException {
         change("contract", 0);
         delete("contract", 0);
         change("log", 200);
@@ -167,9 +168,9 @@ final class PrunerTest {
         assertThat(kept("log", 100)).hasSizeGreaterThan(2);
     }
 
-    /// What just became history stays for a minute, however busy the file.
+    /// A version is kept for its first minute in the history, no matter how often the file is saved.
     @Test
-    void youngVersionsDoNotPushOutWhatIsWorthMore() throws IOException {
+    void recentVersionsDoNotEvictHigherRankedVersions() throws IOException {
         change("contract", 0);
         delete("contract", 0);
         change("log", 50);
@@ -180,9 +181,10 @@ final class PrunerTest {
         assertThat(kept("contract", 1)).containsExactly(0);
     }
 
-    /// After a restart it is not known whether young versions were placed, so not even a full disk removes them.
+    /// After a restart, it is unknown whether recent versions were ever placed, so they are kept even if the disk
+    /// is full.
     @Test
-    void youngVersionsFromBeforeARestartDoNotPushOutADeletedFile() throws IOException {
+    void recentVersionsFromBeforeARestartDoNotEvictADeletedFile() throws IOException {
         change("contract", 0);
         delete("contract", 0);
         change("log", 50);
@@ -200,14 +202,14 @@ final class PrunerTest {
     }
 
     @Test
-    void theCountIsBoundedAsWell() throws IOException {
+    void numberOfOldVersionsIsLimited() throws IOException {
         change("log", 30);
         pruner(new Retention(Duration.ofDays(1), 1L << 40, 7)).makeRoom(0);
         assertThat(kept("log", 30)).hasSize(7).contains(29);
     }
 
     @Test
-    void aContentThatFillsHistoryAloneGoesBeforeOthers() throws IOException {
+    void contentLargerThanTheSizeLimitIsPrunedFirst() throws IOException {
         change("file", 3);
         String large = "film ".repeat(10 * BLOCK);
         edited.write("film", large, nextMillis());
@@ -220,7 +222,7 @@ final class PrunerTest {
     }
 
     @Test
-    void whatIsTooOldGoesWhateverItIsWorth() throws IOException {
+    void expiredVersionsArePrunedRegardlessOfRank() throws IOException {
         change("file", 2);
         later = Duration.ofDays(2);
         pruner(ALL).makeRoom(0);
@@ -229,7 +231,7 @@ final class PrunerTest {
 
     /// The node is stopped and started with a clock that is two months ahead.
     @Test
-    void aWrongClockMakesNothingOld() throws IOException {
+    void clockThatJumpsAheadDoesNotExpireVersions() throws IOException {
         DurableFiles files = new DurableFiles();
         RunningTime.open(directory, files, System::nanoTime, InstantSource.system())
                 .close();
@@ -244,7 +246,7 @@ final class PrunerTest {
     }
 
     @Test
-    void whatJustBecameHistoryStays() throws IOException {
+    void versionsYoungerThanAMinuteAreKept() throws IOException {
         change("file", 3);
         later = Duration.ofSeconds(10);
         pruner(new Retention(Duration.ZERO, 0, 0)).makeRoom(0);
@@ -252,16 +254,16 @@ final class PrunerTest {
     }
 
     @Test
-    void whatIsStillToBePlacedStays() throws IOException {
+    void contentThatStillHasToBePlacedIsKept() throws IOException {
         change("file", 3);
         edited.write("copy", text("file", 1), nextMillis());
         pruner(new Retention(Duration.ofDays(1), 0, 0)).makeRoom(0);
         assertThat(kept("file", 3)).containsExactly(1);
     }
 
-    /// The oldest content, which is removed first, belongs to an entry on the last page of the catalog.
+    /// The oldest content would be pruned first, but an entry on the last page of the catalog still needs it.
     @Test
-    void historyOfSeveralPartsIsPrunedWithoutListingItWhole() throws IOException {
+    void largeHistoryIsPrunedWithoutLoadingItsWholeListing() throws IOException {
         int unranked = Pruner.PART_CONTENTS + 500;
         for (int i = 0; i < unranked; i++) {
             Files.createFile(directory.resolve("state/history/" + Edited.digest("unranked " + i)));
@@ -291,7 +293,7 @@ final class PrunerTest {
     }
 
     @Test
-    void nothingIsSurplusWhileNothingCanBeMadeDurable() throws IOException {
+    void limitsAreSuspendedWhileFsyncFails() throws IOException {
         change("file", 3);
         isSyncingFailing = true;
         pruner(new Retention(Duration.ofDays(1), 0, 0)).makeRoom(0);
@@ -299,7 +301,7 @@ final class PrunerTest {
     }
 
     @Test
-    void aFileThatIsNoContentIsLeftAlone() throws IOException {
+    void unrelatedFileInTheHistoryDirectoryIsIgnored() throws IOException {
         Files.writeString(directory.resolve("state/history/note"), "by somebody");
         change("file", 1);
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 0, 0));
@@ -311,7 +313,7 @@ final class PrunerTest {
     // --- small disks ---
 
     @Test
-    void oldContentsTakeNoMoreRoomThanIsLeftFree() throws IOException {
+    void historyUsesAtMostHalfOfTheAvailableSpace() throws IOException {
         change("file", 20);
         disk.sizeBytes = 30 * BLOCK;
         pruner(ALL).makeRoom(0);
@@ -321,11 +323,12 @@ final class PrunerTest {
     }
 
     @Test
-    void historyMayExceedItsFloorByTheSizeOfTheFolder() throws IOException {
+    void sizeLimitGrowsByTheSizeOfTheFolder() throws IOException {
         edited.write("film", "f".repeat(8 * BLOCK), nextMillis());
         change("log", 20);
         pruner(new Retention(Duration.ofDays(1), 2 * BLOCK, 1_000, true, false)).makeRoom(0);
-        // The floor, the folder, and a last block for each of its two files.
+        // The limit is 2 configured blocks, plus 9 for the folder, plus one partial block for each of its 2
+        // files.
         assertThat(kept("log", 20)).hasSize(2 + 9 + 2);
     }
 
@@ -360,7 +363,7 @@ final class PrunerTest {
     }
 
     @Test
-    void limitOfAnAdministratorAppliesAndIsReportedAfterARestartUntilTheAge() throws IOException {
+    void earlyPruningIsReportedAcrossRestartsUntilTheVersionsWouldHaveExpired() throws IOException {
         deleteWholeFolder(10);
         Retention limited = new Retention(Duration.ofDays(1), 4 * BLOCK, 2, false, true);
         Pruner pruner = pruner(limited);
@@ -372,7 +375,7 @@ final class PrunerTest {
     }
 
     @Test
-    void prunedIntermediateVersionsShortenOnlyTheCompleteRewind() throws IOException {
+    void pruningIntermediateVersionsShortensOnlyTheCompleteHistory() throws IOException {
         edited.write("first", "first", startMillis - 3_600_000);
         change("log", 20);
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 1L << 40, 5));
@@ -391,10 +394,10 @@ final class PrunerTest {
     }
 
     @Test
-    void oldContentsGiveWayToANewOneDownToNone() throws IOException {
+    void wholeHistoryCanBePrunedToFitANewFile() throws IOException {
         change("file", 20);
         later = Duration.ofSeconds(10);
-        // A sixteenth of it is the spare for the log.
+        // One sixteenth of the disk is reserved for the log.
         disk.sizeBytes = 21 * BLOCK * 16 / 15;
         Bytes large = Bytes.utf8("n".repeat(21 * BLOCK));
         pruner(ALL);
@@ -421,7 +424,7 @@ final class PrunerTest {
     }
 
     @Test
-    void nothingGoesForAContentThatDoesNotFitInAnyCase() throws IOException {
+    void nothingIsPrunedForAFileThatCanNeverFit() throws IOException {
         change("file", 10);
         disk.sizeBytes = 20 * BLOCK;
         Bytes large = Bytes.utf8("n".repeat(21 * BLOCK));
@@ -432,7 +435,7 @@ final class PrunerTest {
     }
 
     @Test
-    void whatAProposalMayCountOnStaysThoughTheDiskIsFull() throws IOException {
+    void contentThatAProposalMayNeedIsKeptOnAFullDisk() throws IOException {
         Bytes counted = Bytes.utf8("c".repeat(4 * BLOCK));
         receive(counted);
         store.stagedToHistory(Digest.of(counted));
@@ -453,7 +456,7 @@ final class PrunerTest {
     // --- copies ---
 
     @Test
-    void onlyWhatIsWorthMoreThanSomethingHereIsCopiedToAFullHistory() throws IOException {
+    void fullHistoryAcceptsOnlyCopiesThatOutrankAStoredVersion() throws IOException {
         change("log", 50);
         edited.write("contract", "signed", nextMillis());
         edited.delete("contract", nextMillis());

@@ -17,7 +17,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// A content that too few servers hold is copied by as many as are missing, and counted by one.
+/// Tests the handling of a content that too few servers have. Only as many servers as necessary copy the content,
+/// and only one server counts it as under-replicated.
 final class ShortfallTest {
     private static final NodeId ONE = new NodeId("node1");
     private static final NodeId TWO = new NodeId("node2");
@@ -47,7 +48,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void contentThatNobodyHeldWhenAskedIsAskedForAgain() {
+    void lookupIsRetriedIfNoNodeReportedTheContent() {
         Shortfall shortfall = lacking(ONE, Optional.empty());
         assertThat(shortfall.due(0, 10)).containsExactly(DIGEST);
         shortfall.answered(DIGEST, held(List.of(), List.of(THREE)), false, 0);
@@ -62,7 +63,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void serverThatHasPrunedAContentCountsAndCopiesItWhoeverIsFirst() {
+    void serverThatPrunedAContentCountsAndCopiesItOutOfTurn() {
         for (NodeId self : List.of(ONE, TWO)) {
             Shortfall shortfall = new Shortfall(self, new Keepers(ALL, Optional.empty()));
             shortfall.addUnnoticed(CONTENT, LINE, 0);
@@ -85,23 +86,23 @@ final class ShortfallTest {
     }
 
     @Test
-    void pausesDoubleAndEndUnlessTooFewHoldIt() {
-        assertThat(questions(held(List.of(), List.of()))).as("gone").isEqualTo(2);
+    void lookupsBackOffAndStopUnlessTheContentIsUnderReplicated() {
+        assertThat(questions(held(List.of(), List.of()))).as("no node has the content").isEqualTo(2);
         assertThat(questions(held(List.of(), List.of(THREE))))
-                .as("perhaps on a silent node")
+                .as("a node that does not respond may have the content")
                 .isEqualTo(8);
-        assertThat(questions(held(List.of(TWO), List.of()))).as("on one node").isEqualTo(15);
+        assertThat(questions(held(List.of(TWO), List.of()))).as("only one node has the content").isEqualTo(15);
     }
 
     @Test
-    void oneOfSeveralCopiesAndCountsIt() {
+    void onlyOneOfTwoServersCopiesAndCountsAMissingContent() {
         List<Shortfall> lacking = List.of(answered(ONE, Optional.empty(), TWO), answered(THREE, Optional.empty(), TWO));
         assertThat(lacking).map(one -> one.mine(10).size()).containsExactlyInAnyOrder(0, 1);
         assertThat(lacking).map(Shortfall::few).containsExactlyInAnyOrder(0L, 1L);
     }
 
     @Test
-    void othersCopyIfTheFirstOneDoesNot() {
+    void anyServerCopiesIfTheDesignatedServerDoesNot() {
         for (NodeId self : List.of(ONE, THREE)) {
             Shortfall shortfall = lacking(self, Optional.empty());
             for (int attempt = 0; attempt < 5; attempt++) {
@@ -112,12 +113,12 @@ final class ShortfallTest {
     }
 
     @Test
-    void contentOnAMajorityIsSettled() {
+    void contentOnAMajorityOfServersNeedsNoMoreCopies() {
         assertThat(answered(ONE, Optional.empty(), TWO, THREE).isEmpty()).isTrue();
     }
 
     @Test
-    void leavingServerIsNoHolder() {
+    void copyOnALeavingServerDoesNotCount() {
         assertThat(answered(ONE, Optional.of(TWO), TWO, THREE).mine(10)).hasSize(1);
         assertThat(answered(ONE, Optional.of(TWO), TWO, THREE).leaving()).isEmpty();
         assertThat(answered(ONE, Optional.of(TWO), TWO).leaving()).containsExactly(LINE);

@@ -21,14 +21,15 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A real root on a disk that seems to be small.
+/// Wraps a real directory, and simulates a small disk by reporting less free space and failing writes that exceed
+/// it.
 final class SmallDisk implements InvocationHandler {
     private final Object real;
     private final Path location;
     volatile long sizeBytes;
-    /// How often all entries of a directory were read into memory.
+    /// The number of calls that have read a whole directory listing into memory.
     int wholeListings;
-    /// A file that changed five minutes earlier than the system says.
+    /// The name of a file whose ctime is reported as five minutes earlier than it really is.
     volatile @Nullable Name old;
 
     SmallDisk(FolderRoot root, long sizeBytes) {

@@ -67,7 +67,7 @@ final class WitnessStoreTest implements WitnessStore.Servers {
     }
 
     @Test
-    void contentStaysUntilAllServersHadItTwiceInARow() throws Exception {
+    void contentIsKeptUntilAllServersReportItTwiceInARow() throws Exception {
         assertThat(isKeptAfter(2 * WitnessStore.ROUNDS_MAX)).isTrue();
         haveIt = true;
         assertThat(isKeptAfter(1)).isTrue();
@@ -84,7 +84,7 @@ final class WitnessStoreTest implements WitnessStore.Servers {
     }
 
     @Test
-    void claimedContentStays() throws Exception {
+    void contentThatAMemberClaimsIsKept() throws Exception {
         lackNothing = true;
         isClaimed = true;
 

@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Counts the records that the plan of a rewind reads from the catalog.
+/// Counts the records that are read from the catalog while a rewind is planned.
 final class RewindCostTest {
     private static final int FILES = 200;
 

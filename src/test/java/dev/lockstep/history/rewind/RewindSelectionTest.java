@@ -18,12 +18,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/// Rewinds to a moment in the older part of the journal, which lacks most versions of busy files.
+/// Tests rewinds into the older part of the journal, which omits most versions of frequently saved files.
 final class RewindSelectionTest {
     private final Edited edited = new Edited(new Catalog(new MemoryStore(), new HistoryLimits(1_000, 100, 40)));
 
     @Test
-    void deletedFileComesBackAndBusyFilesStayAsTheyAre() {
+    void deletedFileIsRestoredAndFrequentlySavedFilesAreSkipped() {
         edited.beginPeriod();
         List.of("contract", "edited", "replaced").forEach(name -> edited.write(name, "first", 1));
         long moment = edited.catalog.appliedIndex();

@@ -44,7 +44,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Random changes by nodes that know the tree badly, then a rewind to a random moment, and its undo.
+/// Applies random conflicting changes from several nodes, rewinds to a random log index, and then undoes the
+/// rewind.
 final class RewindTest {
     private static final NodeId REWINDER = new NodeId("rewinder");
     private static final List<NodeId> NODES = List.of(new NodeId("node1"), new NodeId("node2"), new NodeId("node3"));
@@ -53,7 +54,7 @@ final class RewindTest {
 
     private record State(Content content, Attributes attributes) {}
 
-    /// A catalog that decides each proposal at once.
+    /// Simulates a cluster with a single catalog that decides each proposal immediately.
     private static final class Cluster {
         private final Random random;
         private final RandomProposals proposals;
@@ -94,7 +95,8 @@ final class RewindTest {
             }
         }
 
-        /// @param othersEvery between so many steps, others make a change; 0 for never
+        /// @param othersEvery the average number of rewind steps between two changes by other nodes; 0 for no
+        ///     such changes
         private List<RewindResult.Left> rewind(long to, int othersEvery) {
             return rewind(to, null, othersEvery);
         }
@@ -150,7 +152,7 @@ final class RewindTest {
     }
 
     @Test
-    void everythingIsAsItWasAndTheUndoIsAnotherRewind() {
+    void rewindRestoresTheEarlierTreeAndASecondRewindUndoesIt() {
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
             Cluster cluster = new Cluster(seed);
             long to = cluster.random.nextLong(60);
@@ -167,7 +169,7 @@ final class RewindTest {
     }
 
     @Test
-    void othersKeepTheirChanges() {
+    void rewindDoesNotOverwriteConcurrentChanges() {
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
             Cluster cluster = new Cluster(seed);
             cluster.change(60);
@@ -199,7 +201,7 @@ final class RewindTest {
         }
     }
 
-    /// What the node changed goes back, unless another node changed the file after it.
+    /// The changes of the selected node are reverted, unless another node has changed the same file later.
     @Test
     void onlyTheChangesOfOneNodeAreUndone() {
         Cluster cluster = new Cluster(1);

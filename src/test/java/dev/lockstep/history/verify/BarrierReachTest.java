@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/// Whether all members have placed the changes, while some cannot be reached.
+/// Tests how the barrier waits for other members if some of them are unreachable or still joining.
 final class BarrierReachTest {
     private static final Member SELF = member(1);
     private static final Member OTHER = member(2);
@@ -34,7 +34,7 @@ final class BarrierReachTest {
                 new Address("127.0.0.1", number));
     }
 
-    /// @param silent number of calls that fail before the first answer
+    /// @param silent the number of calls that fail before the peer answers for the first time
     private PeerQuestions questions(int silent) {
         PeerCalls port = new PeerCalls() {
             @Override
@@ -64,7 +64,7 @@ final class BarrierReachTest {
     }
 
     @Test
-    void membersWithAFolderThatWereNotAskedAreNamedAsJoining() {
+    void membersThatWereNotAskedAreReportedAsJoiningExceptTheWitness() {
         Member witness = member(3);
         Member promoted = member(4);
         Member learner = member(5);
@@ -82,13 +82,13 @@ final class BarrierReachTest {
     }
 
     @Test
-    void serverThatStartsIsCalledAgain() throws InterruptedException {
+    void callToAStartingServerIsRetried() throws InterruptedException {
         assertThat(notPlaced(2, Duration.ofMinutes(1))).isEmpty();
         assertThat(calls).hasValue(3);
     }
 
     @Test
-    void serverThatStaysSilentIsNamedInTheEnd() throws InterruptedException {
+    void unreachableServerIsReportedAfterTheTimeout() throws InterruptedException {
         assertThat(notPlaced(Integer.MAX_VALUE, Duration.ofMillis(1)))
                 .containsExactly("node2 cannot be reached: Connection refused");
     }

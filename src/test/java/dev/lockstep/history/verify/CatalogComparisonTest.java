@@ -36,7 +36,7 @@ final class CatalogComparisonTest {
     }
 
     @Test
-    void digestsAreKeptAtFixedIndexesAlone() throws IOException {
+    void digestsAreKeptOnlyAtFixedLogIndexes() throws IOException {
         advance(EVERY - 1);
         advance(EVERY);
         advance(EVERY + 1);
@@ -46,14 +46,14 @@ final class CatalogComparisonTest {
     }
 
     @Test
-    void whatComesAgainAfterARestartIsNotKept() throws IOException {
+    void noDigestIsKeptForALogIndexThatIsReplayed() throws IOException {
         catalog.advance(EVERY + 5);
         comparison.applied(EVERY);
         assertThat(same()).isEmpty();
     }
 
     @Test
-    void onlyTheNewestAreKept() throws IOException {
+    void onlyTheNewestDigestsAreKept() throws IOException {
         for (int i = 1; i <= CatalogComparison.KEPT_MAX + 3; i++) {
             advance(i * EVERY);
         }
@@ -62,7 +62,7 @@ final class CatalogComparisonTest {
     }
 
     @Test
-    void equalCatalogsGoOn() throws IOException {
+    void nodeKeepsRunningIfCatalogsAreEqual() throws IOException {
         advance(EVERY);
         assertThat(comparison.judge(Map.of(NODE2, same(), NODE3, same()), 3)).isEmpty();
         assertThat(comparison.judge(Map.of(NODE2, same()), 3)).isEmpty();
@@ -70,7 +70,7 @@ final class CatalogComparisonTest {
     }
 
     @Test
-    void theOneThatDiffersFromTheMajorityEnds() throws IOException {
+    void nodeThatDiffersFromTheMajorityStops() throws IOException {
         advance(EVERY);
         assertThat(comparison
                         .judge(Map.of(NODE2, other(EVERY), NODE3, other(EVERY)), 3)
@@ -80,16 +80,16 @@ final class CatalogComparisonTest {
                 .isEmpty();
     }
 
-    /// Nobody can tell which of two is right.
+    /// If only two nodes answer and they disagree, it is impossible to tell which catalog is correct.
     @Test
-    void withoutMajorityForItItEnds() {
+    void nodeStopsOnADifferenceUnlessAMajorityAgreesWithIt() {
         advance(EVERY);
         assertThat(comparison.judge(Map.of(NODE2, other(EVERY)), 3)).isPresent();
         assertThat(comparison.judge(Map.of(NODE2, other(EVERY)), 2)).isPresent();
     }
 
     @Test
-    void whatIsKeptByOneAloneIsComparedLater() {
+    void digestFromAPeerThatIsAheadIsComparedLater() {
         advance(EVERY);
         assertThat(comparison.judge(Map.of(NODE2, other(2 * EVERY)), 3)).isEmpty();
         advance(2 * EVERY);
@@ -97,7 +97,7 @@ final class CatalogComparisonTest {
     }
 
     @Test
-    void whatIsNoDigestIsRefused() {
+    void malformedDigestListIsRejected() {
         for (String text : new String[] {"x", "12 ", "12 zz", "a 01"}) {
             assertThatThrownBy(() -> CatalogComparison.decode(Bytes.utf8(text))).isInstanceOf(IOException.class);
         }

@@ -29,7 +29,8 @@ final class FolderAuditTest {
     @TempDir
     Path folder;
 
-    /// Single lookups would also displace the records of the control loop from the caches of the index.
+    /// A lookup for each file would also evict the records that the control loop needs from the caches of the
+    /// index.
     @ParameterizedTest
     @ValueSource(ints = {300, 3_000})
     void folderIsComparedInPagesWithoutALookupForEachFile(int files) throws IOException {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A folder whose clocks the test moves. Rests pass in no time.
+/// Tests the background check on a real folder with simulated clocks. Pauses take no real time.
 final class SelfCheckTest {
     private static final Duration MONTH = Duration.ofDays(30);
     private static final Instant NOW = Instant.parse("2026-12-22T12:00:00Z");
@@ -52,7 +52,7 @@ final class SelfCheckTest {
     private NativeFolderRoot root;
     private Duration runningTime = Duration.ZERO;
     private Duration rested = Duration.ZERO;
-    /// Each look at the clock takes a millisecond.
+    /// The simulated monotonic clock, which advances by one millisecond each time it is read.
     private long nowNanos;
 
     private boolean isBusy;
@@ -76,7 +76,7 @@ final class SelfCheckTest {
         root.close();
     }
 
-    /// @param agreed the content that the index has for the file
+    /// @param agreed the content that the folder index records for the file
     private void write(String name, String content, String agreed) throws IOException {
         Files.writeString(folder.resolve(name), content);
         Stamp stamp = Objects.requireNonNull(root.stat(RelativePath.of(name)));
@@ -136,7 +136,7 @@ final class SelfCheckTest {
                         text -> saved = text));
     }
 
-    /// Works until nothing is due.
+    /// Runs the check until no more work is due.
     private void work() throws IOException {
         while (check.step().isZero()) {
             runningTime = runningTime.plusMillis(1);
@@ -144,10 +144,10 @@ final class SelfCheckTest {
     }
 
     @Test
-    void damagedFileIsFoundWithoutAnOrder() throws Exception {
+    void damagedFileIsFoundAutomaticallyOncePerInterval() throws Exception {
         write("rotten", "c0ntent", "content");
         work();
-        assertThat(damaged).as("just started").isEmpty();
+        assertThat(damaged).as("the node has only just started").isEmpty();
 
         runningTime = Duration.ofHours(2);
         work();
@@ -165,7 +165,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void nextStartGoesOnAfterTheLastFile() throws Exception {
+    void checkResumesAfterTheLastFileFollowingARestart() throws Exception {
         runningTime = Duration.ofHours(2);
         check.step();
         for (int i = 0; i < 3; i++) {
@@ -180,7 +180,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void severalPartsOfFilesAndOldContentsAreEachReadOnce() throws Exception {
+    void filesAndOldContentsAreEachReadOnceAcrossSeveralPages() throws Exception {
         for (int i = 5; i < 2 * FileCursor.PAGE_RECORDS + 1; i++) {
             write("f" + i, "content x", "content x");
         }
@@ -201,7 +201,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void nextStartGoesOnAfterTheLastOldContent() throws Exception {
+    void checkResumesAfterTheLastOldContentFollowingARestart() throws Exception {
         history.add(Digest.of(Bytes.utf8("older")));
         runningTime = Duration.ofHours(2);
         while (oldRead.isEmpty()) {
@@ -215,7 +215,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void busyNodeIsLeftAloneForAnHourAtMost() throws Exception {
+    void checkWaitsAtMostAnHourForABusyNode() throws Exception {
         runningTime = Duration.ofHours(2);
         check.step();
         isBusy = true;
@@ -227,7 +227,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void differenceIsRepairedOnceItLasts() throws Exception {
+    void persistentDifferenceIsRepairedOrReported() throws Exception {
         runningTime = Duration.ofHours(2);
         differences.add("f1 is here twice");
         check.step();
@@ -243,14 +243,14 @@ final class SelfCheckTest {
     }
 
     @Test
-    void manySmallFilesAreReadSlowlyAsWell() throws Exception {
+    void readingManySmallFilesIsAlsoThrottled() throws Exception {
         runningTime = Duration.ofHours(2);
         work();
         assertThat(rested).isBetween(Duration.ofMillis(100), Duration.ofMillis(19 * nowNanos / 1_000_000));
     }
 
     @Test
-    void nothingIsCheckedIfItIsTurnedOff() throws Exception {
+    void disabledSelfCheckDoesNothing() throws Exception {
         start(Duration.ZERO);
         runningTime = MONTH;
         differences.add("f1 is here twice");
@@ -261,7 +261,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void readingTakesATwentiethOfTheTime() {
+    void throttleLimitsReadingToATwentiethOfTheTime() {
         long[] nowNanos = {0};
         Duration[] waited = {Duration.ZERO};
         ReadThrottle pace = new ReadThrottle(() -> nowNanos[0], time -> waited[0] = waited[0].plus(time));

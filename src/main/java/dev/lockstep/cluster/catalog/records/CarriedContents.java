@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/// The contents in a command, numbered from 1. Files refer to a content by its number. The receiver computes the
-/// digest itself, so it is not sent.
+/// The file contents that a command carries inline, numbered from 1. A file in the command refers to its content
+/// by number. The digest is not sent, because the receiver computes it.
 final class CarriedContents {
     private static final CarriedContents NOTHING = new CarriedContents();
 
@@ -36,7 +36,7 @@ final class CarriedContents {
         contents.putIfAbsent(digest, content);
     }
 
-    /// @return 0 if the command does not contain the file's content
+    /// @return the number of the file's content, or 0 if the command does not carry that content
     int numberOf(Content.File file) {
         return numbers.isEmpty() ? 0 : numbers.getOrDefault(file.digest(), 0);
     }
@@ -44,7 +44,7 @@ final class CarriedContents {
     /// @throws IllegalArgumentException if no content has this number
     Content.File file(int number) {
         if (number < 1 || number > files.size()) {
-            throw new IllegalArgumentException("no content of number " + number);
+            throw new IllegalArgumentException("the command carries no content with the number " + number);
         }
         return files.get(number - 1);
     }
@@ -53,7 +53,8 @@ final class CarriedContents {
     Content.File checked(Content.File file) {
         Bytes content = contents.isEmpty() ? null : contents.get(file.digest());
         if (content != null && content.size() != file.sizeBytes()) {
-            throw new IllegalArgumentException("a file of " + content.size() + " bytes said to be " + file.sizeBytes());
+            throw new IllegalArgumentException("a file has " + content.size() + " bytes, but its declared size is "
+                    + file.sizeBytes());
         }
         return file;
     }

@@ -4,7 +4,7 @@ import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Name;
 
-/// A name in a directory of the catalog, taken or free.
+/// A name within a directory of the catalog. An entry with this name does not have to exist.
 public record CatalogName(EntryId parent, Name name) implements Comparable<CatalogName> {
     public static CatalogName of(Entry entry) {
         return new CatalogName(entry.parent(), entry.name());

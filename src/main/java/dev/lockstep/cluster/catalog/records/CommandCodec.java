@@ -27,55 +27,57 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Encodes and decodes the commands in the log. docs/inside/log-format.md has the rules.
+/// Encodes and decodes the commands in the log. docs/inside/log-format.md describes the format.
 ///
-/// Decoding returns the encoded command, except that each content appears once and its files have its size. Both
-/// directions check all bounds, except that the size of an encoded command is checked by who proposes it.
+/// Decoding an encoded command returns an equal command, except that duplicate contents appear only once and each
+/// file has the size of its carried content. Both directions check all limits, with one exception: the code that
+/// proposes a command has to check its encoded size.
 public final class CommandCodec {
-    /// The most bytes of a readable command. The log takes fewer: [dev.lockstep.base.model.Limits#COMMAND_BYTES_MAX].
+    /// The maximum size of a command that can be decoded. The log accepts only smaller commands, see
+    /// [dev.lockstep.base.model.Limits#COMMAND_BYTES_MAX].
     public static final int COMMAND_BYTES_MAX = 4 << 20;
-    /// The most entries in one move.
+    /// The maximum number of entries in one move.
     public static final int RELOCATIONS_MAX = 256;
-    /// The most names in a path.
+    /// The maximum number of names in a path.
     public static final int DEPTH_MAX = 2048;
 
-    /// The newest format that this version reads.
+    /// The newest log format that this version can read.
     public static final int FORMAT = 6;
 
-    /// The first format in which a [Change.Expected] can name the last change of an entry.
+    /// The first log format in which a [Change.Expected] can specify the last change of an entry.
     public static final int LAST_CHANGE = 2;
 
-    /// The first format with [Change.Mark], [Change.Finish] and [Change.Undone].
+    /// The first log format that supports [Change.Mark], [Change.Finish] and [Change.Undone].
     public static final int MARKS = 3;
 
-    /// The first format with more than [Proposal#GROUP_MAX] changes in a proposal.
+    /// The first log format that allows more than [Proposal#GROUP_MAX] changes in a proposal.
     public static final int MANY_CHANGES = 4;
 
-    /// The first format with [Command.UseOwnerNumbers] and [Attributes#DIRECTORY_BITS].
+    /// The first log format that supports [Command.UseOwnerNumbers] and [Attributes#DIRECTORY_BITS].
     public static final int OWNER_NUMBERS = 5;
-    /// The first format with [Command.StepRemoval].
+    /// The first log format that supports [Command.StepRemoval].
     public static final int REMOVALS = 6;
 
-    /// The first format with a [HistoryCommand].
+    /// The first log format that supports [HistoryCommand].
     public static final int HISTORY_COMMANDS = 6;
 
     private static final int BY_NUMBER = 1;
 
-    /// The bit of a mark is its index here.
+    /// The index of a mark in this list is its bit position in the encoding.
     private static final List<Change.Mark> MARK_BITS =
             List.of(Change.Mark.GROWN, Change.Mark.UNFINISHED, Change.Mark.GENERATED);
 
     private static final int IS_UNDONE = 8;
 
-    /// The first byte of every command, in all present and future formats: field 1, a varint. The format follows
-    /// in one byte.
+    /// The first byte of every command, in all present and future formats. It is the protobuf tag of field 1 as a
+    /// varint. The second byte is the number of the format.
     private static final byte HEAD = 1 << 3;
 
     private CommandCodec() {}
 
-    /// Encodes the command in the oldest format that can express it.
+    /// Encodes a command in the oldest format that can express it.
     ///
-    /// @throws IllegalArgumentException if the command exceeds a bound
+    /// @throws IllegalArgumentException if the command exceeds a limit
     public static Bytes encode(Command command) {
         Wire.Command.Builder message = Wire.Command.newBuilder().setFormat(formatFor(command));
         switch (command) {
@@ -130,7 +132,7 @@ public final class CommandCodec {
         });
     }
 
-    /// The most changes in a proposal of a format.
+    /// Returns the maximum number of changes that a proposal may have in the given log format.
     public static int changesMax(int format) {
         return format >= MANY_CHANGES ? Proposal.CHANGES_MAX : Proposal.GROUP_MAX;
     }
@@ -149,23 +151,23 @@ public final class CommandCodec {
         };
     }
 
-    /// The format that the bytes declare, 1 to 127; 0 if they are not a command of any format.
+    /// Returns the log format that an encoded command declares (1 to 127), or 0 if the bytes are not a command.
     public static int formatOf(Bytes bytes) {
         return bytes.size() >= 2 && bytes.at(0) == HEAD ? Math.max(0, bytes.at(1)) : 0;
     }
 
-    /// Whether this version can read the format of the bytes. They may still be invalid.
+    /// Returns whether this version supports the format that the bytes declare. The command may still be invalid.
     public static boolean isOfKnownFormat(Bytes bytes) {
         int format = formatOf(bytes);
         return format >= 1 && format <= FORMAT;
     }
 
-    /// @return empty if the bytes are not a valid command, or have another format
+    /// @return empty if the bytes are not a valid command in a supported format
     public static Optional<Command> decode(Bytes bytes) {
         return decoded(bytes, new SentContents()).map(Decoded::command);
     }
 
-    /// A command, and its contents by digest.
+    /// A decoded command, and the file contents that it carries, keyed by digest.
     public record Decoded(Command command, Map<Digest, Bytes> contents) {}
 
     public static Optional<Decoded> decoded(Bytes bytes, SentContents sent) {
@@ -318,7 +320,7 @@ public final class CommandCodec {
                         change.getConditional().getChangesList().stream()
                                 .map(each -> change(each, carried, format))
                                 .toList());
-            case KIND_NOT_SET -> throw new IllegalArgumentException("a change of no kind");
+            case KIND_NOT_SET -> throw new IllegalArgumentException("a change has an unknown type");
         };
     }
 
@@ -355,7 +357,7 @@ public final class CommandCodec {
 
     private static Change put(Wire.Put put, CarriedContents carried, int format) {
         if (!put.hasAttributes()) {
-            throw new IllegalArgumentException("content without attributes");
+            throw new IllegalArgumentException("a change has content but no attributes");
         }
         requireMode(put.getAttributes().getMode(), format);
         int bits = format >= MARKS ? put.getMarks() : 0;
@@ -398,7 +400,7 @@ public final class CommandCodec {
                 .map(relocation -> new Change.Relocation(new EntryId(relocation.getEntry()), read(relocation.getTo())))
                 .toList();
         if (relocations.stream().map(Change.Relocation::entry).distinct().count() < relocations.size()) {
-            throw new IllegalArgumentException("an entry moved twice");
+            throw new IllegalArgumentException("a move lists the same entry twice");
         }
         return new Change.Move(relocations);
     }
@@ -408,12 +410,12 @@ public final class CommandCodec {
             return new Change.Release(
                     new EntryId(release.getEntry()), read(release.getBase()), read(release.getPlace()), rules);
         }
-        throw new IllegalArgumentException("rules that are no file");
+        throw new IllegalArgumentException("the ignore rules of a release are not a regular file");
     }
 
     private static void requireMode(int mode, int format) {
         if (new Attributes(mode, 0).directoryBits() != 0 && format < OWNER_NUMBERS) {
-            throw new IllegalArgumentException("not permission bits in format " + format);
+            throw new IllegalArgumentException("setgid and sticky bits are not allowed in log format " + format);
         }
     }
 

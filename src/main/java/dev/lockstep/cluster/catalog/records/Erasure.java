@@ -8,12 +8,13 @@ import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 import java.util.List;
 
-/// The permanent record of an erasure. It has no path. Copies of undone files are stored by their paths, so a member
-/// that was away finds them by the digests of these.
+/// The permanent record of an erasure. It contains digests of the erased paths, but not the paths themselves. A
+/// member that was offline needs these digests to find its saved copies of reverted files, which are stored by
+/// path.
 ///
-/// @param person      who ordered it; empty if unknown
-/// @param pathDigests the [#digest] of the erased path, and of the former paths of its undone versions
-/// @param untilMillis copies of undone files that were made after this time stay
+/// @param person the user who ordered the erasure; empty if unknown
+/// @param pathDigests the [#digest] of the erased path, and of each former path of its reverted versions
+/// @param untilMillis copies of reverted files that were saved after this time are not erased
 public record Erasure(HistoryRecord.Signature by, String person, List<Digest> pathDigests, long untilMillis) {
     public Erasure {
         pathDigests = List.copyOf(pathDigests);

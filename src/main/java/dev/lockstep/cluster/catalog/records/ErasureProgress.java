@@ -8,15 +8,14 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 import java.util.List;
 import java.util.Optional;
 
-/// How far the last erasure has come. First its records are erased from the catalog, and then each member erases the
-/// bytes from its disk. That also completes all earlier erasures on the member.
+/// The progress of the most recent erasure. First the records are erased from the catalog, and then each member
+/// erases the file contents from its disk. The second step also completes all earlier erasures on that member.
 ///
-/// @param orderIndex     the log index of the last order; 0 if there is none
-/// @param target         present until its records are erased
-/// @param dueIndex       the log up to here may contain erased bytes, so each member has to discard it
-/// @param lastErasedLine the log index of the newest line that any erasure has removed from the journal
-/// @param confirmed      the members that have finished for `dueIndex`
-
+/// @param orderIndex the log index at which the most recent erasure was ordered, or 0 if there was none
+/// @param target the versions to erase; empty once their records have been erased from the catalog
+/// @param dueIndex each member has to discard its log up to this index, because the log may contain erased bytes
+/// @param lastErasedLine the log index of the newest journal record that any erasure has removed
+/// @param confirmed the confirmations of the members that have finished erasing up to `dueIndex`
 public record ErasureProgress(
         long orderIndex,
         Optional<ErasureTarget> target,
@@ -29,7 +28,7 @@ public record ErasureProgress(
         confirmed = List.copyOf(confirmed);
     }
 
-    /// Whether a member has nothing left to erase.
+    /// Returns whether a member has nothing left to erase.
     public boolean isFinishedOn(Member member) {
         return orderIndex == 0 || (target.isEmpty() && confirmed.contains(confirmationBy(member)));
     }
@@ -43,7 +42,7 @@ public record ErasureProgress(
         return stored == null
                 ? NONE
                 : RecordCodec.stored(
-                        "progress of an erasure", Wire.ErasureProgress.parser(), stored, ErasureProgress::of);
+                        "erasure progress record", Wire.ErasureProgress.parser(), stored, ErasureProgress::of);
     }
 
     private static ErasureProgress of(Wire.ErasureProgress message) {

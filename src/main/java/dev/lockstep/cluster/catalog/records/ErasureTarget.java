@@ -6,13 +6,15 @@ import dev.lockstep.base.wire.Wire;
 
 /// Selects the old versions that an erasure removes.
 ///
-/// @param plannedIndex the path means the files that were at or below it up to this log index
-/// @param untilIndex   only versions that were superseded up to this log index; at most `plannedIndex`
+/// @param plannedIndex the log index at which the erasure was planned. The erasure covers files that were at or
+///     below the path up to this index
+/// @param untilIndex only versions that were superseded up to this log index are erased. It is at most
+///     `plannedIndex`
 public record ErasureTarget(RelativePath path, long plannedIndex, long untilIndex) {
     public ErasureTarget {
         if (untilIndex < 0 || untilIndex > plannedIndex) {
             throw new IllegalArgumentException(
-                    "an erasure up to " + untilIndex + " cannot be planned at " + plannedIndex);
+                    "an erasure up to log index " + untilIndex + " cannot be planned at log index " + plannedIndex);
         }
     }
 

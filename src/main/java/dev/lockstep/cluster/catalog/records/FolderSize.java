@@ -2,13 +2,14 @@ package dev.lockstep.cluster.catalog.records;
 
 import dev.lockstep.base.wire.Wire;
 
+/// The size of the replicated folder.
+///
 /// @param entries the number of files, symlinks and directories
-/// @param bytes   the total size of the files
-
+/// @param bytes the total size of the files
 public record FolderSize(long entries, long bytes) {
     public static final FolderSize EMPTY = new FolderSize(0, 0);
 
-    /// The larger value of each number.
+    /// Returns the larger entry count and the larger byte count of the two sizes.
     FolderSize max(FolderSize other) {
         return new FolderSize(Math.max(entries, other.entries), Math.max(bytes, other.bytes));
     }

@@ -17,9 +17,9 @@ import java.util.function.Function;
 public final class HistoryCodec {
     private HistoryCodec() {}
 
-    /// The history data of an entry's current revision.
+    /// The history information about the current revision of an entry.
     ///
-    /// @param superseded the number of the entry's superseded records
+    /// @param superseded the number of superseded history records that the entry has
     public record Latest(
             Revision revision,
             HistoryRecord.What what,
@@ -35,7 +35,7 @@ public final class HistoryCodec {
             return new Latest(revision, what, by, path, superseded, provenance.finished());
         }
 
-        /// The history record of the entry's current state.
+        /// Combines this information with the entry's current state into a history record.
         public HistoryRecord record(Entry entry, Optional<HistoryRecord.Superseded> by) {
             HistoryRecord.State state = HistoryRecord.State.of(entry, provenance);
             return new HistoryRecord(entry.id(), revision, what, this.by, Optional.of(state), path, by);
@@ -61,7 +61,7 @@ public final class HistoryCodec {
                         provenance(history)));
     }
 
-    /// Omits the entry and the revision, which are in the key.
+    /// Encodes a history record without its entry id and revision, which are stored in the key.
     public static Bytes encode(HistoryRecord line) {
         Wire.History.Builder message = begin(
                 line.what(),
@@ -92,7 +92,7 @@ public final class HistoryCodec {
                                 read(history.getSupersededBy()), history.getSupersededMillis()))));
     }
 
-    /// A record of either kind without the path from which its entry was moved.
+    /// Removes the former path of a moved entry from an encoded history record or an encoded [Latest].
     public static Bytes withoutPath(Bytes stored) {
         return stored(
                 stored,
@@ -100,7 +100,7 @@ public final class HistoryCodec {
     }
 
     private static <T> T stored(Bytes stored, Function<Wire.History, T> reader) {
-        return RecordCodec.stored("record of history", Wire.History.parser(), stored, reader);
+        return RecordCodec.stored("history record", Wire.History.parser(), stored, reader);
     }
 
     private static Wire.History.Builder begin(

@@ -11,27 +11,30 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// A command that changes the history, and no entry. Each one is idempotent, so it needs no session.
+/// A command that changes the history without changing any entry. These commands are idempotent, so they need no
+/// client session for deduplication.
 public sealed interface HistoryCommand {
-    /// The command as the log takes it.
+    /// Encodes this command for the log.
     default Bytes encode() {
         return CommandCodec.encode(new Command.ChangeHistory(this));
     }
 
     /// Begins the next period of the [PeakSizes].
     ///
-    /// @param peak the largest size so far, as the proposer knows it
+    /// @param peak the largest size of the folder so far, as known to the proposer
     record BeginPeriod(long number, long clockMillis, FolderSize peak) implements HistoryCommand {}
 
-    /// Starts an erasure, unless another order came first or the records of the last one are still being erased.
+    /// Starts an erasure. The command is ignored if another order was committed first, or if the records of the
+    /// previous erasure are still being erased.
     ///
-    /// @param after the log index of the last order; 0 if there is none
+    /// @param after the log index of the previous order, or 0 if there was none
     record OrderErasure(long after, ErasureTarget target, Erasure erasure) implements HistoryCommand {}
 
-    /// Erases a part of the records that an order covers.
+    /// Erases one batch of the records that an erasure covers.
     ///
-    /// @param untilIndexes for each entry, its records that were superseded up to this log index
-    /// @param lines        of the journal, by log index and number
+    /// @param untilIndexes for each entry, the log index up to which its superseded history records are erased
+    /// @param lines the journal records to erase, each identified by its log index and its number within the
+    ///     commit
     record EraseRecords(
             long orderIndex, SortedMap<EntryId, Long> untilIndexes, SortedSet<Revision> lines, boolean isLast)
             implements HistoryCommand {
@@ -41,7 +44,7 @@ public sealed interface HistoryCommand {
         }
     }
 
-    /// A member has removed the erased bytes from its disk.
+    /// Confirms that a member has removed the erased bytes from its disk.
     ///
     /// @param dueIndex see [ErasureProgress]
     record ConfirmErasure(NodeId node, StoreId store, long dueIndex) implements HistoryCommand {}

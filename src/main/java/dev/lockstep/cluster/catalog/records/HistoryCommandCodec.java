@@ -10,7 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Converts a [HistoryCommand] to its message and back.
+/// Converts a [HistoryCommand] to and from its protobuf message.
 final class HistoryCommandCodec {
     private HistoryCommandCodec() {}
 
@@ -57,7 +57,7 @@ final class HistoryCommandCodec {
             }
             case ERASE_RECORDS -> records(message.getEraseRecords());
             case CONFIRM_ERASURE -> confirmation(message.getConfirmErasure());
-            case KIND_NOT_SET -> throw new IllegalArgumentException("a history command of no kind");
+            case KIND_NOT_SET -> throw new IllegalArgumentException("a history command has an unknown type");
         };
     }
 

@@ -9,15 +9,18 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import java.util.Optional;
 
-/// One revision in the history of a file or symlink: the change by a commit, and the state until the next one.
-/// Directories have no history.
+/// One revision in the history of a file or symlink. It describes the change that a commit made, and the state of
+/// the entry until the next change. Directories have no history.
 ///
-/// @param revision the commit
-/// @param by the proposer and the time
-/// @param state the state after the commit, with the last attributes before the next one; empty for a deletion
-/// @param path the old path of a moved entry, the last path of a deleted one, the path of a loser; otherwise empty.
-///     Also empty if it is longer than [HistoryLimits#PATH_BYTES_MAX]
-/// @param superseded the next commit; empty for the current revision of an existing entry
+/// @param revision the commit that made the change
+/// @param by the proposing node and the time of the proposal
+/// @param state the state after the commit, with the attributes that the entry had just before it was superseded;
+///     empty for a deletion
+/// @param path the old path of a moved entry, the last path of a deleted entry, or the path of a dropped or
+///     reverted version. It is empty in all other cases, and if the path is longer than
+///     [HistoryLimits#PATH_BYTES_MAX]
+/// @param superseded the commit that superseded this revision; empty for the current revision of an existing
+///     entry
 public record HistoryRecord(
         EntryId entry,
         Revision revision,
@@ -35,38 +38,40 @@ public record HistoryRecord(
         /// The entry was created or renamed because of a conflict.
         CONFLICT_COPY,
         DELETED,
-        /// The entry became ignored. It left the catalog, but the nodes keep their files.
+        /// The entry was removed from the catalog because it is ignored. The nodes keep their files.
         RELEASED,
-        /// A generated file lost a conflict. No entry ever held this version.
+        /// A generated file lost a conflict. This version exists only in the history.
         DROPPED,
-        /// A node that takes no changes has undone this version. No entry ever held it.
+        /// A node reverted a local change instead of proposing it. This version exists only in the history.
         UNDONE;
 
-        /// Whether the version is in the history only.
+        /// Returns whether this is a dropped or reverted version, which never belonged to an entry in the tree.
         public boolean isLoser() {
             return this == DROPPED || this == UNDONE;
         }
 
-        /// Whether the entry left the catalog.
+        /// Returns whether the entry was removed from the catalog.
         public boolean isEnd() {
             return this == DELETED || this == RELEASED;
         }
     }
 
-    /// @param node the proposer of the commit
-    /// @param clockMillis the proposer's clock, in milliseconds since 1970; 0 if unknown. The catalog decides
-    ///     nothing by it
+    /// The origin of a commit.
+    ///
+    /// @param node the node that proposed the commit
+    /// @param clockMillis the time on that node's clock, in milliseconds since 1970, or 0 if unknown. No decision
+    ///     of the catalog depends on this time
     public record Signature(NodeId node, long clockMillis) {}
 
-    /// @param contentRevision the commit that created the content; a move keeps it
+    /// @param contentRevision the commit that created the content. A move does not change this revision
     public record State(Content content, Attributes attributes, Revision contentRevision, Provenance provenance) {
         public static State of(Entry entry, Provenance provenance) {
             return new State(entry.content(), entry.attributes(), entry.revision(), provenance);
         }
     }
 
-    /// @param by the commit that superseded the record; for a deletion, the deletion itself
-    /// @param clockMillis as in [Signature]
+    /// @param by the commit that superseded the record. A deletion counts as superseded by its own commit
+    /// @param clockMillis the time of that commit, as in [Signature]
     public record Superseded(Revision by, long clockMillis) {}
 
     /// See [Provenance#isUnfinished].

@@ -6,15 +6,16 @@ import dev.lockstep.base.model.RelativePath;
 import java.util.List;
 import java.util.Optional;
 
-/// The change of one entry by a commit. Entries in a moved directory have no lines of their own, nor have entries
-/// that the same commit created and removed.
+/// One record of the journal: the change that a commit made to one entry. The entries inside a moved directory
+/// get no records of their own. An entry that one commit both created and removed gets no record either.
 ///
-/// @param by the proposer and the time
-/// @param person who asked for the change through the API; empty if it was made in a folder, or is unknown
+/// @param by the proposing node and the time of the proposal
+/// @param person the user who requested the change through the API; empty if the change was made in a folder or
+///     the user is unknown
 /// @param path the path after the commit, or the last path of a removed entry
-/// @param from the path before the commit, if it was another one
-/// @param before the previous entry; empty for a new one
-/// @param after the new entry; empty for a removed one
+/// @param from the path before the commit; empty if the path did not change
+/// @param before the entry before the commit; empty for a new entry
+/// @param after the entry after the commit; empty for a removed entry
 public record JournalLine(
         long logIndex,
         What what,
@@ -26,46 +27,48 @@ public record JournalLine(
         Optional<Entry> after) {
     public enum What {
         CREATED,
-        /// The content changed, and possibly the path.
+        /// The content changed. The path may have changed too.
         EDITED,
         MOVED,
-        /// Mode, time, owner or group.
+        /// Only the mode, mtime, owner or group changed.
         ATTRIBUTES,
         /// The entry was created or renamed because of a conflict.
         CONFLICT,
         DELETED,
-        /// The entry became ignored. It left the catalog, but the nodes keep their files.
+        /// The entry was removed from the catalog because it is ignored. The nodes keep their files.
         FORGOTTEN,
         /// A generated file lost a conflict.
         DROPPED,
-        /// A node that takes no changes has undone one.
+        /// A node reverted a local change instead of proposing it.
         UNDONE;
 
-        /// Whether no entry changed: the line only names a version, in `before`.
+        /// Returns whether this record describes a dropped or reverted version. In that case no entry changed,
+        /// and `before` holds the version.
         public boolean isLoser() {
             return this == DROPPED || this == UNDONE;
         }
     }
 
-    /// The person behind the change: who asked for it, or else the owner of a file that was written in a folder.
+    /// Returns the user who is responsible for the change. This is the user who requested it through the API, or
+    /// else the owner of a file that was written in a folder.
     public Optional<String> who() {
         boolean isWritten = what == What.CREATED || what == What.EDITED || what == What.CONFLICT || what.isLoser();
         return Optional.of(person.isEmpty() && isWritten ? entry().attributes().owner() : person)
                 .filter(name -> !name.isEmpty());
     }
 
-    /// See [RelativePath#weight].
+    /// Estimates the heap usage of the paths in this record, see [RelativePath#weight].
     public int weight() {
         return path.weight() + from.map(RelativePath::weight).orElse(0);
     }
 
-    /// Whether more lines may follow those that `Catalog.View.journal` has returned.
+    /// Returns whether a page from `Catalog.View.journal` is full, which means that more records may follow.
     public static boolean isFull(List<JournalLine> page, int limit) {
         return page.size() >= limit
                 || page.stream().mapToLong(JournalLine::weight).sum() >= Limits.LIST_WEIGHT_MAX;
     }
 
-    /// The new entry, or the previous one if it was removed.
+    /// Returns the entry after the commit, or the entry before the commit if it was removed.
     public Entry entry() {
         return after.or(() -> before).orElseThrow();
     }

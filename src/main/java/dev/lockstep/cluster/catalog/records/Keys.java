@@ -12,51 +12,52 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// The keys of the catalog's records. The first byte is the kind.
+/// Builds and parses the keys of the catalog's records. The first byte of a key identifies the kind of record.
 public final class Keys {
     public static final Bytes SUMMARY = Bytes.utf8("a");
     public static final byte CHILD = 'c';
     public static final byte ENTRY = 'e';
-    /// The highest format among the applied commands.
+    /// The key of the highest log format among the applied commands.
     public static final Bytes FORMAT = Bytes.utf8("f");
     public static final byte INVITATION = 'i';
-    /// Admitted stores, by node.
+    /// The key prefix of the admitted store of each node.
     static final byte ADMITTED = 'j';
-    /// Lines of the `Journal`.
+    /// The key prefix of the records of the `Journal`.
     public static final byte JOURNAL = 'n';
     static final byte OPERATIONS = 'o';
     static final byte LOST_STORE = 'p';
-    /// The current [VoterRemoval].
+    /// The key of the current [VoterRemoval].
     static final Bytes REMOVAL = Bytes.utf8("m");
-    /// Present if the cluster replicates owners by number.
+    /// This key exists if the cluster replicates owners by numeric id.
     public static final Bytes OWNER_NUMBERS = Bytes.utf8("s");
 
     static final byte ANSWER = 'w';
     public static final byte CONFLICT_COPY = 'x';
-    /// Deleted entries by their last path.
+    /// The key prefix of the index of deleted entries, sorted by their last path.
     public static final byte DELETED = 'd';
-    /// Superseded records by entry.
+    /// The key prefix of the superseded history records, sorted by entry.
     public static final byte HISTORY = 'h';
-    /// The history data of each entry's current revision.
+    /// The key prefix of the history information about each entry's current revision.
     public static final byte LATEST = 'l';
-    /// Released entries, until history forgets them.
+    /// The key prefix of the entries that were released (removed because they are ignored). Such a key expires
+    /// together with the history record of the release.
     static final byte RELEASED = 'r';
-    /// Superseded records in the order in which they were superseded.
+    /// The key prefix of the index of history records, sorted by the commit that superseded them.
     public static final byte SUPERSEDED = 't';
 
-    /// Dropped and undone versions by their path.
+    /// The key prefix of the index of dropped and reverted versions, sorted by path.
     public static final byte LOSER = 'u';
 
-    /// The [PeakSizes].
+    /// The key of the [PeakSizes].
     public static final Bytes PEAKS = Bytes.utf8("g");
 
-    /// The `ThinnedHistory`.
+    /// The key of the `ThinnedHistory`.
     public static final Bytes THINNED = Bytes.utf8("k");
 
-    /// The [ErasureProgress].
+    /// The key of the [ErasureProgress].
     public static final Bytes ERASURE_PROGRESS = Bytes.utf8("q");
 
-    /// Each [Erasure], by the log index of its order.
+    /// The key prefix of the [Erasure] records, sorted by the log index at which they were ordered.
     public static final byte ERASURE = 'y';
 
     private static final int REVISION_BYTES = Long.BYTES + Integer.BYTES;
@@ -85,17 +86,17 @@ public final class Keys {
         return new CatalogName(new EntryId(parent), new Name(childKey.slice(1 + Long.BYTES, childKey.size())));
     }
 
-    /// The start of the range of a directory's children.
+    /// Returns the start of the key range of a directory's children.
     public static Bytes firstChild(EntryId parent) {
         return ofId(CHILD, parent);
     }
 
-    /// The end of that range, exclusive.
+    /// Returns the exclusive end of the key range of a directory's children.
     public static Bytes afterChildren(EntryId parent) {
         return ofId(CHILD, new EntryId(parent.value() + 1));
     }
 
-    /// The start of the range of a directory's children whose names begin with the same bytes.
+    /// Returns the start of the key range of the children whose names start with `beginning`.
     public static Bytes firstChild(EntryId parent, Bytes beginning) {
         Bytes directory = firstChild(parent);
         return Bytes.wrap(ByteBuffer.allocate(directory.size() + beginning.size())
@@ -104,9 +105,9 @@ public final class Keys {
                 .array());
     }
 
-    /// The end of that range, exclusive.
+    /// Returns the exclusive end of the key range of the children whose names start with `beginning`.
     ///
-    /// @param beginning its last byte is not 0xff
+    /// @param beginning a name prefix whose last byte is not 0xff
     public static Bytes afterChildren(EntryId parent, Bytes beginning) {
         byte[] after = firstChild(parent, beginning).toArray();
         after[after.length - 1]++;
@@ -140,20 +141,21 @@ public final class Keys {
         return new StoreId(text.substring(text.indexOf(0) + 1));
     }
 
-    /// The start of the range of a node's lost stores. The zero byte after the name excludes nodes with longer
-    /// names.
+    /// Returns the start of the key range of a node's lost stores. A zero byte follows the node name, so the
+    /// range excludes nodes whose names merely start with that name.
     public static Bytes firstLostStore(NodeId node) {
         return ofNode(LOST_STORE, node, 1);
     }
 
-    /// The end of that range, exclusive.
+    /// Returns the exclusive end of the key range of a node's lost stores.
     public static Bytes afterLostStores(NodeId node) {
         byte[] key = ofNode(LOST_STORE, node, 1).unsafeArray();
         key[key.length - 1] = 1;
         return Bytes.wrap(key);
     }
 
-    /// An answer replaces the one that is [Operations#WINDOW] sequence numbers older.
+    /// Returns the key of the stored outcomes of a proposal. The keys form a ring buffer, so each proposal
+    /// overwrites the outcomes of the proposal that is [Operations#WINDOW] sequence numbers older.
     static Bytes answer(NodeId node, long sequence) {
         byte[] key = ofNode(ANSWER, node, 2).unsafeArray();
         key[key.length - 1] = (byte) (sequence % Operations.WINDOW);
@@ -184,7 +186,8 @@ public final class Keys {
         return ofId(HISTORY, new EntryId(id.value() + 1));
     }
 
-    /// For keys of [#history] and [#superseded], which end with the entry and the revision.
+    /// Extracts the entry id from a [#history] or [#superseded] key. Both kinds end with an entry id and a
+    /// revision.
     public static EntryId historyEntry(Bytes key) {
         return new EntryId(key.buffer().getLong(key.size() - REVISION_BYTES - Long.BYTES));
     }
@@ -199,6 +202,8 @@ public final class Keys {
         return Bytes.wrap(put(key, revision).array());
     }
 
+    /// Returns the key that indexes an entry under a path.
+    ///
     /// @param kind [#DELETED] or [#LOSER]
     public static Bytes atPath(byte kind, RelativePath path, Revision at, EntryId id) {
         Bytes first = firstAtPath(kind, path);
@@ -207,8 +212,8 @@ public final class Keys {
         return Bytes.wrap(key.array());
     }
 
-    /// The start of the range of [#atPath]. Names have no zero byte, so other paths are outside
-    /// the range.
+    /// Returns the start of the range of the [#atPath] keys of a path. The path ends with a zero byte, which no
+    /// name contains, so the range excludes all other paths.
     public static Bytes firstAtPath(byte kind, RelativePath path) {
         return ofPath(kind, path, (byte) 0);
     }
@@ -217,7 +222,7 @@ public final class Keys {
         return ofPath(kind, path, (byte) 1);
     }
 
-    /// The start of the range of entries deleted below a directory.
+    /// Returns the start of the key range of the entries that were deleted below a directory.
     public static Bytes firstDeletedBelow(RelativePath directory) {
         return directory.isRoot() ? first(DELETED) : ofPath(DELETED, directory, (byte) '/');
     }
@@ -249,7 +254,7 @@ public final class Keys {
 
     // --- journal ---
 
-    /// @param number of the line within its commit
+    /// @param number the position of the journal record within its commit
     public static Bytes journal(long logIndex, int number) {
         return Bytes.wrap(put(ByteBuffer.allocate(1 + REVISION_BYTES).put(JOURNAL), new Revision(logIndex, number))
                 .array());
@@ -259,7 +264,7 @@ public final class Keys {
         return key.buffer().getLong(1);
     }
 
-    /// The log index and the number of a line.
+    /// Extracts the log index, and the position within the commit, from the key of a journal record.
     public static Revision journalPosition(Bytes key) {
         return revision(key, 1);
     }
@@ -277,7 +282,7 @@ public final class Keys {
 
     // --- ranges and ids ---
 
-    /// The first possible key after another one.
+    /// Returns the smallest key that sorts after the given key.
     public static Bytes successor(Bytes key) {
         return Bytes.wrap(Arrays.copyOf(key.unsafeArray(), key.size() + 1));
     }

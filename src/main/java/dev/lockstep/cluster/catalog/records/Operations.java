@@ -12,22 +12,22 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Deduplication by client session (Ongaro, "Consensus: Bridging Theory and Practice", 2014, section 6.3), which
-/// makes proposals idempotent: the last proposal of a node that took effect. In each incarnation, proposals take
-/// effect in sequence, without gaps.
+/// Records the last proposal of a node that took effect, so that duplicates can be detected and proposals are
+/// idempotent. This is deduplication by client session (Ongaro, "Consensus: Bridging Theory and Practice", 2014,
+/// section 6.3). Within each incarnation (session) of a node, proposals take effect in sequence and without gaps.
 ///
-/// @param incarnation the newest one; 0 before the first
-/// @param lastSequence the last proposal that took effect in it
+/// @param incarnation the number of the node's newest session, or 0 if the node has proposed nothing
+/// @param lastSequence the sequence number of the last proposal that took effect in that session
 /// @param isRevocable see [Session]
 public record Operations(long incarnation, long lastSequence, boolean isRevocable) {
-    /// The number of answers stored for each node.
+    /// The number of recent proposals per node whose outcomes are stored.
     static final int WINDOW = 256;
 
     private static final Operations NONE = new Operations(0, 0, false);
 
     /// The outcomes of a proposal that took effect.
     ///
-    /// @param checksum see [Receipt]
+    /// @param checksum the checksum of the command, see [Receipt]
     public record Answer(long checksum, List<Outcome> outcomes) {
         public static final Answer NONE = new Answer(Receipt.UNKNOWN, List.of());
     }
@@ -43,7 +43,7 @@ public record Operations(long incarnation, long lastSequence, boolean isRevocabl
                         last -> new Operations(last.getIncarnation(), last.getLastSequence(), last.getIsRevocable()));
     }
 
-    /// @return [Result#APPLIED] if the proposal is to be applied; otherwise the reason why not
+    /// @return [Result#APPLIED] if the proposal should be applied; otherwise the reason for skipping it
     public Result judge(OperationId operation) {
         if (operation.incarnation() < incarnation) {
             return Result.STALE_INCARNATION;
@@ -55,7 +55,7 @@ public record Operations(long incarnation, long lastSequence, boolean isRevocabl
         return operation.sequence() == last + 1 ? Result.APPLIED : Result.GAP;
     }
 
-    /// @return [Answer#NONE] if the answer is no longer stored
+    /// @return the stored outcomes of the proposal, or [Answer#NONE] if they are not stored
     public static Answer answer(OrderedStore.Records records, OperationId operation) {
         @Nullable Bytes stored = records.get(Keys.answer(operation.node(), operation.sequence()));
         if (stored == null) {
@@ -74,7 +74,7 @@ public record Operations(long incarnation, long lastSequence, boolean isRevocabl
         });
     }
 
-    /// Writes the state after a proposal that takes effect.
+    /// Records that a proposal has taken effect, and stores its outcomes.
     public void write(OrderedStore.Batch batch, Proposal proposal, Answer given) {
         OperationId operation = proposal.operation();
         NodeId node = operation.node();

@@ -8,20 +8,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The largest size that the folder has had in each of the last periods (a sliding-window maximum). The history is
-/// sized by it, so a deletion does not shrink the space for the deleted files. The catalog has no clock: a period ends
-/// only by [HistoryCommand.BeginPeriod].
+/// The largest size that the folder has had in each recent period (a sliding-window maximum). The limits of the
+/// history are derived from these peaks, so deleting files does not reduce the space that is available to keep
+/// them. The catalog has no clock, so a period ends only when [HistoryCommand.BeginPeriod] is applied.
 ///
-/// A peak is recorded when the folder shrinks, so the current size may be larger than all of them.
+/// A peak is recorded only when the folder shrinks, so the current size may be larger than all recorded peaks.
 ///
-/// @param period      the number of the current one; 0 while the records have the limits of 1.0.0
-/// @param begunMillis by the clock of the node that began it
-/// @param peaks       the current period first
+/// @param period the number of the current period; 0 while the history still has the limits of release 1.0.0
+/// @param begunMillis when the current period began, by the clock of the node that proposed it
+/// @param peaks the peak of each period, starting with the current period
 public record PeakSizes(long period, long begunMillis, List<FolderSize> peaks) {
-    /// So many periods make up `history-age`.
+    /// The number of periods into which `history-age` is divided.
     public static final int PERIODS_PER_AGE = 8;
 
-    /// The current period is incomplete, and one more may have been cut short by a wrong clock.
+    /// Two extra periods are kept, because the current period is incomplete and a wrong clock may have shortened
+    /// another period.
     private static final int PERIODS_KEPT = PERIODS_PER_AGE + 2;
 
     private static final PeakSizes NONE = new PeakSizes(0, 0, List.of(FolderSize.EMPTY));
@@ -45,8 +46,8 @@ public record PeakSizes(long period, long begunMillis, List<FolderSize> peaks) {
         return new PeakSizes(period, begunMillis, raised);
     }
 
-    /// Nodes that were upgraded at different times have recorded different peaks, so the first period starts from the
-    /// one in its command.
+    /// Begins the next period. Nodes that were upgraded at different times have recorded different peaks, so the
+    /// first period replaces them with the peak in the command.
     public PeakSizes next(HistoryCommand.BeginPeriod command) {
         Stream<FolderSize> earlier = period == 0 ? Stream.of(command.peak()) : peaks.stream();
         return new PeakSizes(

@@ -5,22 +5,25 @@ import dev.lockstep.base.model.Revision;
 import java.util.Optional;
 import java.util.Set;
 
-/// How a content was written on its own node.
+/// Describes how the content of a file was written on the node that proposed it.
 ///
-/// @param grownSince the oldest revision from which the file has only grown in place; empty if it has not
-/// @param isUnfinished whether it was read while its writer had the file open, and may be a part
+/// @param grownSince the oldest revision since which the file has only been appended to; empty if this content
+///     was not produced by appending
+/// @param isUnfinished whether the file was read while an application had it open for writing, so that the
+///     content may be incomplete
 public record Provenance(Optional<Revision> grownSince, boolean isUnfinished) {
-    /// Of a file that was saved whole, or by a build that sends no marks.
+    /// The provenance of a file that was saved as a whole, or that was proposed by an older version that sends no
+    /// marks.
     public static final Provenance NONE = new Provenance(Optional.empty(), false);
 
-    /// Whether the file that held a revision was continued in place up to this content.
+    /// Returns whether this content was produced only by appending to the revision `held`.
     public boolean continues(Revision held) {
         return grownSince.filter(since -> since.compareTo(held) <= 0).isPresent();
     }
 
-    /// The provenance of the next content.
+    /// Returns the provenance of the content that replaces this content.
     ///
-    /// @param replaced the revision with this provenance; empty for a new entry
+    /// @param replaced the revision that is being replaced; empty for a new entry
     public Provenance next(Optional<Revision> replaced, Set<Change.Mark> marks) {
         return new Provenance(
                 marks.contains(Change.Mark.GROWN) ? grownSince.or(() -> replaced) : Optional.empty(),

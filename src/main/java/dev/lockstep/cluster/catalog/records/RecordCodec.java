@@ -74,7 +74,7 @@ public final class RecordCodec {
             case COPIED -> new Outcome.Copied(new EntryId(copied.getEntry()), read(copied.getRevision()));
             case OVERRULED -> new Outcome.Overruled(outcome.getOverruled());
             case REFUSED -> new Outcome.Refused(outcome.getRefused());
-            case KIND_NOT_SET -> throw new IllegalArgumentException("an outcome of no kind");
+            case KIND_NOT_SET -> throw new IllegalArgumentException("an outcome has an unknown type");
         };
     }
 
@@ -83,7 +83,7 @@ public final class RecordCodec {
         try {
             return reader.apply(Messages.decode(parser, bytes));
         } catch (IllegalArgumentException damaged) {
-            throw new IllegalStateException("the catalog holds a damaged " + what, damaged);
+            throw new IllegalStateException("the catalog contains a damaged " + what, damaged);
         }
     }
 }

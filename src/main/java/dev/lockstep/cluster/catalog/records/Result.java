@@ -1,16 +1,18 @@
 package dev.lockstep.cluster.catalog.records;
 
-/// Whether a commit took effect.
+/// States whether a commit took effect, and if not, why.
 public enum Result {
     /// The commit took effect. Each change has its own outcome.
     APPLIED,
-    /// The proposal took effect before, at a lower index.
+    /// The same proposal already took effect at a lower log index.
     DUPLICATE,
-    /// An earlier proposal of the node is missing. The node sends that one first, then this one again.
+    /// An earlier proposal of the same node is missing. The node sends the missing proposal, and then repeats
+    /// this proposal.
     GAP,
-    /// The session of the proposal has ended: its node has opened another one, or a member has revoked it.
+    /// The session of the proposal has ended, because its node has opened a new session or a member has revoked
+    /// it.
     STALE_INCARNATION,
-    /// The log index was applied before, as when the log is replayed after a restart.
+    /// This log index was already applied. That happens when the log is replayed after a restart.
     REPEATED,
     /// The bytes are not a valid command. Only the applied index changed.
     UNREADABLE

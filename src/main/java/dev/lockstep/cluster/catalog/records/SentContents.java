@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 
-/// The contents of this node's undecided proposals. When such a proposal returns from the log, comparing its bytes with
-/// these is cheaper than copying and hashing them again. Thread-safe.
+/// Caches the file contents of this node's pending proposals. When such a proposal is read back from the log,
+/// comparing its bytes with the cached bytes is cheaper than copying and hashing them again. Thread-safe.
 public final class SentContents {
-    /// More than are ever under way.
+    /// The capacity of the cache, which exceeds the number of proposals that can be in flight.
     private static final int PROPOSALS_MAX = 16;
 
     private final SequencedMap<OperationId, List<Bytes>> byOperation = new LinkedHashMap<>();
@@ -25,7 +25,8 @@ public final class SentContents {
         }
     }
 
-    /// The bytes of the fields, whether they are known or not.
+    /// Returns the contents of a proposal, and removes the proposal from the cache. Each field is replaced by its
+    /// cached content if the bytes are equal, and is copied otherwise.
     List<Bytes> take(OperationId operation, List<ByteString> fields) {
         List<Bytes> sent = remove(operation);
         List<Bytes> contents = new ArrayList<>(fields.size());

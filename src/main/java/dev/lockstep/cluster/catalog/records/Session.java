@@ -1,8 +1,8 @@
 package dev.lockstep.cluster.catalog.records;
 
-/// A node's newest client session.
+/// The newest client session of a node.
 ///
-/// @param incarnation its number; 0 if the node has proposed nothing
-/// @param isRevocable whether its node has opened it, and would open another one. False once it is revoked, and for the
-///     sessions of release 1.0.0 and older ones
+/// @param incarnation the number of the session, or 0 if the node has proposed nothing
+/// @param isRevocable whether the node opened this session explicitly, and can open a new session if this one is
+///     revoked. It is false after a revocation, and for the sessions of release 1.0.0 and older versions
 public record Session(long incarnation, boolean isRevocable) {}

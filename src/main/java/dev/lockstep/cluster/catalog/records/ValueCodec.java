@@ -11,8 +11,8 @@ import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 
-/// Encodes and decodes the values that commands and stored records have in common. Reading throws
-/// [IllegalArgumentException] for an invalid message.
+/// Encodes and decodes the values that occur both in commands and in stored records. The `read` methods throw
+/// [IllegalArgumentException] if a message is invalid.
 final class ValueCodec {
     private static final int LINK_BYTES_MAX = 4095;
 
@@ -43,7 +43,7 @@ final class ValueCodec {
                 attributes.getMode(), attributes.getMtimeNanos(), attributes.getOwner(), attributes.getGroup());
     }
 
-    /// @param carried the contents in the command; their files are written as numbers
+    /// @param carried the contents that the command carries. A file with such a content is encoded as its number
     static Wire.Content write(Content content, CarriedContents carried) {
         Wire.Content.Builder message = Wire.Content.newBuilder();
         switch (content) {
@@ -69,7 +69,7 @@ final class ValueCodec {
             case FILE -> file(content.getFile(), carried);
             case DIRECTORY -> new Content.Directory();
             case LINK_TARGET -> new Content.Symlink(linkTarget(Messages.copy(content.getLinkTarget())));
-            case KIND_NOT_SET -> throw new IllegalArgumentException("a content of no kind");
+            case KIND_NOT_SET -> throw new IllegalArgumentException("a content has an unknown type");
         };
     }
 
@@ -81,11 +81,11 @@ final class ValueCodec {
 
     private static Bytes linkTarget(Bytes target) {
         if (target.size() == 0 || target.size() > LINK_BYTES_MAX) {
-            throw new IllegalArgumentException("a link of " + target.size() + " bytes");
+            throw new IllegalArgumentException("a symlink target has an invalid length of " + target.size() + " bytes");
         }
         for (int i = 0; i < target.size(); i++) {
             if (target.at(i) == 0) {
-                throw new IllegalArgumentException("a link with a zero byte");
+                throw new IllegalArgumentException("a symlink target contains a zero byte");
             }
         }
         return target;
@@ -116,7 +116,7 @@ final class ValueCodec {
 
     static void requireAtMost(int max, int count) {
         if (count > max) {
-            throw new IllegalArgumentException("more than " + max + ": " + count);
+            throw new IllegalArgumentException("a list has " + count + " elements, but the limit is " + max);
         }
     }
 }

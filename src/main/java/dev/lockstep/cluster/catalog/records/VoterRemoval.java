@@ -8,21 +8,22 @@ import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 import java.util.Optional;
 
-/// The removal of a voter. The catalog holds the one that is under way, or else the last one. Each step is a
-/// compare-and-set on that record, so of several removals that are ordered at once, only one proceeds at a time.
+/// The removal of a voter. The catalog stores the removal that is in progress, or else the most recent removal.
+/// Each step is a compare-and-set on that record, so only one of several concurrent removals can proceed at a
+/// time.
 ///
-/// @param by the node that carries it out
-/// @param successor the store with which the node returns, if it renews its key
+/// @param by the node that carries out the removal
+/// @param successor the new store with which the node rejoins, if the removal is part of renewing its key
 public record VoterRemoval(Stage stage, NodeId node, StoreId store, NodeId by, Optional<StoreId> successor) {
     public enum Stage {
-        /// The servers that stay are counting and copying contents.
+        /// The remaining servers are counting and copying file contents.
         PREPARING,
-        /// The store is barred permanently, as by [Command.PermitReplacement].
+        /// The store is permanently barred from the cluster, as with [Command.PermitReplacement].
         DECIDED,
         GIVEN_UP
     }
 
-    /// @param logIndex of the command that has written it
+    /// @param logIndex the log index of the command that wrote this record
     public record Recorded(VoterRemoval removal, long logIndex) {}
 
     public VoterRemoval at(Stage next) {
@@ -35,7 +36,7 @@ public record VoterRemoval(Stage stage, NodeId node, StoreId store, NodeId by, O
                         "removal", Wire.Removal.parser(), stored, one -> new Recorded(of(one), one.getLogIndex())));
     }
 
-    /// @return no writes if another step came first
+    /// @return an empty batch if another step has replaced the record first
     public static OrderedStore.Batch apply(OrderedStore.Records records, Command.StepRemoval step, long logIndex) {
         OrderedStore.Batch batch = new OrderedStore.Batch();
         VoterRemoval next = step.removal();

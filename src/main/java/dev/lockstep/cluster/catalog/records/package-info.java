@@ -1,4 +1,4 @@
-/// The commands in the log and the records in the catalog, with their keys and encodings.
+/// Defines the commands in the log and the records in the catalog, and converts them to and from keys and bytes.
 ///
 /// May use `catalog.store` and `wire`.
 @NullMarked

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/// The catalog's files are missing or damaged.
+/// Thrown if the files of the catalog are missing or damaged.
 public final class DamagedCatalog extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -13,7 +13,7 @@ public final class DamagedCatalog extends IOException {
         super(message, cause);
     }
 
-    /// Whether opening failed because of the files, and not because of a temporary error.
+    /// Returns whether RocksDB failed to open because of missing or damaged files, rather than a temporary error.
     static boolean isDamage(RocksDBException failed) {
         Status status = failed.getStatus();
         if (status == null) {

@@ -26,8 +26,9 @@ import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/// One open database. A call on a closed one would crash the process, so its users are counted: it closes when it
-/// is retired and the last pin and the last running call have ended. Thread-safe.
+/// One open RocksDB database. A call on a closed database would crash the process, so this class uses reference
+/// counting. The database closes once it has been retired, all pins are closed, and all running calls have
+/// returned. Thread-safe.
 final class Generation {
     private static final long BLOCK_CACHE_BYTES = 8 << 20;
     private static final long WRITE_BUFFER_BYTES = 8 << 20;
@@ -46,7 +47,7 @@ final class Generation {
     private final WriteOptions unsynced = new WriteOptions();
     private final RocksDB database;
 
-    /// Guarded by this. The store itself counts as one.
+    /// The reference count, guarded by `this`. The store holds one reference until it retires the database.
     private int users = 1;
 
     private boolean isRetired;
@@ -74,10 +75,10 @@ final class Generation {
         database = opened;
     }
 
-    /// Opens a database from [#create].
+    /// Opens a database that [#create] has created.
     ///
     /// @param isAfterPowerLoss whether to accept that the newest commits are lost
-    /// @throws IOException if the database is missing, damaged or in use, or the disk fails
+    /// @throws IOException if the database is missing, damaged or in use, or if the disk fails
     static Generation open(Path directory, boolean isAfterPowerLoss) throws IOException {
         return new Generation(
                 directory,
@@ -91,8 +92,8 @@ final class Generation {
     }
 
     private static Options options(LRUCache cache, BloomFilter bloom) {
-        // Filters stay outside the cache: the filter of a large table does not fit into it, and would be read
-        // from disk for every key.
+        // Bloom filters are kept outside the block cache. The filter of a large table does not fit into the
+        // cache, and would be read from disk again for every key.
         BlockBasedTableConfig table =
                 new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(bloom);
         return new Options()
@@ -104,8 +105,9 @@ final class Generation {
                 .setMaxTotalWalSize(WRITE_BUFFERS_MAX * WRITE_BUFFER_BYTES)
                 .setTargetFileSizeBase(TABLE_BYTES)
                 .setMaxOpenFiles(OPEN_FILES_MAX)
-                // By default, RocksDB divides this limit among 64 shards, so that each holds very few tables. Tables
-                // in the same shard then evict each other, and a read has to load a whole index and filter again.
+                // By default, RocksDB divides the limit of open files among 64 shards, so each shard holds very
+                // few tables. Tables in the same shard then evict each other, and a read has to reload a whole
+                // index and filter.
                 .setTableCacheNumshardbits(0)
                 .setMaxBackgroundJobs(2)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
@@ -123,7 +125,7 @@ final class Generation {
         write(writes, unsynced);
     }
 
-    /// Bypasses the write-ahead log, so the records survive the process only after [#flush].
+    /// Writes records without the write-ahead log. They survive the end of the process only after [#flush].
     void load(Map<Bytes, Optional<Bytes>> writes) {
         try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
             write(writes, unlogged);
@@ -166,7 +168,7 @@ final class Generation {
         return new PinnedReading(database.getSnapshot());
     }
 
-    /// Closes the database after its last use. Later calls fail.
+    /// Closes the database as soon as its last user has finished. Calls after that point fail.
     void retire() {
         synchronized (this) {
             if (isRetired) {
@@ -231,7 +233,8 @@ final class Generation {
         @Override
         public void scan(Bytes from, Bytes to, OrderedStore.Visitor visitor) {
             enter();
-            // Without the bound the iterator steps over every removed record up to the next one that exists.
+            // Without an upper bound, the iterator would scan past `to`, over all deleted records up to the next
+            // live record.
             try (Slice end = new Slice(to.unsafeArray());
                     ReadOptions bounded = new ReadOptions(how).setIterateUpperBound(end);
                     RocksIterator at = database.newIterator(bounded)) {
@@ -239,7 +242,7 @@ final class Generation {
                 while (at.isValid() && visitor.visit(Bytes.wrap(at.key()), Bytes.wrap(at.value()))) {
                     at.next();
                 }
-                // An iterator also ends at damaged data, which only its status reports.
+                // The iterator also stops at damaged data, and only its status reports that error.
                 at.status();
             } catch (RocksDBException failed) {
                 throw new UncheckedIOException(failure("read", failed));

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The directories of a store's successive states, `generation-1` and up. The file `current` names the valid one.
-/// It is replaced atomically, so that a crash leaves either the old state or the new one. Only for the store's
-/// writing thread.
+/// Manages the directories that hold the successive states of a store: `generation-1`, `generation-2` and so on.
+/// The file `current` names the valid directory. That file is replaced atomically, so a crash leaves either the
+/// old state or the new state. Only the thread that writes the store may use this class.
 record Generations(Path directory) {
     private static final String PREFIX = "generation-";
     private static final String CURRENT = "current";
@@ -28,21 +28,22 @@ record Generations(Path directory) {
         return new Generations(directory);
     }
 
-    /// Whether the store has a first state.
+    /// Returns whether the store has been initialized.
     ///
-    /// @throws IOException if there are states but no file names the valid one: a new start would look like an
-    ///     empty tree
+    /// @throws IOException if generation directories exist but the file `current` is missing. Initializing the
+    ///     store again would make the catalog look like an empty tree
     boolean isFounded() throws IOException {
         boolean isFounded = Files.exists(directory.resolve(CURRENT));
         boolean isBeingFounded = Files.exists(directory.resolve(NEXT));
         if (!isFounded && !isBeingFounded && !generations().isEmpty()) {
             throw new DamagedCatalog(
-                    "the file that names the catalog's state is missing: " + directory.resolve(CURRENT), null);
+                    "the file that points to the catalog database is missing: " + directory.resolve(CURRENT), null);
         }
         return isFounded;
     }
 
-    /// A free directory for the first state. Removes the remains of an interrupted attempt.
+    /// Returns an unused path for the first generation, after removing the remains of an interrupted
+    /// initialization.
     Path prepareFirst() throws IOException {
         Path first = directory.resolve(PREFIX + 1);
         stage(first);
@@ -53,12 +54,14 @@ record Generations(Path directory) {
     Path current() throws IOException {
         String name = Files.readString(directory.resolve(CURRENT), StandardCharsets.US_ASCII);
         if (!name.matches(PREFIX + "[0-9]{1,9}")) {
-            throw new DamagedCatalog("damaged: " + directory.resolve(CURRENT), null);
+            throw new DamagedCatalog("the file that points to the catalog database is damaged: "
+                    + directory.resolve(CURRENT), null);
         }
         return directory.resolve(name);
     }
 
-    /// A free directory for the next state. Removes all others except the current one.
+    /// Returns an unused path for the next generation, after removing all generations except the current
+    /// generation.
     Path prepareNext() throws IOException {
         Path current = current();
         removeAllBut(current);
@@ -66,20 +69,21 @@ record Generations(Path directory) {
         return directory.resolve(PREFIX + (number + 1));
     }
 
-    /// Durable on return.
+    /// Makes a generation the current generation. The change is durable when this method returns.
     void makeCurrent(Path generation) throws IOException {
         stage(generation);
         FILES.place(directory.resolve(NEXT), directory.resolve(CURRENT));
     }
 
-    /// In place: while the store is being founded, the file must not be missing for a moment.
+    /// Writes the name of a generation to `current.next`. The file is overwritten in place, because it marks an
+    /// initialization in progress and must not disappear, even briefly.
     private void stage(Path generation) throws IOException {
         FILES.overwrite(
                 directory.resolve(NEXT), Bytes.utf8(generation.getFileName().toString()));
         FILES.sync(directory);
     }
 
-    /// Removes replaced states, and those that a crash left behind.
+    /// Removes all other generations, which were either replaced or left behind by a crash.
     void removeAllBut(Path kept) throws IOException {
         for (Path generation : generations()) {
             if (!generation.equals(kept)) {

@@ -9,12 +9,12 @@ import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
-/// RocksDB's native code. The build puts it beside the jar. RocksDB would unpack it from the jar at each start,
-/// and a killed process would leave that copy behind.
+/// Loads the native library of RocksDB, which the build puts next to the RocksDB jar. By default, RocksDB would
+/// unpack the library from the jar at every start, and a killed process would leave that copy behind.
 final class NativeLibrary {
     private NativeLibrary() {}
 
-    /// Loads the native code, once per process. Uses a temporary name below `directory`.
+    /// Loads the native library, once per process. This uses a temporary subdirectory of `directory`.
     static synchronized void load(Path directory) throws IOException {
         Path named = Files.createDirectories(directory.resolve("native"));
         Path beside = library().resolveSibling(Environment.getJniLibraryFileName("rocksdb"));
@@ -34,7 +34,7 @@ final class NativeLibrary {
                             : "cannot load the library of RocksDB: " + reason,
                     unloadable);
         }
-        // Once the file is mapped, its name is not needed.
+        // Once the library is mapped into memory, the temporary file or symlink can be deleted.
         try (var files = Files.newDirectoryStream(named)) {
             for (Path file : files) {
                 Files.delete(file);
@@ -43,16 +43,17 @@ final class NativeLibrary {
         Files.delete(named);
     }
 
-    /// Links the code under the file name that RocksDB expects.
+    /// Creates a symlink to the library, with the file name that RocksDB expects.
     static void link(Path named, Path code) throws IOException {
         Path link = named.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
-        // A killed process may have left the link.
+        // A killed process may have left the symlink behind.
         Files.deleteIfExists(link);
         Files.createSymbolicLink(link, code);
     }
 
-    /// The path of the jar, from the URL of a file in it. The code source of a class would be wrong: from an
-    /// ahead-of-time cache, it names the path that the jar had when the cache was made.
+    /// Returns the path of the RocksDB jar, derived from the URL of a file in it. The code source of a class
+    /// cannot be used, because with an ahead-of-time cache it reports the path that the jar had when the cache
+    /// was created.
     private static Path library() {
         String inside = String.valueOf(RocksDB.class.getResource("RocksDB.class"));
         return Path.of(URI.create(inside.substring("jar:".length(), inside.indexOf("!/"))));

@@ -5,13 +5,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
-/// An ordered store on disk. Commits go to a write-ahead log without an fsync. They survive a killed process, so
-/// after a restart the catalog is not older than the folder. After a power loss, the store has the state of some
-/// commit since the last flush, and the cluster's log has the rest.
+/// An [OrderedStore] in RocksDB. Commits are written to a write-ahead log without an fsync. They survive a killed
+/// process, so after a restart the catalog is not older than the folder. After a power loss, the store may have
+/// lost the newest commits since the last flush, and these are replayed from the Raft log.
 ///
-/// Each installed snapshot has its own directory, a *generation*; [Generations] names the valid one.
+/// Each installed snapshot gets its own directory, called a *generation*. [Generations] tracks which one is
+/// current.
 public final class RocksStore implements OrderedStore {
-    /// Records in one batch while all records are replaced.
+    /// The number of records per write batch while a snapshot is being loaded.
     private static final int LOAD_BATCH_RECORDS = 1000;
 
     private final Generations generations;
@@ -99,7 +100,7 @@ public final class RocksStore implements OrderedStore {
         generation.flush();
     }
 
-    /// Commits since the last flush may be lost. Pins stay readable.
+    /// Closes the store without a flush, so commits since the last flush may be lost. Open pins remain readable.
     @Override
     public void close() {
         generation.retire();

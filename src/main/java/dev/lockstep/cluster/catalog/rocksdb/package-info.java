@@ -1,4 +1,5 @@
-/// Stores the records of the catalog in RocksDB, see [dev.lockstep.cluster.catalog.store.OrderedStore].
+/// Stores the records of the catalog on disk, by implementing [dev.lockstep.cluster.catalog.store.OrderedStore]
+/// with RocksDB.
 ///
 /// May use `catalog.store` and `state`.
 @NullMarked

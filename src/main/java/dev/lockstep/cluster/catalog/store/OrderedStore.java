@@ -7,13 +7,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the catalog's records: keys and values of bytes, ordered by key as unsigned bytes.
+/// The key-value store that holds the catalog's records. Keys and values are byte strings, and keys are sorted as
+/// unsigned bytes.
 ///
-/// One thread writes. Any thread reads, but not during [#commit], [#replaceAll] or [#close], which the catalog's
-/// lock ensures. Pins are readable at any time. If the disk fails or is damaged, methods throw
-/// [java.io.UncheckedIOException]; the store must not be written afterwards.
+/// Only one thread may write. Any thread may read, but not during [#commit], [#replaceAll] or [#close]; the lock
+/// of the catalog ensures this. Pins can be read at any time. If the disk fails or the data is damaged, methods
+/// throw [java.io.UncheckedIOException], and the store must not be written afterwards.
 public interface OrderedStore extends AutoCloseable {
-    /// Reads one state of the store.
+    /// Read access to one state of the store.
     interface Records {
         /// @return null if there is no such key
         @Nullable
@@ -25,17 +26,17 @@ public interface OrderedStore extends AutoCloseable {
 
     @FunctionalInterface
     interface Visitor {
-        /// @return false to stop
+        /// @return false to stop the scan
         boolean visit(Bytes key, Bytes value);
     }
 
-    /// The records of one moment. Later commits do not change them.
+    /// The records as they were at one point in time. Later commits do not change them.
     interface Pin extends Records, AutoCloseable {
         @Override
         void close();
     }
 
-    /// Records for an empty store, in the order of their keys.
+    /// Supplies the records for an empty store, sorted by key.
     @FunctionalInterface
     interface Source {
         void each(Sink sink) throws IOException;
@@ -46,7 +47,7 @@ public interface OrderedStore extends AutoCloseable {
         void put(Bytes key, Bytes value);
     }
 
-    /// Writes that take effect together. After a crash, the store has all of them or none.
+    /// A set of writes that take effect atomically. After a crash, the store has all of them or none.
     final class Batch {
         private final NavigableMap<Bytes, Optional<Bytes>> writes = new TreeMap<>();
 
@@ -60,35 +61,36 @@ public interface OrderedStore extends AutoCloseable {
             return this;
         }
 
-        /// The last write to each key; empty for a deletion.
+        /// Returns the last write to each key. An empty value represents a deletion.
         public NavigableMap<Bytes, Optional<Bytes>> writes() {
             return writes;
         }
     }
 
-    /// The current records.
+    /// Returns read access to the current records.
     Records records();
 
-    /// Writes the whole batch. It is not durable before [#flush]: a crash may undo the newest batches.
+    /// Writes a batch atomically. The batch is not durable until [#flush], so a crash may undo the newest
+    /// batches.
     void commit(Batch batch);
 
-    /// Keeps the current records readable.
+    /// Returns a snapshot of the current records, which remains readable until it is closed.
     Pin pin();
 
-    /// Replaces all records by those of `source`, durably.
+    /// Durably replaces all records with the records from `source`.
     ///
-    /// @throws IOException if the source or the disk fails; the store is then unchanged
+    /// @throws IOException if the source or the disk fails. The store is then unchanged
     default void replaceAll(Source source) throws IOException {
         prepareReplacement(source).run();
     }
 
-    /// Like [#replaceAll], in two steps, of which only the first is slow. Readers see the previous records until the
-    /// second one. Nothing may be committed in between.
+    /// Performs the slow first step of [#replaceAll]. Readers see the previous records until the fast second step
+    /// has run. Nothing may be committed between the two steps.
     ///
     /// @return the second step, which the caller must run
     Runnable prepareReplacement(Source source) throws IOException;
 
-    /// Makes all earlier commits durable. Any thread, at any time.
+    /// Makes all earlier commits durable. Any thread may call this at any time.
     void flush() throws IOException;
 
     @Override

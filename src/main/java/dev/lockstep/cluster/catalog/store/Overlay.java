@@ -9,7 +9,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Stored records with uncommitted writes on top. Only for the applying thread; do not write during a scan.
+/// Combines stored records with uncommitted writes, which take precedence. Only the thread that applies commits
+/// may use this class, and it must not write during a scan.
 public final class Overlay implements OrderedStore.Records {
     private final OrderedStore.Records stored;
     private final NavigableMap<Bytes, Optional<Bytes>> writes = new TreeMap<>();
@@ -31,7 +32,7 @@ public final class Overlay implements OrderedStore.Records {
                 (key, value) -> value.ifPresentOrElse(present -> batch.put(key, present), () -> batch.delete(key)));
     }
 
-    /// @return null if the record was not written here, even if it is stored
+    /// Returns the value that was written to this overlay, or null if there is none. Stored records are ignored.
     public @Nullable Bytes written(Bytes key) {
         return writes.getOrDefault(key, Optional.empty()).orElse(null);
     }

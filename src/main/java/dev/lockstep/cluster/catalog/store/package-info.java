@@ -1,4 +1,5 @@
-/// The ordered key-value store that holds the catalog, with an implementation in memory.
+/// Defines the ordered key-value store that holds the catalog. Also provides an in-memory implementation, and an
+/// overlay for uncommitted writes.
 @NullMarked
 package dev.lockstep.cluster.catalog.store;
 

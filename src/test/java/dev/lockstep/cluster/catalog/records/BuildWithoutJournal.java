@@ -5,11 +5,13 @@ import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 
-/// A build without a `Journal`. It writes the summary as it knows it, adds no lines, and keeps those that are there.
+/// Simulates an older version of Lockstep that has no `Journal`. Such a version omits the journal fields from the
+/// summary, adds no journal records, and leaves the existing records alone.
 public final class BuildWithoutJournal {
     private BuildWithoutJournal() {}
 
-    /// What turns a store into one whose last log indexes such a build has applied.
+    /// Returns a batch that makes a store look as if the older version had applied the last `indexes` log
+    /// indexes.
     public static OrderedStore.Batch changes(OrderedStore.Records records, int indexes) {
         OrderedStore.Batch changes = new OrderedStore.Batch();
         Bytes stored = records.get(Keys.SUMMARY);

@@ -41,7 +41,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void whatIsEncodedComesOutAgain() {
+    void decodingReturnsTheCommandThatWasEncoded() {
         RandomProposals proposals = new RandomProposals(new Random(3));
         Scene scene = new Scene();
         for (int i = 0; i < Effort.of(500, 2000, 5000); i++) {
@@ -56,7 +56,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void theDigestOfACarriedContentIsNotSent() {
+    void digestOfAnInlineContentIsNotSent() {
         Bytes bytes = Bytes.utf8("hello");
         Digest digest = Digest.of(bytes);
         Command command = put(new Content.File(digest, 5), List.of(bytes));
@@ -68,7 +68,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void aFileThatIsNotCarriedKeepsDigestAndSize() {
+    void fileWithoutInlineContentKeepsItsDigestAndSize() {
         Command command = put(new Content.File(Digest.of(Bytes.utf8("large")), 1L << 40), List.of());
 
         assertThat(CommandCodec.decode(CommandCodec.encode(command))).contains(command);
@@ -88,7 +88,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void anotherFormatIsUnreadableAndKnownAsSuch() {
+    void newerFormatIsRecognizedButNotDecoded() {
         Bytes future = Messages.encode(Wire.Command.newBuilder()
                 .setFormat(CommandCodec.FORMAT + 1)
                 .setProposal(Wire.Proposal.getDefaultInstance())
@@ -98,7 +98,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void theFirstTwoBytesTellTheFormatForEver() {
+    void firstTwoBytesIdentifyTheFormat() {
         Bytes encoded = CommandCodec.encode(put(new Content.Directory(), List.of()));
         assertThat(encoded.slice(0, 2).toString()).isEqualTo("0801");
         assertThat(CommandCodec.formatOf(encoded)).isEqualTo(1);
@@ -117,7 +117,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void groupsAreSkippedDownToTheDepthThatAllNodesAgreeOn() {
+    void unknownProtobufGroupsAreSkippedUpToSixteenLevelsDeep() {
         Command command = put(new Content.Directory(), List.of());
 
         assertThat(CommandCodec.decode(withGroups(command, 16))).contains(command);
@@ -125,7 +125,7 @@ final class CommandCodecTest {
         assertThat(CommandCodec.decode(withGroups(command, 1 << 20))).isEmpty();
     }
 
-    /// The command with an unknown group that holds a group, and so on.
+    /// Returns the encoded command, followed by unknown protobuf groups that are nested `depth` levels deep.
     private static Bytes withGroups(Command command, int depth) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.writeBytes(CommandCodec.encode(command).toArray());
@@ -138,7 +138,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void whatIsBeyondABoundIsRefusedOnBothSides() {
+    void encoderAndDecoderRejectCommandsThatExceedALimit() {
         EntryPath.Ancestor step = new EntryPath.Ancestor(EntryId.ROOT, Name.of("d"));
         EntryPath deep = new EntryPath(Collections.nCopies(CommandCodec.DEPTH_MAX, step), Name.of("a"));
         Change put = new Change.Put(deep, Optional.empty(), Revision.NONE, new Content.Directory(), Scene.DIRECTORY);
@@ -150,7 +150,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void linksAndDigestsAreChecked() {
+    void invalidSymlinkTargetsAreRejected() {
         for (Content bad : List.of(
                 new Content.Symlink(Bytes.EMPTY),
                 new Content.Symlink(Bytes.wrap(new byte[] {'a', 0})),
@@ -161,7 +161,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void anEntryMayNotBeMovedTwiceAtOnce() {
+    void moveThatListsAnEntryTwiceIsRejected() {
         EntryPath entryPath = new EntryPath(List.of(), Name.of("a"));
         Change.Relocation relocation = new Change.Relocation(new EntryId(1), entryPath);
         Change move = new Change.Move(List.of(relocation, relocation));

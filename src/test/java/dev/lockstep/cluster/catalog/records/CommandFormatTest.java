@@ -18,11 +18,12 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// A condition on the last change of an entry needs format 2. All that format 1 can express stays format 1.
+/// Tests that a condition on the last change of an entry uses log format 2, and that commands without such a
+/// condition still use format 1.
 final class CommandFormatTest {
     private final Scene scene = new Scene();
 
-    /// An edit on the condition that nothing of the entry has changed, not even its mode.
+    /// Returns an edit that applies only if the entry is completely unchanged, including its mode.
     private Change.Conditional edit(Entry seen, String text) {
         Change.Expected expected = new Change.Expected(
                 scene.entryPath(seen.name().toString()),
@@ -38,7 +39,7 @@ final class CommandFormatTest {
     }
 
     @Test
-    void aModeSetBeforeTheEditStays() {
+    void concurrentModeChangeOverrulesAConditionalEdit() {
         Entry seen = scene.file("a", "one");
         Change edit = edit(seen, "earlier");
         scene.propose(NODE1, Scene.mode(seen, 0600));
@@ -51,7 +52,7 @@ final class CommandFormatTest {
     }
 
     @Test
-    void onlyWhatNeedsFormat2HasIt() {
+    void format2IsUsedOnlyWhenACommandNeedsIt() {
         Change.Conditional edit = edit(scene.file("a", "one"), "two");
         assertThat(CommandCodec.formatOf(encoded(edit))).isEqualTo(2);
         assertThat(CommandCodec.decode(encoded(edit)).orElseThrow())
@@ -61,9 +62,9 @@ final class CommandFormatTest {
         assertThat(scene.catalog.<Integer>read(Catalog.View::format)).isEqualTo(1);
     }
 
-    /// The first versions skip the new field, whatever is in it.
+    /// The oldest versions of Lockstep skip the field of format 2, regardless of its value.
     @Test
-    void inFormat1TheNewFieldMeansNothing() {
+    void lastChangeFieldIsIgnoredInFormat1() {
         for (ByteString changed : List.of(
                 ByteString.EMPTY,
                 ByteString.copyFromUtf8("no revision"),

@@ -10,7 +10,7 @@ import dev.lockstep.cluster.catalog.Scene;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Each proposal takes effect once.
+/// Tests that each proposal takes effect only once.
 final class OperationsTest {
     private final Scene scene = new Scene();
 
@@ -21,7 +21,7 @@ final class OperationsTest {
     }
 
     @Test
-    void aProposalProposedTwiceTakesEffectOnceAndGetsTheSameOutcomes() {
+    void duplicateProposalTakesEffectOnceAndGetsTheSameOutcomes() {
         Proposal proposal = proposal(1, 1);
         Applied first = scene.propose(proposal);
 
@@ -35,7 +35,7 @@ final class OperationsTest {
     }
 
     @Test
-    void outcomesAreKeptForTheWholeWindowAndNoLonger() {
+    void outcomesAreKeptOnlyWithinTheDeduplicationWindow() {
         for (int sequence = 1; sequence <= Operations.WINDOW; sequence++) {
             scene.propose(proposal(1, sequence));
         }
@@ -49,7 +49,7 @@ final class OperationsTest {
     }
 
     @Test
-    void aGapIsRefusedUntilItIsFilled() {
+    void proposalIsRefusedUntilItsPredecessorIsApplied() {
         scene.propose(proposal(1, 1));
 
         assertThat(scene.propose(proposal(1, 3)).result()).isEqualTo(Result.GAP);
@@ -58,7 +58,7 @@ final class OperationsTest {
     }
 
     @Test
-    void anOlderIncarnationIsRefused() {
+    void proposalFromAnOlderIncarnationIsRefused() {
         scene.propose(proposal(2, 1));
 
         assertThat(scene.propose(proposal(1, 1)).result()).isEqualTo(Result.STALE_INCARNATION);
@@ -66,7 +66,7 @@ final class OperationsTest {
     }
 
     @Test
-    void anIncarnationBeginsWithItsFirstProposal() {
+    void newIncarnationMustStartWithSequenceNumberOne() {
         scene.propose(proposal(1, 1));
 
         assertThat(scene.propose(proposal(2, 2)).result()).isEqualTo(Result.GAP);

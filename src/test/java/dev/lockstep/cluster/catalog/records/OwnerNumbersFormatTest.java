@@ -21,14 +21,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What format 5 adds: the agreement on numbers, and the setgid and sticky bits of directories.
+/// Tests what log format 5 adds: the switch to numeric owner ids, and the setgid and sticky bits of directories.
 final class OwnerNumbersFormatTest {
     private static final Bytes AGREEMENT = CommandCodec.encode(new Command.UseOwnerNumbers());
 
     private final Scene scene = new Scene();
 
     @Test
-    void agreementIsKeptByTheStoreAndBySnapshots(@TempDir Path directory) throws IOException {
+    void switchToNumericOwnersSurvivesRestartsAndSnapshots(@TempDir Path directory) throws IOException {
         MemoryStore store = new MemoryStore();
         Catalog catalog = new Catalog(store);
         assertThat(catalog.hasOwnerNumbers()).isFalse();
@@ -46,7 +46,7 @@ final class OwnerNumbersFormatTest {
     }
 
     @Test
-    void inOlderFormatsAllOfItIsGarbage() {
+    void featuresOfFormat5AreRejectedInOlderFormats() {
         Entry file = scene.file("f", "content");
         Change directory = put("d", new Content.Directory(), 02775);
         for (Bytes command : List.of(
@@ -65,7 +65,7 @@ final class OwnerNumbersFormatTest {
     }
 
     @Test
-    void onlyDirectoriesKeepTheBitsAndNothingHasSetuid() {
+    void onlyDirectoriesKeepSetgidAndStickyBitsAndSetuidIsRejected() {
         Entry file = scene.file("f", "content");
         scene.propose(Scene.NODE1, Scene.mode(file, 03755));
         scene.propose(Scene.NODE1, put("d", new Content.Directory(), 03775));

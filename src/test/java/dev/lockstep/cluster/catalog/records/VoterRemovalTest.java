@@ -10,7 +10,7 @@ import dev.lockstep.cluster.catalog.store.MemoryStore;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// The record of log format 6 that orders the removals of voters.
+/// Tests the record, added in log format 6, that serializes the removals of voters.
 final class VoterRemovalTest {
     private static final VoterRemoval OF_A = preparing("a");
     private static final VoterRemoval OF_B = preparing("b");
@@ -32,7 +32,7 @@ final class VoterRemovalTest {
     }
 
     @Test
-    void ofTwoSimultaneousRemovalsTheFirstInTheLogIsRecorded() {
+    void firstOfTwoConcurrentRemovalsIsRecorded() {
         var _ = catalog.apply(1, step(0, OF_A));
         var _ = catalog.apply(2, step(0, OF_B));
         assertThat(catalog.read(Catalog.View::removal)).contains(new VoterRemoval.Recorded(OF_A, 1));
@@ -43,7 +43,7 @@ final class VoterRemovalTest {
     }
 
     @Test
-    void removalThatWasOvertakenBarsNoStore() {
+    void supersededRemovalDoesNotBarItsStore() {
         var _ = catalog.apply(1, step(0, OF_A));
         var _ = catalog.apply(2, step(1, OF_B));
         var _ = catalog.apply(3, step(1, OF_A.at(VoterRemoval.Stage.DECIDED)));
@@ -52,7 +52,7 @@ final class VoterRemovalTest {
     }
 
     @Test
-    void stepIsUnreadableInOlderFormats() {
+    void removalStepIsUnreadableInOlderFormats() {
         Bytes command = step(7, OF_A);
         assertThat(CommandCodec.formatOf(command)).isEqualTo(6);
         assertThat(CommandCodec.decode(command)).contains(new Command.StepRemoval(7, OF_A));

@@ -9,9 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class NativeLibraryTest {
-    /// A node that was killed while it loaded the library could not be started again.
+    /// A node that is killed while it loads the library leaves the symlink behind, and must be able to start
+    /// again.
     @Test
-    void whatKilledStartHasLeftIsNoObstacle(@TempDir Path directory) throws IOException {
+    void symlinkLeftByAKilledProcessIsReplaced(@TempDir Path directory) throws IOException {
         NativeLibrary.link(directory, Path.of("old"));
         NativeLibrary.link(directory, Path.of("new"));
         try (var links = Files.list(directory)) {

@@ -18,8 +18,8 @@ import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/// A database with many table files keeps them open. RocksDB reads the whole index of a table whenever it opens one,
-/// and counts these reads for each thread.
+/// Tests that a database with many table files keeps them open. RocksDB reads the whole index of a table whenever
+/// it opens the table, and counts these reads per thread.
 final class OpenTablesTest {
     private static final int TABLES = 50;
 

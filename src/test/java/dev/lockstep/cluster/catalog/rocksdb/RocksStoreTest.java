@@ -34,7 +34,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void itHoldsWhatTheStoreInMemoryHolds() throws IOException {
+    void rocksStoreBehavesLikeTheMemoryStore() throws IOException {
         Random random = new Random(1);
         MemoryStore memory = new MemoryStore();
         try (RocksStore rocks = RocksStore.open(directory)) {
@@ -69,7 +69,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void whatWasFlushedIsThereAfterOpeningAgain() throws IOException {
+    void flushedRecordsSurviveReopening() throws IOException {
         try (RocksStore store = RocksStore.open(directory)) {
             store.commit(put("a", "1"));
             store.flush();
@@ -81,7 +81,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void aReplacedStateIsWholeAndDurable() throws IOException {
+    void replacementOfAllRecordsIsCompleteAndDurable() throws IOException {
         try (RocksStore store = RocksStore.open(directory)) {
             store.commit(put("old", "1"));
             try (OrderedStore.Pin pin = store.pin()) {
@@ -103,7 +103,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void aReplacementThatFailsLeavesTheStateAsItWas() throws IOException {
+    void failedReplacementLeavesTheStoreUnchanged() throws IOException {
         try (RocksStore store = RocksStore.open(directory)) {
             store.commit(put("kept", "1"));
             assertThatThrownBy(() -> store.replaceAll(sink -> {
@@ -141,7 +141,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void aStateThatIsMissingIsNotTakenForAnEmptyOne() throws IOException {
+    void storeWithoutItsCurrentFileIsNotMistakenForAnEmptyStore() throws IOException {
         RocksStore.open(directory).close();
         Files.delete(directory.resolve("current"));
 
@@ -149,7 +149,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void aChangedByteIsDetected() throws IOException {
+    void corruptedByteInATableFileIsDetected() throws IOException {
         try (RocksStore store = RocksStore.open(directory)) {
             for (int i = 0; i < 100; i++) {
                 store.commit(put("key " + i, "value " + i));
