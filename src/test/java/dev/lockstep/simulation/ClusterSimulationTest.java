@@ -13,13 +13,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Whole clusters, from the same seeds in every run. `-Dlockstep.seed=N` runs one seed, `-Dlockstep.seeds=N`
-/// so many of each kind.
+/// Simulates whole clusters, with the same seeds in every test run. `-Dlockstep.seeds=N` sets the number of seeds
+/// for each kind of script. `-Dlockstep.seed=N` selects a single seed for the default script.
 final class ClusterSimulationTest {
     private static final long COUNT = Long.getLong("lockstep.seeds", Effort.of(80, 250, 500));
-    /// Of each special kind.
+    /// The number of seeds for a test that has a special kind of script.
     private static final long FIXED = Long.getLong("lockstep.seeds", Effort.of(25, 150, 500));
-    /// Of the kinds that `optionsTogetherTakeNothingThatIsGuaranteed` also draws.
+    /// The number of seeds for a test of an option that the test with random options covers as well.
     private static final long DRAWN = Long.getLong("lockstep.seeds", Effort.of(25, 60, 500));
 
     @TempDir
@@ -31,57 +31,58 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void everySeedHoldsWhatIsGuaranteed() throws IOException, InterruptedException {
+    void guaranteesHoldForEverySeed() throws IOException, InterruptedException {
         Long one = Long.getLong("lockstep.seed");
         assertThat(Soak.run(one == null ? 1 : one, one == null ? COUNT : 1, Soak::script))
                 .isEmpty();
     }
 
-    /// Also the programs of [EverydayPrograms], lock files, and nodes without leases.
+    /// The random options include the programs of [EverydayPrograms], lock files, and nodes without file leases.
     @Test
-    void optionsTogetherTakeNothingThatIsGuaranteed() throws IOException, InterruptedException {
+    void guaranteesHoldWithRandomCombinationsOfOptions() throws IOException, InterruptedException {
         assertThat(Soak.run(1, COUNT, Soak::withAnyOptions)).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource
-    void programsSeeOnOtherNodesWhatTheySeeOnTheirOwn(Routine routine) throws IOException, InterruptedException {
+    void programsSeeTheSameFilesOnEveryNode(Routine routine) throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 4, routine::write)).isEmpty();
     }
 
-    /// `sync` at any moment, disks that fill, and the background work on contents.
+    /// Administrators run `sync` at random times, disks fill up, and the nodes run their background maintenance.
     @Test
-    void ordersAreAnsweredTruly() throws IOException, InterruptedException {
+    void syncSucceedsOnlyAfterSavedFilesAreCommitted() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED, seed -> Operators.addedTo(ScriptWriter.write(seed, Soak.OPTIONS))))
                 .isEmpty();
     }
 
-    /// No program works on the machine that runs `sync --from-all`, so its folder is checked every time.
+    /// No program writes on the machine that runs `sync --from-all`, so its folder can be checked after every
+    /// command.
     @Test
-    void workThatMovesFindsItsFiles() throws IOException, InterruptedException {
+    void syncFromAllFetchesTheFilesSavedOnOtherNodes() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED, seed -> Gatherer.onIdleMachine(ScriptWriter.write(seed, Soak.OPTIONS))))
                 .isEmpty();
     }
 
     @Test
-    void noServerLeavesWithTheMajorityOrALastCopy() throws IOException, InterruptedException {
+    void removingAServerNeverLosesQuorumOrTheLastCopyOfAFile() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 3, MemberRoutine::script)).isEmpty();
     }
 
     @Test
-    void threeVoteWhileServersRenewTheirKeysLeaveAndDie() throws IOException, InterruptedException {
+    void clusterKeepsThreeVotersWhileServersRenewKeysLeaveAndDie() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 6, MemberRoutine::withSeats)).isEmpty();
     }
 
-    /// In a third of the seeds machines lose power.
+    /// Machines lose power in a third of the seeds.
     @Test
-    void powerLossesTakeNothingThatIsGuaranteed() throws IOException, InterruptedException {
+    void guaranteesHoldDespitePowerLosses() throws IOException, InterruptedException {
         assertThat(Soak.run(1, DRAWN, Soak.OPTIONS.withPowerLosses(true))).isEmpty();
     }
 
-    /// Disks that lose bytes say so once; later syncs succeed.
+    /// A disk that loses written data reports the error only once. Later syncs succeed.
     @Test
-    void disksThatFailTakeNothingThatIsGuaranteed() throws IOException, InterruptedException {
+    void guaranteesHoldWhenDisksLoseWrites() throws IOException, InterruptedException {
         assertThat(Soak.run(
                         1,
                         DRAWN,
@@ -91,7 +92,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void witnessTakesNothingThatIsGuaranteed() throws IOException, InterruptedException {
+    void guaranteesHoldWithTwoServersAndAWitness() throws IOException, InterruptedException {
         assertThat(Soak.run(
                         1,
                         DRAWN,
@@ -101,7 +102,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void versionsThatAReaderUndoesAreFoundByName() throws IOException, InterruptedException {
+    void versionsRevertedOnAReaderRemainInTheHistory() throws IOException, InterruptedException {
         assertThat(Soak.run(
                         1,
                         DRAWN,
@@ -111,7 +112,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void ownersByNumberAreTheSameEverywhere() throws IOException, InterruptedException {
+    void numericOwnersAreTheSameOnAllNodes() throws IOException, InterruptedException {
         assertThat(Soak.run(
                         1,
                         FIXED,
@@ -120,48 +121,49 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void ownersByNumberAreNoEditsOnOtherNodes() throws IOException, InterruptedException {
+    void replicatedNumericOwnersAreNotProposedAsLocalEdits() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 5, seed -> SimulatedOwners.addedTo(ScriptWriter.ofOneWriter(seed))))
                 .isEmpty();
     }
 
-    /// Where no event is lost, all is right before any folder is compared again.
+    /// If no inotify event is lost, all folders must converge without a periodic rescan.
     @Test
-    void eventsSuffice() throws IOException, InterruptedException {
+    void foldersConvergeWithoutRescansIfNoEventIsLost() throws IOException, InterruptedException {
         assertThat(Soak.run(1, DRAWN, Soak.OPTIONS.withRescans(false))).isEmpty();
     }
 
-    /// Also what is ignored changes, in half of the seeds.
+    /// In half of the seeds, programs also edit the ignore rules.
     @Test
-    void rulesThatChangeTakeNothingAway() throws IOException, InterruptedException {
+    void changingTheIgnoreRulesLosesNoFiles() throws IOException, InterruptedException {
         assertThat(Soak.run(1, DRAWN, Soak.OPTIONS.withRules(true))).isEmpty();
     }
 
     @Test
-    void rulesThatChangeAmongPowerLossesTakeNothingAway() throws IOException, InterruptedException {
+    void guaranteesHoldWithChangingIgnoreRulesAndPowerLosses() throws IOException, InterruptedException {
         assertThat(Soak.run(1, DRAWN, Soak.OPTIONS.withRules(true).withPowerLosses(true)))
                 .isEmpty();
     }
 
-    /// The programs of one machine write alone, in whatever way, and as much at once as they like. Such a run is long.
+    /// Only the programs on one machine write. They save files in many different ways and in large bursts. These
+    /// runs take long, so the test uses fewer seeds.
     @Test
-    void oneWriterGetsNoConflictCopies() throws IOException, InterruptedException {
+    void singleWriterCausesNoConflictCopies() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 5, ScriptWriter::ofOneWriter)).isEmpty();
     }
 
-    /// A machine gets an image of its folder, or of folder and state directory, back.
+    /// A machine's folder is restored from an image, either alone or together with the state directory.
     @Test
     void restoredDiskChangesNothingInTheCluster() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 2, Mishaps::restoreChangesNothing)).isEmpty();
     }
 
     @Test
-    void workOnAServerThatIsCutOffSurvivesAPowerLoss() throws IOException, InterruptedException {
+    void changesOnADisconnectedServerSurviveAPowerLoss() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 2, Mishaps::workOutlastsPowerLoss)).isEmpty();
     }
 
     @Test
-    void erasedVersionsAreOnNoNodeAndAllOthersStay() throws IOException, InterruptedException {
+    void erasedVersionsAreRemovedEverywhereAndOtherVersionsAreKept() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED, seed -> {
                     Script script =
                             EverydayPrograms.addedTo(ScriptWriter.write(seed, Soak.OPTIONS.withPowerLosses(true)));
@@ -172,7 +174,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void erasureReachesMembersThatJoin() throws IOException, InterruptedException {
+    void newMembersAlsoCompleteAnErasure() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 5, seed -> ErasureOracle.addedTo(MemberRoutine.script(seed))))
                 .isEmpty();
     }
@@ -183,7 +185,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void theSameSeedBringsTheSameRunBack() {
+    void sameSeedReproducesTheSameRun() {
         Script script = ScriptWriter.write(7, Soak.OPTIONS);
         Simulation.Ending first = Simulation.run(script, snapshots, null);
         assertThat(Simulation.run(script, snapshots, null)).isEqualTo(first);
@@ -191,9 +193,10 @@ final class ClusterSimulationTest {
         assertThat(Simulation.run(other, snapshots, null).hash()).isNotEqualTo(first.hash());
     }
 
-    /// In one process the iteration order of unordered collections would be the same by chance.
+    /// Uses a second JVM, because the iteration order of unordered collections can be constant within one JVM and
+    /// still differ between JVMs.
     @Test
-    void theSameSeedBringsTheSameRunBackInAnotherProcess() throws IOException {
+    void sameSeedReproducesTheSameRunInAnotherProcess() throws IOException {
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         Process other = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -209,7 +212,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void whatViolatesIsMadeShort() {
+    void shrinkingReducesAScriptToTheLineThatCausesTheViolation() {
         Script script = ScriptWriter.write(7, Soak.OPTIONS);
         Script.Line wanted = script.lines().get(script.lines().size() / 2);
         Script shortest = new Shrinking(tried -> tried.lines().contains(wanted)).shrink(script);

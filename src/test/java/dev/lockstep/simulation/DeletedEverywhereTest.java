@@ -13,8 +13,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Several servers unpack the same release, and delete one of its directories soon after. Some of their proposals
-/// are committed only after the first deletions.
+/// Several servers unpack the same release, and delete one of its directories soon afterwards. Some of the
+/// proposals that create the files are committed only after the first deletions.
 class DeletedEverywhereTest {
     private static final int SEEDS = Effort.of(40, 250, 2500);
     private static final int MACHINES = 3;
@@ -32,7 +32,7 @@ class DeletedEverywhereTest {
     }
 
     @Test
-    void whatAllServersDeletedStaysDeleted() {
+    void directoryDeletedOnAllServersDoesNotReappear() {
         for (int seed = 0; seed < SEEDS; seed++) {
             createAndDelete(seed);
             assertThat(paths(seed)).as("seed " + seed).containsExactly("app");
@@ -40,7 +40,7 @@ class DeletedEverywhereTest {
     }
 
     @Test
-    void aFileSavedAfterTheDeletionStays() {
+    void fileSavedAfterTheDeletionOfItsDirectoryIsKept() {
         for (int seed = 0; seed < SEEDS; seed++) {
             double deletedAtMillis = createAndDelete(seed);
             create(deletedAtMillis + random.nextDouble() * 100, 1 + random.nextInt(MACHINES), "new");
@@ -48,7 +48,9 @@ class DeletedEverywhereTest {
         }
     }
 
-    /// @return when the last server has deleted the directory, in milliseconds
+    /// Builds a script in which every server creates the directory and deletes it again.
+    ///
+    /// @return the time in milliseconds at which the last server deletes the directory
     private double createAndDelete(int seed) {
         random = new Random(seed);
         lines.clear();

@@ -11,30 +11,33 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// What of a [SimulatedDisk] a power loss leaves.
+/// Determines which data on a [SimulatedDisk] survives a power loss.
 ///
-/// That is what ext4 promises with `data=ordered` and delayed allocation, without its guesses for programs that do
-/// not sync: names, attributes and sizes that shrink are journalled in order, and a beginning of that order
-/// survives; the bytes written since a file was last synced may be there, missing in part, or zero where the file
-/// grew. Each sync, of one file too, commits the whole journal, as there. Bytes never survive a time stamp that
-/// did not: with a real disk that can happen to what was written over in place, and shows to nothing but a reading
-/// of all bytes.
+/// The model follows what ext4 guarantees with `data=ordered` and delayed allocation, without the heuristics that
+/// ext4 has for programs that do not sync. Changes to names and attributes, and truncations, are journalled in
+/// order, and a prefix of that journal survives. Bytes that were written since the last sync of a file may be
+/// intact or partly missing, and may read as zeros where the file grew. As on ext4, every sync commits the whole
+/// journal, even the sync of a single file.
+///
+/// In this model, new bytes never survive if the timestamp of their write is lost. On a real disk, that can
+/// happen to data that was overwritten in place, and only reading the whole file would reveal it.
 final class DurablePlane {
     private final SimulatedJournal journal = new SimulatedJournal();
     private final Set<Inode> unsynced = new LinkedHashSet<>();
-    /// Those of the unsynced whose bytes could not be written. In memory they look right.
+    /// The unsynced files whose bytes the disk failed to write. These files still look intact in memory.
     private final Set<Inode> lost = new LinkedHashSet<>();
     private boolean isFailing;
 
-    /// A file whose bytes are not what was written to it last.
+    /// A file that does not contain the bytes that were last written to it.
     ///
-    /// @param lost     what was written
-    /// @param isOfUser whether the bytes are, in part, what a program had not synced, or are where it put them
+    /// @param lost the digest of the content that was last written
+    /// @param isOfUser whether a simulated program had created, renamed or written the file without syncing it
     record Damaged(Inode inode, Digest lost, boolean isOfUser) {}
 
-    // --- what is going to happen ---
+    // --- recording changes before they are made ---
 
-    /// What is noted from now on happens at once, or not at all.
+    /// Begins an atomic operation. The changes that are noted until the next call all survive a power loss, or
+    /// none does.
     void begin() {
         journal.begin();
     }
@@ -73,9 +76,9 @@ final class DurablePlane {
         unsynced.add(file);
     }
 
-    // --- what is durable ---
+    // --- syncing ---
 
-    /// Makes the bytes of a file durable, and all names and attributes.
+    /// Makes the bytes of one file durable, as well as all names and attributes on the disk.
     void sync(Inode file) {
         synced(file);
         unsynced.remove(file);
@@ -87,7 +90,9 @@ final class DurablePlane {
         journal.commit();
     }
 
-    /// @return false if bytes were lost, which is said once
+    /// Makes all written data durable, unless the disk is failing.
+    ///
+    /// @return false if the disk lost written data. Each failure is reported only once
     boolean syncAll() {
         if (isFailing) {
             lost.addAll(unsynced);
@@ -104,7 +109,7 @@ final class DurablePlane {
         return !isFailing && lost.isEmpty();
     }
 
-    /// What is written until everything is synced again gets lost.
+    /// Makes the next [#syncAll] fail and lose all data that is unsynced at that time.
     void fail() {
         isFailing = true;
     }

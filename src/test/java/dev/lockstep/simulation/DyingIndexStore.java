@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// The machine's index records as one process has them open: each write may be one the process does not live to
-/// do.
+/// Gives one process access to the folder index of its machine. The process can be killed just before any write.
 final class DyingIndexStore implements IndexStore {
     private final SimulatedProcess process;
     private final IndexStore records;

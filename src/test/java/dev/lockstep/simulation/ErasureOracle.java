@@ -27,21 +27,21 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/// Orders erasures, and checks that they remove the versions of their path, no others, and every copy of their bytes.
-/// For one thread.
+/// Requests erasures and checks their result. An erasure must remove the old versions of its path and every copy
+/// of their bytes, and must not remove any other version. Not thread-safe.
 final class ErasureOracle {
     private static final long SECOND = 1_000_000_000;
 
     private final Simulation simulation;
 
-    /// Every path that each entry has had.
+    /// For each entry, all paths that the entry has ever had.
     private final Map<EntryId, Set<RelativePath>> paths = new HashMap<>();
 
     private final Map<EntryId, Set<CatalogName>> names = new HashMap<>();
     private final Set<Digest> erased = new TreeSet<>();
     private final List<ErasureTarget> targets = new ArrayList<>();
 
-    /// As of the last commit.
+    /// The history records as of the last commit.
     private Map<Version, HistoryRecord> records = Map.of();
 
     private Optional<ErasureTarget> running = Optional.empty();
@@ -52,7 +52,8 @@ final class ErasureOracle {
         this.simulation = simulation;
     }
 
-    /// Adds erasures at random moments, and kills or power losses while they run.
+    /// Returns the script with erasures added at random times. Shortly after each erasure is requested, a node is
+    /// killed or loses power.
     static Script addedTo(Script script) {
         SplittableRandom random = new SplittableRandom(script.setting().seed() * 31 + 90);
         List<Script.Line> lines = new ArrayList<>(script.lines());
@@ -77,7 +78,7 @@ final class ErasureOracle {
         return script.with(lines);
     }
 
-    /// As `Eraser` does, without its retries.
+    /// Proposes an erasure in the same way as `Eraser`, but without retries.
     void order(SimulatedMachine machine, int choice) {
         SimulatedProcess process = machine.process();
         if (process == null) {
@@ -97,7 +98,7 @@ final class ErasureOracle {
         var _ = process.consensus().propose(order.encode());
     }
 
-    /// A node has applied a commit before all others.
+    /// Called for each commit when the first node has applied it.
     void committed(Catalog catalog) {
         boolean _ = catalog.read(view -> {
             Map<Version, HistoryRecord> now = new HashMap<>();
@@ -204,7 +205,8 @@ final class ErasureOracle {
                 .forEach(logIndex -> simulation.violation(node + " keeps an erased content at log index " + logIndex));
     }
 
-    /// Then its bytes are the beginning of a version that was not erased.
+    /// Returns whether the file is the base of an `undone` copy that stores only appended bytes. Such a file may
+    /// remain, because its bytes are the beginning of a version that was not erased.
     private static boolean isBaseOfUndoneCopy(SimulatedMachine machine, SimulatedDisk.Inode base) {
         List<RelativePath> files = new ArrayList<>();
         Oracle.eachFile(machine.state(), RelativePath.ROOT, (path, _) -> files.add(path));

@@ -7,14 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// Adds programs to a script that read a file before they rewrite it, append, export, rotate, write slowly and use
-/// the names of generated files. Drawn apart from the rest of the script, whose names they share.
+/// Adds programs to a script that read a file before rewriting it, append, export, rotate logs, write slowly, and
+/// use the names of generated files. These programs have their own random generator, but share some file names
+/// with the rest of the script.
 final class EverydayPrograms {
     private static final String[] NAMES = {"a", "a", "b", "a/a", "x.pyc", "Thumbs.db", ".a.swp"};
     private static final long MILLI = 1_000_000;
     private static final int LARGE_COPIES = 4500;
 
-    /// Above the tokens and slots of all other programs.
+    /// The start of this class's token and slot numbers. It is higher than the numbers that all other programs
+    /// use.
     private static final int FIRST_TOKEN = 9_000_000;
 
     private final Random random;
@@ -40,7 +42,7 @@ final class EverydayPrograms {
         return script.with(programs.lines);
     }
 
-    /// Some programs on any machines use one name at about the same time.
+    /// Adds several programs on random machines that use the same path at about the same time.
     private void burst(long beginNanos) {
         RelativePath path = RelativePath.of(NAMES[random.nextInt(NAMES.length)]);
         long nowNanos = beginNanos;

@@ -15,14 +15,15 @@ import java.util.Iterator;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The contents that a person gets by name: through the code behind `log` and `restore`, from any node that has the
-/// bytes. Bytes that are merely somewhere in a state directory do not count.
+/// Determines which contents a user can retrieve by path. The code behind `log` and `restore` must list the
+/// content, and some node must have its bytes. A content that is in a state directory but is not listed does not
+/// count.
 final class Findable {
     private final Simulation simulation;
     private final Set<Digest> named = new HashSet<>();
     private final Iterator<RelativePath> unasked;
 
-    /// @param paths every path that the journal has ever named
+    /// @param paths every path that has ever appeared in the journal
     Findable(Simulation simulation, Set<RelativePath> paths) {
         this.simulation = simulation;
         Set<RelativePath> all = new TreeSet<>(paths);

@@ -2,9 +2,10 @@ package dev.lockstep.simulation;
 
 import java.util.Random;
 
-/// Kinds of folders that people and programs keep. The simulator and the tests with real processes fill them.
+/// Generates realistic directory trees of several kinds. Both the simulator and the tests with real node
+/// processes use these trees.
 public enum FolderShape {
-    /// Events with photographs, and two smaller pictures of each.
+    /// A photo album with one directory per event. Each photograph also has a thumbnail and a medium-sized copy.
     PHOTO_ALBUM {
         @Override
         void draw(TreeDrawing tree) {
@@ -19,7 +20,7 @@ public enum FolderShape {
         }
     },
 
-    /// A content management system: plug-ins, a cache, and uploads in several sizes.
+    /// The files of a content management system: plug-ins, a cache, and uploaded pictures in several sizes.
     WEBSITE {
         @Override
         void draw(TreeDrawing tree) {
@@ -60,7 +61,7 @@ public enum FolderShape {
         }
     },
 
-    /// A maildir: each mail is written to `tmp`, delivered to `new` and read in `cur`.
+    /// A maildir. Each mail is written in `tmp`, moved to `new` on delivery, and moved to `cur` when it is read.
     MAIL_DIRECTORY {
         @Override
         void draw(TreeDrawing tree) {
@@ -80,13 +81,13 @@ public enum FolderShape {
         }
     },
 
-    /// A checkout of Git: deep directories of short texts, objects with one directory for two digits, and packs.
+    /// A Git checkout with deep directories of small source files, loose objects and pack files.
     SOURCE_TREE {
         @Override
         void draw(TreeDrawing tree) {
-            String room = "src/main/java/org/" + tree.word() + "/" + tree.word() + "/";
+            String sources = "src/main/java/org/" + tree.word() + "/" + tree.word() + "/";
             for (int i = tree.entries(10); i > 0; i--) {
-                tree.file(room + tree.word() + ".java", tree.size(4_000, 1.2));
+                tree.file(sources + tree.word() + ".java", tree.size(4_000, 1.2));
             }
             for (int i = tree.entries(30); i > 0; i--) {
                 String part = ".git/objects/" + tree.hex(2) + "/";
@@ -120,7 +121,8 @@ public enum FolderShape {
         }
     },
 
-    /// Packages by letter, with indexes that name them, and a flat directory with one short file for each.
+    /// A package mirror. Packages are grouped by their first letter. There is also a package index, and a flat
+    /// directory with one small file per package.
     PACKAGE_MIRROR {
         @Override
         void draw(TreeDrawing tree) {
@@ -135,10 +137,12 @@ public enum FolderShape {
         }
     };
 
-    /// Adds a part of such a folder, as often as it takes.
+    /// Adds one more part of the folder to the tree. This method is called repeatedly until the tree is full.
     abstract void draw(TreeDrawing tree);
 
-    /// @param filesMax how many files there are, unless they would exceed `bytesMax`
+    /// Generates the tree for a seed.
+    ///
+    /// @param filesMax the number of files to generate. The tree has fewer files if they would exceed `bytesMax`
     public FolderTree tree(long seed, int filesMax, long bytesMax) {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L + name().hashCode());
         TreeDrawing drawing = new TreeDrawing(random, filesMax, bytesMax);

@@ -32,7 +32,7 @@ final class FolderShapeTest {
 
     @ParameterizedTest
     @EnumSource
-    void eachPathCanBeMadeOnce(FolderShape shape) {
+    void generatedPathsAreUniqueAndHaveParentDirectories(FolderShape shape) {
         FolderTree tree = shape.tree(1, 3_000, 1L << 40);
         assertThat(tree.files()).hasSize(3_000);
         assertThat(shape.tree(1, 3_000, 1L << 40)).isEqualTo(tree);
@@ -67,10 +67,11 @@ final class FolderShapeTest {
         assertThat(sizes.getLast()).isGreaterThan(10_000_000);
     }
 
-    /// Each file is small enough for the log; all files of a new directory together are not.
+    /// Each file is small enough to be sent in a Raft log entry, but all files of a new directory together are
+    /// not.
     @ParameterizedTest
     @ValueSource(ints = {1_000, 24_000, 32_768, 32_776})
-    void directoriesOfPicturesArriveAtOnce(int sizeBytes) {
+    void treeOfManySmallFilesMovedIntoTheFolderIsReplicated(int sizeBytes) {
         List<Script.Line> lines = new ArrayList<>();
         for (int i = 0; i < DIRECTORIES * FILES_EACH; i++) {
             RelativePath path = RelativePath.of("d" + i / FILES_EACH + "/" + i + ".jpg");

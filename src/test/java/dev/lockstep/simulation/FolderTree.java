@@ -3,12 +3,13 @@ package dev.lockstep.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A planned tree of files. Paths are relative to its top, with `/` between the names.
+/// The description of a generated directory tree. Paths are relative to the root of the tree, and use `/` as the
+/// separator.
 ///
-/// @param directories each after its parent
-/// @param files       in the order in which their program writes them
+/// @param directories all directories, each listed after its parent
+/// @param files all files, in the order in which a program writes them
 public record FolderTree(List<String> directories, List<File> files) {
-    /// The largest file of any tree.
+    /// The maximum size of a file in a generated tree.
     public static final long FILE_BYTES_MAX = 64L << 20;
 
     public FolderTree {
@@ -16,14 +17,17 @@ public record FolderTree(List<String> directories, List<File> files) {
         files = List.copyOf(files);
     }
 
-    /// @param earlier paths that the file has before, in order: its program writes it at the first, and renames it
-    /// @param content number of the content; files with the same number and size are copies of each other
+    /// One file of the tree.
+    ///
+    /// @param earlier the temporary paths of the file. A program writes the file at the first of these paths, and
+    ///     then renames it to each following path and finally to `path`
+    /// @param content a number that identifies the content. Files with the same number and size are identical
     public record File(String path, List<String> earlier, long sizeBytes, int content) {
         public File {
             earlier = List.copyOf(earlier);
         }
 
-        /// All paths that the file has, the last one at the end.
+        /// Returns the temporary paths of the file, followed by its final path.
         public List<String> paths() {
             List<String> paths = new ArrayList<>(earlier);
             paths.add(path);

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What seeds have found, as the shortest scripts that still found it.
+/// Regression tests for bugs that the simulator has found. Each test replays either the seed that found a bug or
+/// the shortest script that still reproduced it.
+///
+/// A "torn" file is a file whose unsynced bytes were partly or completely lost in a power loss or a disk failure.
 final class FoundBySimulationTest {
     private static final Setting FINE = new Setting(3368, 3, 1, false, Long.MAX_VALUE, 2_000_000, false);
     private static final Setting SLOW = new Setting(7346, 4, 1, true, Long.MAX_VALUE, 200_000_000, false);
@@ -43,7 +46,7 @@ final class FoundBySimulationTest {
         lines.add(new Script.Line((long) (atMillis * 1e6), happening));
     }
 
-    /// A failure says all that happened.
+    /// Asserts that the script causes no violation. The failure message contains the full trace of the run.
     private void assertHolds(Setting setting) {
         Script script = new Script(setting, lines);
         assertThat(Simulation.run(script, snapshots, null).violations())
@@ -60,13 +63,13 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aLargeFileKeepsItsPositionIfAListingFindsItWhileItIsRead() {
+    void largeFileKeepsItsCommitOrderIfScannedWhileBeingRead() {
         assertThat(Simulation.run(Routine.COPY.write(193), snapshots, null).violations())
                 .isEmpty();
     }
 
     @Test
-    void anEditThatLeavesSizeAndTimeIsFoundInAFileWhoseRenameIsOnItsWay() {
+    void editWithUnchangedSizeAndMtimeIsDetectedDuringAPendingRename() {
         acts(700, 1, new UserStep.Open(1, at("~a"), UserStep.Opening.TRUNCATE), 0);
         acts(700, 1, new UserStep.Write(1, 5, 1), 5);
         acts(700, 1, new UserStep.Close(1), 0);
@@ -76,7 +79,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void anEditThatLeavesSizeAndTimeIsFoundThoughItCameBetweenPlacingAndItsRecord() {
+    void editWithUnchangedSizeAndMtimeIsDetectedBetweenWriteAndIndexUpdate() {
         acts(2663.087, 1, new UserStep.Sneak(at("a"), 2), 7);
         acts(2664.092, 3, new UserStep.Open(2, at("~a"), UserStep.Opening.TRUNCATE), 22);
         acts(2664.092, 3, new UserStep.Write(2, 3, 2), 28);
@@ -86,7 +89,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aModeSetJustBeforeTheFileIsMovedByAnotherNodeIsNotForgotten() {
+    void modeChangeIsKeptWhenAnotherNodeMovesTheFile() {
         acts(700, 4, new UserStep.Open(1, at("a"), UserStep.Opening.APPEND), 11);
         happens(2776.356, new Happening.Deaf(2));
         acts(5160.172, 2, new UserStep.MakeDirectories(at("d")), 7);
@@ -96,7 +99,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aFileThatTakesThePlaceOfADirectoryJustMadeIsNotTakenForIt() {
+    void fileSwappedWithANewDirectoryIsNotMistakenForTheDirectory() {
         acts(2571.699, 1, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 6);
         acts(17033.491, 2, new UserStep.Rename(at("c"), at("a"), RenameMode.EXCHANGE), 2);
         acts(17033.491, 3, new UserStep.MakeDirectories(at("c/a")), 0);
@@ -104,7 +107,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aDirectoryTakesThePlaceOfOneThatIsToLieWithinIt() {
+    void directoryCanTakeTheNameOfADirectoryMovedIntoIt() {
         happens(19.727, new Happening.Weather(true));
         acts(700, 2, new UserStep.MakeDirectories(at("c")), 16);
         acts(938.992, 1, new UserStep.MakeDirectories(at("c")), 0);
@@ -118,7 +121,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aFileSavedByRenameThatALossTakesBackAndTearsIsPlacedAgain() {
+    void fileSavedByRenameIsRepairedAfterAPowerLoss() {
         acts(1015.365, 1, new UserStep.Open(1, at("~a"), UserStep.Opening.TRUNCATE), 0);
         acts(1015.365, 1, new UserStep.Write(1, 1, 1), 0);
         acts(1555.592, 1, new UserStep.Rename(at("~a"), at("a"), RenameMode.REPLACE), 0);
@@ -126,16 +129,17 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(801, 3, 1, false, Long.MAX_VALUE, 200_000_000, true));
     }
 
-    /// The disk says once that it lost bytes. Whoever believes the next sync takes the torn file for an edit later.
+    /// The disk reports only once that it lost data. A node that trusted the next successful sync would later
+    /// mistake the damaged file for a local edit.
     @Test
-    void whatADiskLostBeforeASyncThatSucceededIsNotProposed() {
+    void fileDamagedByADiskFailureIsNotProposedAfterALaterSyncSucceeds() {
         for (int i = 0; i < 9; i++) {
             acts(700 + i, 2, new UserStep.Open(1, at("f" + i), UserStep.Opening.TRUNCATE), 0);
             acts(700 + i, 2, new UserStep.Write(1, 1, 3), 0);
             acts(700 + i, 2, new UserStep.Close(1), 0);
         }
         happens(1500, new Happening.DiskFails(1));
-        // So late that the next sync point seems to cover them.
+        // This change comes so late that its sync point appears to cover the lost writes as well.
         acts(80_000, 2, new UserStep.MakeDirectories(at("d")), 0);
         happens(100_000, new Happening.PowerLost(1, 0));
         happens(100_050, new Happening.Started(1));
@@ -143,7 +147,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aDirectoryIsNotDeletedBecauseALossPutAFileBackInItsPlace() {
+    void directoryIsNotDeletedWhenAPowerLossRestoresTheFileItReplaced() {
         acts(700, 2, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 12);
         acts(700, 2, new UserStep.Write(1, 1, 1), 17);
         acts(700, 2, new UserStep.Write(1, 2, 2), 3);
@@ -154,7 +158,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aTornFileIsNotMovedBeforeItIsCompared() {
+    void tornFileIsNotMovedBeforeItsContentIsVerified() {
         acts(700, 2, new UserStep.Open(1, at("~c"), UserStep.Opening.TRUNCATE), 0);
         acts(700.826, 2, new UserStep.Write(1, 1, 2), 0);
         happens(1533.615, new Happening.PowerLost(1, 0));
@@ -162,9 +166,10 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(1278, 3, 1, true, Long.MAX_VALUE, 200_000_000, true));
     }
 
-    /// The record of the second placing is lost with the bytes: what is left tells of the damage before.
+    /// The second power loss damages the repaired file and also loses the index record of the repair. The record
+    /// that remains describes the damage from the first power loss.
     @Test
-    void aFileThatWasPlacedAgainAndIsTornOnceMoreIsNotProposed() {
+    void repairedFileDamagedByASecondPowerLossIsNotProposed() {
         acts(700, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
         acts(700, 1, new UserStep.Write(1, 1, 1), 0);
         acts(700, 1, new UserStep.Close(1), 0);
@@ -176,7 +181,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aTornFileWhoseTimeAnotherNodeHadSetIsNotProposed() {
+    void tornFileIsNotProposedAfterAnotherNodeChangedItsMtime() {
         happens(1527.656, new Happening.PowerLostEverywhere());
         happens(1577.656, new Happening.Started(1));
         happens(1577.656, new Happening.Started(3));
@@ -187,10 +192,11 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(503085, 3, 1, false, Long.MAX_VALUE, 2_000_000, true));
     }
 
-    /// A node is away meanwhile: the directory waits for its place, the file for its parent.
+    /// A file `a` is moved into a new directory `a` while node 3 is down. When node 3 catches up, the directory
+    /// needs the file's name, and the file needs the directory.
     @ParameterizedTest
     @ValueSource(strings = {"a/x", "a/b/x", "a/a"})
-    void aFileGoesIntoTheDirectoryThatTakesItsPlace(String last) {
+    void fileCanMoveIntoANewDirectoryThatTakesItsName(String last) {
         acts(700, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
         acts(700, 1, new UserStep.Write(1, 1, 1), 0);
         acts(700, 1, new UserStep.Close(1), 0);
@@ -202,9 +208,10 @@ final class FoundBySimulationTest {
         assertHolds(FINE);
     }
 
-    /// As before, killed after each step of placing.
+    /// A file `a` is moved into a new directory `a`. Each run kills node 3 at another disk operation of that
+    /// change.
     @Test
-    void aKillWhileAFileGoesIntoTheDirectoryLosesNothing() {
+    void killWhileAFileMovesIntoADirectoryOfTheSameNameLosesNothing() {
         for (int step = 1; step < 60; step++) {
             lines.clear();
             acts(700, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
@@ -221,10 +228,11 @@ final class FoundBySimulationTest {
         }
     }
 
-    /// A node is away meanwhile: one waits for its place, the directory to be empty.
+    /// An entry inside `a` replaces the directory `a` while node 3 is down. When node 3 catches up, the entry
+    /// needs the directory's name, and the directory cannot be removed until the entry has left it.
     @ParameterizedTest
     @ValueSource(strings = {"a/x", "a/b/x", "a/a"})
-    void whatLeavesADirectoryTakesItsPlace(String first) {
+    void entryCanReplaceTheDirectoryThatContainedIt(String first) {
         for (boolean isDirectory : new boolean[] {false, true}) {
             lines.clear();
             aNodeIsAwayWhile(at(first), isDirectory);
@@ -233,10 +241,11 @@ final class FoundBySimulationTest {
         }
     }
 
-    /// As before, killed after each step of placing.
+    /// An entry inside `a` replaces the directory `a`. Each run kills node 3 at another disk operation of that
+    /// change.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aKillWhileItTakesThePlaceLosesNothing(boolean isDirectory) {
+    void killWhileAnEntryReplacesItsParentDirectoryLosesNothing(boolean isDirectory) {
         for (int step = 1; step < 60; step++) {
             lines.clear();
             aNodeIsAwayWhile(at("a/b/x"), isDirectory);
@@ -247,9 +256,10 @@ final class FoundBySimulationTest {
         }
     }
 
-    /// The directory makes way for a new one of its name, and belongs inside that.
+    /// The directory `a` becomes `a/old` inside a new directory `a`. A program on node 2 saves a file in `a`
+    /// while that node is carrying out the move.
     @Test
-    void aFileThatIsSavedInADirectoryWhileItMakesWayIsReplicated() {
+    void fileSavedWhileItsDirectoryIsBeingMovedIsReplicated() {
         for (int operation = 1; operation < 90; operation += Effort.of(4, 1, 1)) {
             lines.clear();
             acts(700, 1, new UserStep.MakeDirectories(at("a")), 0);
@@ -276,7 +286,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aDirectoryThatIsFoundBelowItsOldPlaceIsNotRecordedBelowItself() {
+    void directoryMovedBelowItsOldPathIsNotRecordedInsideItself() {
         happens(798.662, new Happening.Deaf(2));
         acts(1555.788, 3, new UserStep.MakeDirectories(at("a/b")), 0);
         acts(3514.895, 2, new UserStep.Rename(at("a"), at("t"), RenameMode.REPLACE), 23);
@@ -286,10 +296,10 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(603315, 3, 1_000_000, false, 4, 2_000_000, true));
     }
 
-    /// A new directory waits for its place, which is taken by one whose own place is taken by one that goes into
-    /// the new directory.
+    /// The moves form a cycle. A new directory needs the name of a second directory, which needs the name of a
+    /// third directory, which has to move into the new directory.
     @Test
-    void aRingOfPlacesAndADirectoryIsUndone() {
+    void cycleOfDirectoryMovesIsResolved() {
         acts(700, 3, new UserStep.MakeDirectories(at("b")), 0);
         acts(700, 3, new UserStep.MakeDirectories(at("a")), 2);
         happens(1900, new Happening.Killed(3, 0));
@@ -301,10 +311,10 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(602121, 3, 1, false, Long.MAX_VALUE, 2_000_000, true));
     }
 
-    /// It is missing at its old place, below the directory, which waited for its move, which waited for the
-    /// directory.
+    /// The file is missing at its old path inside the directory. A deadlock results if the directory waits for
+    /// the move of the file while the move waits for the directory.
     @Test
-    void aFileThatTakesThePlaceOfTheDirectoryItWasInIsNotWaitedFor() {
+    void fileThatReplacesItsParentDirectoryCausesNoDeadlock() {
         acts(700.622, 2, new UserStep.MakeDirectories(at("a")), 20);
         happens(15294.534, new Happening.CutOff(1));
         acts(15484.658, 1, new UserStep.MakeDirectories(at("a/b")), 0);
@@ -317,7 +327,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aFileAndADirectoryThatTookEachOthersPlacesWhileTheirDirectoriesMovedAreDecided() {
+    void nodesConvergeWhenAFileAndADirectoryAreSwappedWhileTheirParentsMove() {
         acts(866.967, 1, new UserStep.MakeDirectories(at("b/b")), 2);
         acts(866.967, 3, new UserStep.MakeDirectories(at("a")), 25);
         acts(1166.201, 2, new UserStep.Open(2, at("a/a"), UserStep.Opening.EXCLUSIVE), 0);
@@ -329,7 +339,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void anEntryIsPlacedAnewIfAnotherOneIsRecordedAtItsPlaceByAMove() {
+    void entryIsWrittenAgainIfAMoveOverwritesItsIndexRecord() {
         acts(700, 2, new UserStep.MakeDirectories(at("a/c")), 7);
         happens(2654.566, new Happening.Weather(true));
         happens(3396.271, new Happening.LeaderChanges(1));
@@ -348,7 +358,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aFileIsPlacedThoughItsDirectoryStandsWhereItWouldBeIgnored() {
+    void fileIsWrittenEvenIfItsOutdatedLocalPathIsIgnored() {
         acts(700, 1, new UserStep.MakeDirectories(at("a")), 8);
         acts(835.491, 2, new UserStep.Open(2, at("a/b"), UserStep.Opening.TRUNCATE), 34);
         happens(1416.255, new Happening.Killed(2, 0));
@@ -358,89 +368,117 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(2354, 3, 1_000_000, true, Long.MAX_VALUE, 2_000_000, true));
     }
 
-    /// 149: what lay in an ignored directory was tried again without end.
+    /// Seed 149 found that a node endlessly retried an entry inside an ignored directory.
     @Test
-    void seedsWithRulesThatViolatedOnceHold() {
+    void regressionSeedWithIgnoreRulesPasses() {
         Script script =
                 ScriptWriter.write(149, BEFORE_GATHERING.withGathering(true).withRules(true));
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
     }
 
-    /// 60: the record of a deleted entry at the place of a torn one. 1580, 1881: a conflict copy that placing had
-    /// renamed. 4616: old bytes, renamed since. 10585, 22411: a torn file in a directory that was moved. 11334 and
-    /// 20784589: old bytes that nothing records any more. 20784691: a rename undone, under the stamp on record.
-    /// 23529: the comparing ended too early, as an older hint was forgotten. 20784586: torn by one loss, placed
-    /// again, torn by the next. 502713, 503085: a torn file whose time was set since the record. 513543, 513973: a
-    /// torn file where the record tells of another entry.
+    /// Each of these seeds found a bug in the recovery from a power loss. A "torn" file is one that the power
+    /// loss damaged.
+    ///
+    /// - 60: The index had the record of a deleted entry at the path of a torn file.
+    /// - 1580, 1881: The node had renamed the file to a conflict copy.
+    /// - 4616: A file had its old content again, and had been renamed since.
+    /// - 10585, 22411: A torn file was in a directory that had been moved.
+    /// - 11334, 20784589: A file had an old content that was not recorded anywhere.
+    /// - 20784691: A rename was rolled back, but the stat data still matched the index record.
+    /// - 23529: The comparison of the files ended too early, because an older hint was forgotten.
+    /// - 20784586: A file was torn, repaired, and torn again by the next power loss.
+    /// - 502713, 503085: The mtime of a torn file had been set after the file was recorded.
+    /// - 513543, 513973: The index record at the path of a torn file described another entry.
     @ParameterizedTest
     @ValueSource(
             longs = {
                 60, 509, 801, 1099, 1278, 1580, 1881, 2183, 2709, 2896, 4616, 10585, 11334, 11879, 13416, 14816, 22411,
                 23529, 502713, 503085, 513543, 513973, 20784586, 20784589, 20784691
             })
-    void seedsWithPowerLossesThatViolatedOnceHold(long seed) {
+    void regressionSeedsWithPowerLossesPass(long seed) {
         Script script = ScriptWriter.write(seed, BEFORE_GATHERING.withPowerLosses(true));
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
     }
 
-    /// 601189, 601259, 603076: a directory that takes the place of the deleted one it stands in. 603315: a
-    /// directory recorded below itself. 5001714: files in a directory that came back while its deletion was on its
-    /// way. 5021235: two files recorded at one place. 5028188: directories that seem to be in each other.
+    /// Each of these seeds found a bug with entries that move into or out of a directory of the same name.
+    ///
+    /// - 601189, 601259, 603076: A directory replaced its deleted parent directory.
+    /// - 603315: A directory was recorded as being inside itself.
+    /// - 5001714: A directory with files reappeared while its deletion was in flight.
+    /// - 5021235: Two files were recorded at the same path.
+    /// - 5028188: Two directories appeared to contain each other.
     @ParameterizedTest
     @ValueSource(longs = {601189, 601259, 603076, 603315, 5001714, 5021235, 5028188})
-    void seedsWithGatheringThatViolatedOnceHold(long seed) {
+    void regressionSeedsWithNestedMovesPass(long seed) {
         Script script = ScriptWriter.write(seed, BEFORE_GATHERING.withGathering(true));
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
     }
 
-    /// 620727: old bytes at an old name, whose new name was made again. 622456, 623722: bytes that were taken back
-    /// under an unchanged stamp, in a directory that was moved. 623616: two entries recorded at one place. 624347:
-    /// a directory parked when a program took away the other one. 632836: a torn file where a directory is to
-    /// stand that it goes into. 633389, 634561: a torn file that was deleted elsewhere. 622178 and 624794 were
-    /// mistakes of the ledger. 631990: two names of a torn file. 632392: the record of the torn file was corrected
-    /// before it was found. 651263: a torn file whose entry is a symlink now. 600677: another file was taken for
-    /// it.
+    /// Each of these seeds found a bug with power losses and entries that move into or out of a directory of the
+    /// same name. A "torn" file is one that the power loss damaged.
+    ///
+    /// - 620727: An old content was back under its old name, and its new name had been created again.
+    /// - 622456, 623722: A file in a moved directory had its old content again, with unchanged stat data.
+    /// - 623616: Two entries were recorded at the same path.
+    /// - 624347: A directory was set aside temporarily, and a program removed the other directory of the move.
+    /// - 632836: A torn file had to move into a new directory that needed the file's name.
+    /// - 633389, 634561: A torn file had been deleted on another node.
+    /// - 622178, 624794: The bugs were in the simulator's [Ledger].
+    /// - 631990: A torn file had two hard links.
+    /// - 632392: The index record of a torn file was corrected before the damage was found.
+    /// - 651263: The entry of a torn file had become a symlink.
+    /// - 600677: Another file was mistaken for the torn file.
     @ParameterizedTest
     @ValueSource(
             longs = {
                 600677, 620727, 622178, 622456, 623616, 623722, 624347, 624794, 631990, 632392, 632578, 632836, 633389,
                 634561, 651263
             })
-    void seedsWithGatheringAndPowerLossesThatViolatedOnceHold(long seed) {
+    void regressionSeedsWithNestedMovesAndPowerLossesPass(long seed) {
         Script script =
                 ScriptWriter.write(seed, BEFORE_GATHERING.withGathering(true).withPowerLosses(true));
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
     }
 
-    /// 2760045: a torn file where the record, which is older, tells of another one that became a conflict copy.
-    /// 2760434: the empty file that a program had made a directory of since.
+    /// Each of these seeds found a bug in the recovery from a power loss.
+    ///
+    /// - 2760045: The outdated index record at the path of a damaged file described another file, which had
+    ///   become a conflict copy.
+    /// - 2760434: An empty file reappeared after a program had replaced it with a directory.
     @ParameterizedTest
     @ValueSource(longs = {2760045, 2760434})
-    void seedsWithNewerScriptsAndPowerLossesThatViolatedOnceHold(long seed) {
+    void regressionSeedsWithDefaultOptionsAndPowerLossesPass(long seed) {
         Script script = ScriptWriter.write(seed, Soak.OPTIONS.withPowerLosses(true));
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
     }
 
-    /// 100540, 207119: a directory set aside with a file that was never read. 101788: killed before an exchange, and
-    /// the old file renamed while the node was down.
+    /// Each of these seeds found a bug.
+    ///
+    /// - 100540, 207119: A directory was set aside with a file in it that the node had never read.
+    /// - 101788: The node was killed before an atomic exchange, and the old file was renamed while the node was
+    ///   down.
     @ParameterizedTest
     @ValueSource(longs = {100540, 207119, 101788})
-    void seedsWithNewerScriptsThatViolatedOnceHold(long seed) {
+    void regressionSeedsWithDefaultOptionsPass(long seed) {
         Script script = ScriptWriter.write(seed, Soak.OPTIONS);
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
     }
 
-    /// 34: attributes set on a deleted entry. 1918: what was saved twice became one conflict copy, which was moved
-    /// to and fro. 13761: a directory stands twice. 7896 and 11706: a mode set on a directory just made.
+    /// Each of these seeds found a bug.
+    ///
+    /// - 34: Attributes were set on a deleted entry.
+    /// - 1918: A file that was saved twice became a single conflict copy, which was moved back and forth.
+    /// - 13761: A directory existed twice.
+    /// - 7896, 11706: A mode was set on a directory that had just been created.
     @ParameterizedTest
     @ValueSource(longs = {34, 658, 1393, 1918, 4712, 5644, 7346, 7492, 7896, 9348, 11706, 12807, 13761})
-    void seedsThatViolatedOnceHold(long seed) {
+    void regressionSeedsWithBasicOperationsPass(long seed) {
         Script script = ScriptWriter.write(seed, BEFORE_GATHERING);
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
     }
 
     @Test
-    void aDirectoryMovedAndBackBeforeThatIsDecidedIsNotForgotten() {
+    void directoryMovedBackBeforeItsMoveIsCommittedIsNotLost() {
         acts(700, 3, new UserStep.MakeDirectories(at("b")), 0);
         acts(1049.959, 3, new UserStep.MakeDirectories(at("c")), 0);
         acts(2917.846, 5, new UserStep.Rename(at("b"), at("c"), RenameMode.REPLACE), 0);
@@ -449,7 +487,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aDirectoryMovedWithoutItsRecordIsNotTakenForTheOneInItsOldPlace() {
+    void movedDirectoryIsIdentifiedAfterAPowerLossDropsItsIndexUpdate() {
         acts(4190.574, 2, new UserStep.MakeDirectories(at("c")), 0);
         happens(4832.897, new Happening.PowerLost(1, 0));
         acts(5550.298, 3, new UserStep.Open(2, at("c/c"), UserStep.Opening.TRUNCATE), 29);
@@ -471,7 +509,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aTornFileOfAnEntryDeletedSinceIsNotProposed() {
+    void tornFileIsNotProposedAfterItsEntryWasDeleted() {
         acts(2142.987, 3, new UserStep.MakeDirectories(at("a/a")), 0);
         happens(2445.386, new Happening.PowerLost(1, 0));
         happens(2495.386, new Happening.Started(1));
@@ -489,7 +527,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aSpareCopyInADirectoryWhoseRenamingWasTakenBackIsNotProposed() {
+    void duplicateFileIsNotProposedAfterAPowerLossRevertsADirectoryRename() {
         acts(700, 2, new UserStep.MakeDirectories(at("b")), 2);
         acts(700, 2, new UserStep.Open(1, at("b/a"), UserStep.Opening.TRUNCATE), 1);
         acts(723.368, 2, new UserStep.Write(1, 1, 1), 17);
@@ -502,7 +540,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aTornFileThatWasExchangedForAnotherIsNotProposed() {
+    void tornFileThatWasSwappedWithAnotherFileIsNotProposed() {
         acts(711.344, 1, new UserStep.Open(1, at("c"), UserStep.Opening.APPEND), 5);
         acts(711.344, 1, new UserStep.Write(1, 1, 2), 0);
         acts(876.523, 2, new UserStep.Open(2, at("b"), UserStep.Opening.TRUNCATE), 0);
@@ -514,7 +552,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aDirectoryThatIsBackDoesNotTakeTheFilesOfTheOneWithItsName() {
+    void directoryThatReappearsAfterAPowerLossIsNotMistakenForItsReplacement() {
         acts(700, 3, new UserStep.MakeSymlink(at("a"), "b/a"), 0);
         acts(803.691, 4, new UserStep.RemoveTree(at("a")), 9);
         acts(819.749, 4, new UserStep.MakeDirectories(at("a/a")), 0);
@@ -528,7 +566,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void twoDirectoriesOfOneNameAreNotRecordedInTurn() {
+    void indexDoesNotAlternateBetweenTwoDirectoriesWithTheSameName() {
         acts(700, 3, new UserStep.MakeDirectories(at("b")), 0);
         acts(700, 2, new UserStep.MakeDirectories(at("a/b")), 0);
         happens(4820.977, new Happening.CutOff(3));
@@ -538,7 +576,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aConflictCopyOfWhatRulesExceptIsNotReleased() {
+    void conflictCopyOfAFileExemptFromIgnoreRulesIsNotIgnored() {
         acts(700, 3, new UserStep.MakeDirectories(at("a")), 2);
         acts(1060.696, 3, new UserStep.Open(1, at("a/b"), UserStep.Opening.TRUNCATE), 0);
         acts(1061.068, 3, new UserStep.Write(1, 1, 2), 0);
@@ -549,7 +587,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aDirectoryThatCannotFollowIsJudgedWhereTheCatalogHasIt() {
+    void ignoreRulesAlsoUseTheCatalogPathOfADirectoryWhoseMoveIsBlocked() {
         acts(3975.618, 3, new UserStep.MakeDirectories(at("a/a/a/a")), 0);
         acts(6610.837, 3, new UserStep.Open(3, at("a/a/a/a/a"), UserStep.Opening.TRUNCATE), 0);
         acts(7399.835, 1, new UserStep.SaveRules("/a/*\n!/a/b\n"), 11);
@@ -560,7 +598,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void rulesSavedTwiceInOneTickHold() {
+    void ignoreRulesSavedTwiceWithTheSameTimestampTakeEffect() {
         acts(1005.037, 2, new UserStep.SaveRules("b/\n"), 26);
         acts(1036.811, 2, new UserStep.SaveRules("b/\n"), 6);
         acts(1056.699, 2, new UserStep.SaveRules("/c\n"), 2);
@@ -569,7 +607,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aMoveToANameThatBecameIgnoredIsADeletion() {
+    void moveToANewlyIgnoredNameIsTreatedAsADeletion() {
         acts(700, 2, new UserStep.MakeDirectories(at("b")), 1);
         acts(701, 2, new UserStep.MakeDirectories(at("a/a")), 0);
         acts(1541.203, 2, new UserStep.Rename(at("b"), at("a/a/b"), RenameMode.NO_REPLACE), 1);
@@ -581,7 +619,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void timesSetRightAfterPlacingSetOthersAreProposed() {
+    void mtimeSetJustAfterTheNodeUpdatedTheFileIsProposed() {
         acts(7984.636, 3, new UserStep.Open(9, at("b"), UserStep.Opening.TRUNCATE), 0);
         acts(17442.168, 1, new UserStep.Touch(at("b"), 2850678971L), 4);
         acts(17442.168, 5, new UserStep.ChangeMode(at("b"), 0755), 0);
@@ -589,7 +627,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void whatWaitsForAnIgnoredEntryTriesAgainLater() {
+    void changeBlockedByAnIgnoredEntryIsRetriedLater() {
         acts(700.883, 4, new UserStep.MakeDirectories(at("a")), 8);
         acts(5165.299, 4, new UserStep.SaveRules("*~\nt\n"), 33);
         happens(7718.119, new Happening.Deaf(4));
@@ -600,7 +638,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void damageThatWaitsForItsRepairIsNotMadeDurable() {
+    void syncPointWaitsUntilDamagedFilesAreRepaired() {
         acts(700, 5, new UserStep.Open(1, at("c"), UserStep.Opening.EXCLUSIVE), 0);
         acts(700, 3, new UserStep.MakeDirectories(at("c/b")), 0);
         acts(1165.157, 3, new UserStep.Open(2, at("c/b/~a"), UserStep.Opening.TRUNCATE), 0);
@@ -618,7 +656,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void damageIsNotLeftToTheUserOfWhatWasReleased() {
+    void damagedFileIsNotProposedAfterBeingTemporarilyIgnored() {
         acts(701.356, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(701.356, 2, new UserStep.Open(2, at("a/a"), UserStep.Opening.TRUNCATE), 15);
         acts(701.356, 2, new UserStep.Write(2, 3, 1), 0);
@@ -631,7 +669,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoriesThatALossLeftInEachOtherAreForgotten() {
+    void cyclicDirectoryRecordsLeftByAPowerLossAreRemoved() {
         acts(700, 2, new UserStep.MakeDirectories(at("a/a")), 2);
         acts(4241.908, 1, new UserStep.Rename(at("a"), at("t"), RenameMode.NO_REPLACE), 0);
         acts(4241.908, 1, new UserStep.MakeDirectories(at("a/a")), 0);
@@ -642,7 +680,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aStateBeforeTheRecordThatTheNextLossBringsBackIsDamage() {
+    void oldContentThatReappearsAfterASecondPowerLossIsTreatedAsDamage() {
         acts(827.012, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(827.012, 1, new UserStep.Rename(at("a"), at("c"), RenameMode.REPLACE), 6);
         acts(827.907, 2, new UserStep.Open(1, at("a/c"), UserStep.Opening.APPEND), 0);
@@ -661,7 +699,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aFileThatIsBackAsItWasBeforeItsRecordIsDamage() {
+    void fileOlderThanItsIndexRecordAfterAPowerLossIsTreatedAsDamage() {
         acts(701.823, 2, new UserStep.MakeDirectories(at("a")), 4);
         acts(701.928, 2, new UserStep.Open(1, at("b"), UserStep.Opening.TRUNCATE), 2);
         acts(701.928, 2, new UserStep.Write(1, 1, 1), 0);
@@ -676,7 +714,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void tornBytesAreNotBroughtToAnotherPlace() {
+    void tornContentIsNotMovedToTheNewPathOfItsFile() {
         acts(700, 2, new UserStep.MakeDirectories(at("b")), 0);
         acts(5792.384, 3, new UserStep.Open(6, at("b/b"), UserStep.Opening.TRUNCATE), 0);
         acts(5792.384, 3, new UserStep.Write(6, 7, 1), 0);
@@ -689,7 +727,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void bytesAreComparedThoughTheRecordOfTheirDirectoryIsLost() {
+    void fileIsVerifiedAfterAPowerLossEvenIfItsDirectoryRecordIsLost() {
         acts(3960.173, 3, new UserStep.MakeDirectories(at("a/d")), 0);
         acts(3960.186, 3, new UserStep.Open(1, at("a/d/d"), UserStep.Opening.TRUNCATE), 15);
         acts(3988.410, 3, new UserStep.Close(1), 0);
@@ -706,7 +744,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void whatTookThePlaceOfARenamedFileIsDeletedWithItsDirectory() {
+    void entryAtTheOldPathOfARenamedFileIsDeletedWithItsDirectory() {
         acts(700, 2, new UserStep.MakeDirectories(at("d/c")), 17);
         acts(700, 2, new UserStep.Open(1, at("d/c/c"), UserStep.Opening.EXISTING), 0);
         acts(700, 4, new UserStep.MakeDirectories(at("d")), 35);
@@ -721,7 +759,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aDirectoryThatGaveItsNameAwayIsStillDeletedAfterAKill() {
+    void replacedDirectoryIsStillDeletedAfterAKill() {
         acts(700.1724, 1, new UserStep.MakeDirectories(at("a/a")), 0);
         acts(4022.2, 1, new UserStep.Rename(at("a/a"), at("t"), RenameMode.REPLACE), 15);
         acts(6441.9164, 1, new UserStep.Rename(at("t"), at("a"), RenameMode.REPLACE), 8);
@@ -730,7 +768,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aPlacedFileThatGetsTheNumberOfADeletedOneIsNotTakenForIt() {
+    void fileWithAReusedInodeNumberIsNotMistakenForTheDeletedFile() {
         acts(700, 3, new UserStep.MakeDirectories(at("a")), 8);
         acts(700, 1, new UserStep.MakeDirectories(at("d/b")), 15);
         acts(2996.5459, 3, new UserStep.Open(1, at("c"), UserStep.Opening.TRUNCATE), 0);
@@ -749,7 +787,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoriesChangePlacesThoughANewEntryInOneHasTheNameOfADeletedOne() {
+    void directoriesAreSwappedEvenIfAChildWasDeletedAndRecreated() {
         acts(700, 2, new UserStep.MakeSymlink(at("b"), "b/a"), 0);
         acts(7146.524, 1, new UserStep.MakeDirectories(at("a")), 12);
         acts(7530.058, 2, new UserStep.Rename(at("b"), at("t"), RenameMode.REPLACE), 0);
@@ -763,7 +801,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryReplacesItsParentThoughAFileInItWasDeletedAndMadeAgain() {
+    void directoryReplacesItsParentEvenIfAChildWasDeletedAndRecreated() {
         acts(700, 3, new UserStep.MakeDirectories(at("a/a")), 10);
         acts(700.834, 3, new UserStep.Open(1, at("a/a/a"), UserStep.Opening.TRUNCATE), 0);
         acts(700.834, 3, new UserStep.Write(1, 2, 2), 0);
@@ -775,7 +813,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void filesThatAreRenamedBackWhileTheirRenamesAreOnTheirWayGetNoCopy() {
+    void filesRenamedBackDuringPendingRenamesCauseNoConflictCopy() {
         acts(41923.410, 1, new UserStep.Open(16, at("0000"), UserStep.Opening.TRUNCATE), 0);
         acts(41924.031, 1, new UserStep.Close(16), 0);
         acts(41925.138, 1, new UserStep.Open(17, at("0001"), UserStep.Opening.TRUNCATE), 0);
@@ -788,7 +826,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aSyncedFileWithTheTimeOfARevisionIsNotTakenForItsTornCopy() {
+    void syncedFileWithTheMtimeOfARevisionIsNotMistakenForDamage() {
         happens(247.253, new Happening.PowerLostEverywhere());
         happens(485.580, new Happening.Started(2));
         happens(485.580, new Happening.Started(3));
@@ -805,7 +843,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void anEditThatKeepsTheTimeAndSurvivesALossIsKept() {
+    void editWithUnchangedMtimeThatSurvivesAPowerLossIsKept() {
         happens(720.480, new Happening.CutOff(4));
         acts(850.366, 2, new UserStep.MakeDirectories(at("c")), 0);
         acts(851.140, 2, new UserStep.Open(1, at("c/b"), UserStep.Opening.EXCLUSIVE), 0);
@@ -822,7 +860,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aDeletedDirectoryDoesNotComeBackUnderAReservedName() {
+    void deletedDirectoryDoesNotReappearUnderAReservedName() {
         acts(700.000, 1, new UserStep.MakeDirectories(at("c/b")), 0);
         acts(700.655, 1, new UserStep.Open(2, at("c/b/c"), UserStep.Opening.TRUNCATE), 0);
         acts(701.984, 3, new UserStep.MakeDirectories(at("a")), 0);
@@ -838,7 +876,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void aFileThatALossHasEmptiedIsNotTakenForAnEmptyLoser() {
+    void fileEmptiedByAPowerLossIsNotMistakenForAnEmptyConflictingVersion() {
         happens(5066.903, new Happening.PowerLostEverywhere());
         acts(7438.046, 2, new UserStep.Open(9000014, at(".a.swp"), UserStep.Opening.APPEND), 0);
         acts(7438.046, 2, new UserStep.Write(9000014, 9000015, 1), 19);
@@ -851,7 +889,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileReplacesADirectoryInOneThatIsExchanged() {
+    void fileReplacesADirectoryWhileItsParentIsSwapped() {
         acts(700.000, 3, new UserStep.MakeDirectories(at("b/a")), 0);
         acts(700.000, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(700.338, 2, new UserStep.Open(2, at("a/a"), UserStep.Opening.TRUNCATE), 0);
@@ -869,7 +907,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileReplacesADeepDirectoryInOneThatIsReplaced() {
+    void fileReplacesANestedDirectoryWhileAnAncestorIsReplaced() {
         happens(624.515, new Happening.Deaf(2));
         acts(700.000, 2, new UserStep.MakeDirectories(at(".~lock.a#/.~lock.a#/.~lock.a#/.~lock.a#")), 0);
         acts(1350.781, 1, new UserStep.Open(2, at(".~lock.a#"), UserStep.Opening.TRUNCATE), 0);
@@ -901,7 +939,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsPlacedAgainIfAPowerLossLeftItsRecordBelowAnOldRecordOfItsDirectory() {
+    void fileIsWrittenAgainIfAPowerLossLeftItsDirectoryRecordOutdated() {
         acts(700.000, 3, new UserStep.MakeDirectories(at("a")), 0);
         acts(700.000, 2, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 20);
         acts(700.000, 2, new UserStep.Write(2, 4, 2), 0);
@@ -943,7 +981,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void secondDirectoryOfAnEntryIsEmptiedBeforeTheFirstOneTakesItsName() {
+    void duplicateDirectoryIsEmptiedBeforeTheOriginalTakesItsName() {
         acts(1263.773, 2, new UserStep.MakeDirectories(at(".#b")), 6);
         acts(3791.308, 3, new UserStep.MakeDirectories(at(".~lock.a#")), 0);
         happens(3822.958, new Happening.CutOff(2));
@@ -956,7 +994,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryWhoseNameIsClaimedIsRemovedAfterAPowerLoss() {
+    void directoryThatBlocksAnotherEntryIsRemovedAfterAPowerLoss() {
         acts(6387.892, 1, new UserStep.MakeDirectories(at("b")), 5);
         acts(6387.892, 3, new UserStep.Open(6, at("c"), UserStep.Opening.TRUNCATE), 0);
         acts(6389.659, 3, new UserStep.Rename(at("c"), at("t"), RenameMode.REPLACE), 0);
@@ -988,7 +1026,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryWhoseNameIsClaimedIsRemovedOnAReader() {
+    void directoryThatBlocksAnotherEntryIsRemovedOnAReader() {
         acts(1241.998, 3, new UserStep.Open(1, at("b"), UserStep.Opening.TRUNCATE), 0);
         acts(1241.998, 3, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 0);
         acts(1242.501, 3, new UserStep.Close(2), 17);
@@ -1019,9 +1057,9 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(355074, 3, 4000000, true, Long.MAX_VALUE, 200000000, false, false, false, true, true));
     }
 
-    /// The loss empties a file whose name has passed to another entry meanwhile.
+    /// The power loss truncates a file to zero bytes after another entry has taken over the file's name.
     @Test
-    void emptiedFileUnderTheNameOfALostDirectoryIsNoConflict() {
+    void fileEmptiedByAPowerLossCausesNoConflictWithALostDirectory() {
         acts(700.000, 2, new UserStep.MakeDirectories(at("c")), 14);
         acts(700.000, 2, new UserStep.Open(2, at("b"), UserStep.Opening.TRUNCATE), 0);
         acts(700.421, 3, new UserStep.Open(3, at("c"), UserStep.Opening.APPEND), 10);
@@ -1040,7 +1078,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void syncWaitsForEditsThatTheRecoveryGivesNewNames() {
+    void syncWaitsForEditsThatAreRenamedDuringPowerLossRecovery() {
         happens(417.730, new Happening.PowerLost(3, 18));
         happens(467.730, new Happening.Started(3));
         acts(700.000, 1, new UserStep.MakeDirectories(at("a/a")), 21);
@@ -1058,9 +1096,10 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(600517, 3, 1000000, true, 9, 200000000, true, true, false, true, false));
     }
 
-    /// The file has zeros, but the size and times of its record: the index offers it as the copy to compare it with.
+    /// The damaged file contains zeros, but its size and times match its index record. The index therefore offers
+    /// the damaged file itself as the intact copy to compare with.
     @Test
-    void tornFileWithTheStampOfItsRecordIsNoEdit() {
+    void tornFileWithUnchangedStatDataIsNotTreatedAsAnEdit() {
         acts(1508.858, 3, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 3);
         acts(1508.858, 3, new UserStep.Write(1, 1, 4500), 19);
         happens(3942.009, new Happening.DiskFails(3));
@@ -1068,7 +1107,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void tornFileWhoseRevisionHasAnotherPathIsNoEdit() {
+    void tornFileIsNotTreatedAsAnEditIfItsRevisionHasAnotherPath() {
         acts(700.000, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
         acts(933.628, 3, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 2);
         acts(938.757, 3, new UserStep.Close(2), 0);
@@ -1102,7 +1141,7 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(7006254, 3, 1000000, true, Long.MAX_VALUE, 2000000, true, true, false, true));
     }
 
-    /// One server had no room for the file, and the other holder prunes its history.
+    /// One server had no free space for the file, and the other server that has a copy prunes its history.
     @Test
     void lastCopyOfADeletedFileIsNotPruned() {
         acts(6754.922, 3, new UserStep.Open(8, at("~a"), UserStep.Opening.TRUNCATE), 12);
@@ -1129,9 +1168,10 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(601020, 3, 1000000, false, 3, 2000000, true, true, false, true, false));
     }
 
-    /// After a power loss, programs write into the copies on both other servers before their nodes run.
+    /// After a power loss, programs overwrite the file on both other servers before the nodes on those servers
+    /// restart.
     @Test
-    void originSyncsItsFileBeforeTheCommit() {
+    void proposingNodeFsyncsAFileBeforeItIsCommitted() {
         happens(288.794, new Happening.PowerLost(1, 6));
         acts(325.087, 2, new UserStep.Open(9000004, at("a"), UserStep.Opening.APPEND), 0);
         acts(325.087, 2, new UserStep.Write(9000004, 9000005, 4500), 0);
@@ -1151,15 +1191,15 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void readerForgetsTheRulesThatItHasUndone() {
+    void readerStopsUsingIgnoreRulesThatItHasReverted() {
         acts(408.704, 3, new UserStep.SaveRules("b/\n"), 38);
         acts(1158.308, 3, new UserStep.MakeDirectories(at("b")), 0);
         assertHolds(new Setting(7009628, 3, 1000000, false, Long.MAX_VALUE, 2000000, true, true, false, true, true));
     }
 
-    /// The loss has taken the file's record, and the entry has another name by now.
+    /// The power loss removes the index record of the file, and the entry has been renamed in the meantime.
     @Test
-    void tornFileOfAnEntryThatWasMovedAwayIsNoEdit() {
+    void tornFileIsNotTreatedAsAnEditAfterItsEntryWasMoved() {
         acts(700.000, 3, new UserStep.Open(1, at("c"), UserStep.Opening.TRUNCATE), 10);
         acts(700.000, 3, new UserStep.Write(1, 1, 1), 0);
         acts(700.000, 3, new UserStep.Close(1), 0);
@@ -1169,15 +1209,15 @@ final class FoundBySimulationTest {
         acts(1647.079, 1, new UserStep.Rename(at("~b"), at("b"), RenameMode.REPLACE), 3);
         acts(3553.386, 3, new UserStep.Rename(at("b"), at("c"), RenameMode.EXCHANGE), 0);
         happens(4959.435, new Happening.PowerLostEverywhere());
-        // The seed decides which bytes the loss leaves.
+        // The seed determines which bytes survive the power loss, so the test tries several seeds.
         for (long seed = 7016694; seed < 7016694 + 12 * 40; seed += 12) {
             assertHolds(new Setting(seed, 3, 1000000, false, Long.MAX_VALUE, 2000000, false, false, false, true));
         }
     }
 
-    /// The third node cannot place the version, and programs overwrite it on the other two.
+    /// Node 3 cannot write the version to its folder, and programs overwrite that version on the other two nodes.
     @Test
-    void receivedContentIsKeptWhileAnOpenFileIsInItsWay() {
+    void receivedVersionIsKeptWhileAnOpenFileBlocksItsPath() {
         acts(8482.455, 2, new UserStep.MakeDirectories(at("a/a")), 0);
         happens(8482.455, new Happening.Syncs(3));
         happens(9538.512, new Happening.Syncs(2));
@@ -1190,9 +1230,10 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9500620, 3, 1, true, Long.MAX_VALUE, 200000000, true, true, false, true, false));
     }
 
-    /// A program writes while the node sets the time, so the record has the new stamp. The node's own event follows.
+    /// A program writes to the file while the node sets its mtime, so the index records the stat data of the
+    /// edited file. The inotify event for the node's own operation arrives afterwards.
     @Test
-    void editWithTheRecordedStampIsNotForgottenAtTheNextEvent() {
+    void editIsDetectedEvenIfItsStatDataMatchesTheIndex() {
         acts(591.770, 3, new UserStep.SaveRules("a/b\nd\n"), 26);
         acts(2294.353, 3, new UserStep.MakeDirectories(at(".#b/d")), 1);
         acts(2294.353, 3, new UserStep.Open(1, at(".#b/d/.~lock.a#"), UserStep.Opening.TRUNCATE), 36);
@@ -1212,10 +1253,10 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9618827, 3, 1000000, true, 15, 2000000, false, false, false, true, false));
     }
 
-    /// The sync point has noted the name of the new file. The loss undoes the rename that another node has ordered
-    /// since.
+    /// A sync point has recorded the name of the new file. Another node then renames the file, and the power loss
+    /// rolls that rename back on the local disk.
     @Test
-    void nameOfANewFileIsNoRenameAfterItsEntryWasMoved() {
+    void renameRolledBackByAPowerLossIsNotTreatedAsALocalRename() {
         acts(721.003, 2, new UserStep.MakeDirectories(at(".#b")), 21);
         acts(721.003, 2, new UserStep.Open(2, at(".#b/.~lock.a#"), UserStep.Opening.TRUNCATE), 16);
         acts(2099.506, 4, new UserStep.Open(9000001, at(".a.swp"), UserStep.Opening.TRUNCATE), 4);
@@ -1226,9 +1267,10 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9100671, 4, 1000000, true, 5, 200000000, true, true, false, true));
     }
 
-    /// The first node deletes a directory that the third one has moved. Its file stays there, and is committed again.
+    /// Node 1 deletes a directory that node 3 has moved. The file in that directory remains on node 3, and is
+    /// committed again.
     @Test
-    void syncFromAllWaitsForADeletedFileThatWasMovedAlong() {
+    void syncFromAllWaitsForADeletedFileWhoseDirectoryWasMoved() {
         acts(3218.676, 1, new UserStep.MakeDirectories(at("b")), 0);
         acts(3219.115, 1, new UserStep.Open(2, at("b/a"), UserStep.Opening.TRUNCATE), 29);
         acts(4958.480, 3, new UserStep.MakeDirectories(at("a")), 24);
@@ -1252,7 +1294,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9715810, 3, 4000000, false, Long.MAX_VALUE, 200000000, true, true, false, true, false));
     }
 
-    /// The second node has no leases, and a program writes to the file that it has linked into its history.
+    /// Node 2 cannot take file leases, and a program writes to a file that the node has hard-linked into its
+    /// history.
     @Test
     void oldVersionIsCopiedAgainAfterALateWriteHasDestroyedIt() {
         acts(700.263, 3, new UserStep.MakeDirectories(at("a/a")), 10);
@@ -1270,9 +1313,10 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9717275, 4, 1, true, Long.MAX_VALUE, 200000000, true, true, false, false, false));
     }
 
-    /// One node creates a directory where another one has moved one. A link in it leads to that directory.
+    /// One node creates a directory at a path to which another node has moved a directory. The new directory
+    /// contains a symlink that points to the directory itself.
     @Test
-    void linkInADirectoryThatIsMergedDoesNotWaitForItself() {
+    void symlinkToItsOwnMergedDirectoryCausesNoDeadlock() {
         acts(710.084, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(710.084, 1, new UserStep.MakeDirectories(at("b")), 0);
         happens(1237.557, new Happening.CutOff(1));
@@ -1282,9 +1326,9 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9806738, 3, 4000000, true, Long.MAX_VALUE, 200000000, true, true, false, true, false));
     }
 
-    /// A program on a reader renames a directory while it writes a file in it.
+    /// A program on a reader renames a directory while a file in that directory is still open for writing.
     @Test
-    void erasureReachesCopiesFromADirectoryThatWasRenamedOnTheReader() {
+    void erasureRemovesCopiesFromADirectoryRenamedOnAReader() {
         acts(1558.756, 1, new UserStep.MakeDirectories(at("c/a")), 18);
         acts(2364.329, 1, new UserStep.MakeDirectories(at("d")), 0);
         acts(7824.986, 2, new UserStep.Open(9000005, at("x.pyc"), UserStep.Opening.APPEND), 0);
@@ -1300,9 +1344,10 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9810577, 3, 1, false, Long.MAX_VALUE, 200000000, true, true, false, true, true));
     }
 
-    /// The documented limit. The ledger counted the file twice on the node that placed it again after a power loss.
+    /// Losing this version is a documented limit. The test checks that the [Ledger] does not count the file twice
+    /// on the node that wrote the file again after a power loss.
     @Test
-    void versionThatProgramsDeleteOnAllServersAtOnceMayBeGone() {
+    void versionDeletedOnAllServersSimultaneouslyMayBeLost() {
         happens(593.498, new Happening.PowerLost(1, 53));
         happens(643.498, new Happening.Started(1));
         happens(1918.014, new Happening.Gathers(2, 127211));

@@ -12,18 +12,19 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Fresh seeds for as long as `-Dlockstep.soak.minutes` says: only `./test --soak` runs it, since it may
-/// find what no change has caused.
+/// Runs new random seeds for the number of minutes in `-Dlockstep.soak.minutes`. Only `./test --soak` includes
+/// this test, because it can find bugs that are unrelated to the change being tested.
 @Timeout(value = 7, unit = TimeUnit.DAYS)
 final class FreshSeeds {
     private static final long SEEDS_AT_ONCE = 500;
 
-    /// The one of [KnownFailuresTest] that fresh seeds meet regularly: an emptied file.
+    /// Matches the only failure in [KnownFailuresTest] that random seeds hit regularly: a file that a power loss
+    /// truncated to zero bytes is replicated.
     private static final Pattern KNOWN =
             Pattern.compile("seed \\d+: (node \\d proposes damage as an edit: [^;]*sizeBytes=0\\](; | \\(\\d\\)$))+");
 
     @Test
-    void everySeedHoldsWhatIsGuaranteed() throws IOException, InterruptedException {
+    void guaranteesHoldForNewRandomSeeds() throws IOException, InterruptedException {
         Soak.silence();
         long first = new SecureRandom().nextLong(1L << 48);
         long endNanos = System.nanoTime()

@@ -15,7 +15,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/// One `lockstep sync --from-all`: its steps, and the check of the folder after the last one. For one thread.
+/// Simulates one run of `lockstep sync --from-all`, and checks the local folder when the command has finished.
+/// Not thread-safe.
 final class Gatherer {
     private final Simulation simulation;
     private final SimulatedProcess process;
@@ -24,7 +25,8 @@ final class Gatherer {
     private final RelativePath top;
     private final long userSteps;
 
-    /// @param choice selects the path, among those in the folders of the answering machines
+    /// @param choice a random number that selects the path to sync from the paths that exist on the reachable
+    ///     machines
     Gatherer(Simulation simulation, SimulatedProcess process, int choice) {
         this.simulation = simulation;
         this.process = process;
@@ -42,7 +44,8 @@ final class Gatherer {
         this.userSteps = machine.user().steps();
     }
 
-    /// Takes the programs off one machine, which gathers after each step of the others.
+    /// Returns the script without the programs of one random machine. That machine instead runs `sync --from-all`
+    /// after each step that a program takes on another machine.
     static Script onIdleMachine(Script script) {
         SplittableRandom random = new SplittableRandom(script.setting().seed());
         int idle = 1 + random.nextInt(script.setting().machines());
@@ -58,7 +61,8 @@ final class Gatherer {
         return script.with(lines);
     }
 
-    /// @param commit runs the barrier of a process for a path, and checks that its saved files are committed then
+    /// @param commit runs the sync barrier for a path on one process, and then checks that the files saved on
+    ///     that machine are committed
     void run(BiFunction<SimulatedProcess, RelativePath, CompletableFuture<Void>> commit) {
         simulation.tell(machine, "gathers", top);
         var _ = CompletableFuture.allOf(answering.stream()
@@ -81,8 +85,9 @@ final class Gatherer {
                 }));
     }
 
-    /// Unless a program here has changed the folder meanwhile, it has each file of the log index that no later commit
-    /// has changed. If there is no later commit, it has nothing else below the path.
+    /// Checks that the folder has every file that existed at the log index and that no later commit has changed.
+    /// If there is no later commit, the folder must have no other file below the synced path. The check is
+    /// skipped if a local program may have changed the folder in the meantime.
     private void judge(long logIndex) {
         if (machine.user().steps() != userSteps) {
             return;

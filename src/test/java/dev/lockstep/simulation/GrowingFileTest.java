@@ -12,7 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A program appends to a log twice, and a node that continues it in place ends before each of its disk operations.
+/// A program appends to a log file twice, and another node appends the same bytes to its copy in place. Each run
+/// kills that node, or cuts its power, before a different disk operation.
 final class GrowingFileTest {
     private static final long MILLI = 1_000_000;
     private static final int OTHER = 2;
@@ -25,7 +26,7 @@ final class GrowingFileTest {
 
     @ParameterizedTest
     @CsvSource({"800, false", "800, true", "40000, false", "40000, true", "1100000, false", "1100000, true"})
-    void nextStartCompletesTheFile(int bytes, boolean isPowerLost) {
+    void interruptedAppendIsCompletedAfterRestart(int bytes, boolean isPowerLost) {
         Soak.silence();
         int deaths = 1;
         for (int operation = 1; deaths > 0; operation += bytes < 1000 ? 1 : STRIDE) {

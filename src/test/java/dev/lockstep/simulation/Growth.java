@@ -14,24 +14,26 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// What holds for files that nodes continue in place: only a file that grew in place is continued, and no program
-/// overwrites an appended line that it has not read.
+/// Checks two rules for files that nodes append to in place. A node appends in place only if the original file
+/// also grew in place. An appended line is never lost because a program overwrote it without having read it.
 final class Growth {
     private final Simulation simulation;
     private final KnownDigests digests;
 
-    /// The bytes of each file after the last append by a node.
+    /// The content of each file after a node last appended to it.
     private final Map<Inode, byte[]> appended = new HashMap<>();
 
-    /// The size at which an unfinished append by a node began.
+    /// For each file that a node has not finished appending to, the size of the file before the append.
     private final Map<Inode, Integer> begunAt = new HashMap<>();
-    /// Files that programs have written bytes to.
+    /// The files that programs have written to.
     private final Set<Inode> written = new HashSet<>();
 
-    /// For each content, whether a program wrote it to a file that had other bytes before.
+    /// For each content, whether a program produced it by modifying an existing file instead of writing a new
+    /// file.
     private final Map<Digest, Boolean> isInPlace = new HashMap<>();
 
-    /// By content that a program wrote, the appended content that it replaced unread.
+    /// Maps a content that a program wrote to the appended content that the program overwrote without having read
+    /// it.
     private final Map<Digest, Digest> unseen = new HashMap<>();
 
     Growth(Simulation simulation, KnownDigests digests) {
@@ -46,12 +48,12 @@ final class Growth {
         }
     }
 
-    /// A node begins to append, and may be killed before it has written all.
+    /// Called when a node begins to append to a file. The node may be killed before the append is complete.
     void beginsToAppend(Inode inode) {
         begunAt.putIfAbsent(inode, inode.bytes.length);
     }
 
-    /// A node has written all that it wanted to append.
+    /// Called when a node has completed an append.
     void appendedByNode(SimulatedMachine machine, Inode inode) {
         appended.put(inode, inode.bytes);
         if (Objects.requireNonNull(begunAt.remove(inode)) > 0
@@ -62,7 +64,7 @@ final class Growth {
         }
     }
 
-    /// A program is about to replace the bytes of a file that it read earlier.
+    /// Called just before a program overwrites a file that it read earlier.
     void rewrites(Inode inode, byte[] read, byte[] next) {
         if (Arrays.equals(appended.get(inode), inode.bytes) && !Arrays.equals(read, inode.bytes)) {
             unseen.put(digests.of(Bytes.wrap(next)), digests.of(inode));

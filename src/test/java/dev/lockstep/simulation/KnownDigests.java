@@ -9,14 +9,14 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The digests of all contents of a run. The same content is on several machines and is asked for often; to hash it
-/// each time would take most of the time of a run with large files.
+/// Caches the digests of all file contents in a run. The same content exists on several machines, and its digest
+/// is needed often. Without the cache, hashing would take most of the time in a run with large files.
 final class KnownDigests {
     private static final int HASHED_BYTES = 64;
 
     private final Map<Content, Digest> digests = new HashMap<>();
 
-    /// Has a quick hash: contents of the same size rarely begin alike.
+    /// A cache key whose hash code uses only the size and the first bytes. Different contents rarely share both.
     private record Content(Bytes bytes) {
         @Override
         public boolean equals(@Nullable Object other) {
@@ -37,7 +37,7 @@ final class KnownDigests {
         return digests.computeIfAbsent(new Content(bytes), _ -> Digest.of(bytes));
     }
 
-    /// Of the bytes of a file, or the target of a symlink.
+    /// Returns the digest of a file's bytes or of a symlink's target.
     Digest of(Inode inode) {
         return of(inode.kind == Kind.SYMLINK ? inode.target : Bytes.wrap(inode.bytes));
     }

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The failures that `docs/inside/simulation.md` lists, each as its shortest script.
-/// One that is mended moves to [FoundBySimulationTest].
+/// Reproduces the known failures that `docs/inside/simulation.md` lists, each with its shortest script. When a
+/// bug is fixed, move its script to [FoundBySimulationTest].
 final class KnownFailuresTest {
     private final List<Script.Line> lines = new ArrayList<>();
 
@@ -45,7 +45,7 @@ final class KnownFailuresTest {
     }
 
     @Test
-    void emptiedFileIsReplicated() {
+    void fileEmptiedByAPowerLossIsReplicated() {
         acts(700.000, 3, new UserStep.Open(1, at(".~lock.a#"), Opening.APPEND), 0);
         acts(711.081, 3, new UserStep.Write(1, 1, 2), 0);
         acts(711.081, 3, new UserStep.Close(1), 3);
@@ -62,7 +62,7 @@ final class KnownFailuresTest {
     }
 
     @Test
-    void filesOfADirectoryThatWasMadeAgainReturnAfterAPowerLoss() {
+    void deletedFilesOfARecreatedDirectoryReappearAfterAPowerLoss() {
         acts(3525.651, 1, new UserStep.MakeDirectories(at("b/c")), 1);
         acts(3525.651, 1, new UserStep.Open(2, at("b/c/a"), Opening.TRUNCATE), 0);
         acts(3527.842, 1, new UserStep.MakeDirectories(at("b/b")), 0);
@@ -80,9 +80,10 @@ final class KnownFailuresTest {
                 new Setting(9615421, 3, 4000000, false, 11, 2000000, true, true, false, true, false), "undone: b/.*");
     }
 
-    /// The file is renamed as an editor's backup while a program has it open, and so becomes a new entry.
+    /// An editor renames the file to a backup name while another program has it open, so the file becomes a new
+    /// entry.
     @Test
-    void appendedLineIsOnlyInTheHistory() {
+    void overwrittenAppendedLineSurvivesOnlyInTheHistory() {
         acts(3006.118, 2, new UserStep.Open(9000003, at("a"), Opening.APPEND), 6);
         acts(3086.849, 2, new UserStep.Close(9000003), 0);
         acts(3528.099, 3, new UserStep.Open(9000007, at("a"), Opening.EXISTING), 11);
@@ -96,9 +97,10 @@ final class KnownFailuresTest {
                 "lost: an appended line that the next writer had not read.*");
     }
 
-    /// A list is set while another node makes the file a symlink; the next file there inherits it on all nodes but one.
+    /// An access control list is set on a file while another node replaces the file with a symlink. The next file
+    /// at that path inherits the list on all nodes except one.
     @Test
-    void accessListOutlivesASymlink() {
+    void aclOfAFileReplacedByASymlinkPassesToTheNextFile() {
         acts(1018.816, 3, new UserStep.Open(5, at("a"), Opening.TRUNCATE), 0);
         acts(1034.358, 3, new UserStep.Close(5), 0);
         acts(5792.146, 2, new UserStep.ChangeMode(at("a"), 493), 0);
@@ -111,9 +113,9 @@ final class KnownFailuresTest {
                 "node 1 has at a: file 644  (.*), wanted: file 645 \\S+ \\1");
     }
 
-    /// The directory takes the name of another one right after the file was closed.
+    /// A directory takes over the name of another directory immediately after a file in it was closed.
     @Test
-    void fileArrivesAfterTheDirectoryThatItWasClosedIn() {
+    void justClosedFileArrivesLaterThanItsRenamedDirectory() {
         acts(700.000, 1, new UserStep.MakeDirectories(at("e")), 0);
         acts(700.000, 1, new UserStep.Open(1, at("e/f0"), Opening.TRUNCATE), 0);
         acts(700.000, 1, new UserStep.Close(1), 0);

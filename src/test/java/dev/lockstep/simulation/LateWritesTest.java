@@ -13,7 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Writes to a file while its node replaces it, or afterwards, before each disk operation of that node.
+/// Tests programs that write to a file while the local node is replacing it, or afterwards. Most tests repeat the
+/// write before each of the node's disk operations around the replacement.
 final class LateWritesTest {
     private static final long MILLI = 1_000_000;
     private static final RelativePath FILE = RelativePath.of("photo");
@@ -39,7 +40,7 @@ final class LateWritesTest {
         acts(millis, 1, new UserStep.Close(1), 0);
     }
 
-    /// The number of operations of node 2 from a time up to a certain one.
+    /// Runs the script, and counts the disk operations of node 2 from `fromMillis` until the given operation.
     private int operationsBefore(String operation, int fromMillis) {
         List<String> told = new ArrayList<>();
         Simulation.run(new Script(SETTING, lines), snapshots, told::add);
@@ -52,7 +53,7 @@ final class LateWritesTest {
 
     @ParameterizedTest
     @CsvSource({"100000, false", "100000, true", "1100000, false", "1100000, true"})
-    void editThatPutsSizeAndTimeBackIsKept(int bytes, boolean isKilled) {
+    void editWithUnchangedSizeAndMtimeIsKept(int bytes, boolean isKilled) {
         int copies = 0;
         for (int offset = -1; offset <= 4; offset++) {
             lines.clear();
@@ -72,7 +73,7 @@ final class LateWritesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100_000, 1_100_000})
-    void editInTheMomentOfAnAppendIsKept(int bytes) {
+    void editWhileTheNodeAppendsToTheFileIsKept(int bytes) {
         for (int offset = -1; offset <= 4; offset++) {
             lines.clear();
             save(700, bytes);
@@ -88,7 +89,7 @@ final class LateWritesTest {
     }
 
     @Test
-    void killWhileAnExchangeIsUndoneDeletesNothing() {
+    void killWhileAFileSwapIsRevertedDeletesNothing() {
         for (int offset = -1; offset <= 16; offset++) {
             lines.clear();
             save(700, 80);
@@ -109,7 +110,7 @@ final class LateWritesTest {
 
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-    void writeWithinAMinuteIsKeptWithoutLeases(boolean isDeleted, boolean isKilled) {
+    void writeToAReplacedFileWithinAMinuteIsKeptWithoutLeases(boolean isDeleted, boolean isKilled) {
         save(700, 80);
         acts(2_000, 2, new UserStep.Open(1, FILE, UserStep.Opening.APPEND), 0);
         if (isDeleted) {

@@ -23,10 +23,13 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Who wrote what, and what the nodes' processes did to it. What a program wrote is owed to it until a program
-/// destroys it.
+/// Records which contents the simulated programs wrote, and what the nodes did with them. The oracles use this
+/// record to detect data loss.
+///
+/// A content that a program wrote is "owed": the cluster must preserve it until a program overwrites or deletes
+/// it.
 final class Ledger {
-    /// What stays that long on a sound node is committed.
+    /// A content that exists for this long while the cluster has no faults must have been committed.
     private static final long SETTLED_NANOS = Duration.ofSeconds(6).toNanos();
 
     private static final int INDEX_LOOKS = 100;
@@ -43,21 +46,22 @@ final class Ledger {
     private final Map<SimulatedMachine, Map<EntryId, Revision>> newestPlaced = new HashMap<>();
     private final Map<Inode, Damage> damaged = new HashMap<>();
     private final List<Owed> committedBeforeLoss = new ArrayList<>();
-    /// Contents that were written shortly before a power loss, and were whole after it.
+    /// The contents that were written shortly before a power loss and survived it intact.
     private final Set<Owed> youngAtLoss = new HashSet<>();
-    /// Copies of undone versions that a restore has taken.
+    /// The contents of the `undone` copies that a machine had when its disk was restored from an image.
     private final Set<Digest> restoredAway = new HashSet<>();
-    /// By machine, contents that came into its folder: in how many files more than programs destroyed.
-    private final Map<SimulatedMachine, Map<Digest, Integer>> standing = new HashMap<>();
-    /// Contents that were history somewhere, with those machines.
+    /// For each machine and content, the number of files with that content that appeared in the folder, minus the
+    /// number that programs overwrote or deleted.
+    private final Map<SimulatedMachine, Map<Digest, Integer>> fileCounts = new HashMap<>();
+    /// For each content, the machines that have stored it in their history at some time.
     private final Map<Digest, Set<SimulatedMachine>> historic = new HashMap<>();
-    /// By machine, the contents that came into its state directory or with its log.
+    /// For each machine, the contents that it has received in its state directory or through the Raft log.
     private final Map<SimulatedMachine, Set<Digest>> received = new HashMap<>();
     private final Set<SimulatedMachine> restored = new HashSet<>();
     private final Growth growth;
     private int lastNumber;
 
-    /// A content that a program wrote.
+    /// A content that a program wrote, and that the cluster therefore must not lose.
     record Owed(
             int number, SimulatedMachine machine, Kind kind, Digest digest, String text, long sinceNanos, Inode inode) {
         @Override
@@ -67,12 +71,13 @@ final class Ledger {
         }
     }
 
-    /// What a power loss made of a file.
+    /// The damage that a power loss did to a file.
     ///
-    /// @param isOfUser whether it is damage only because the index knows a committed revision in its place
+    /// @param isOfUser whether a program had left the file unsynced. Such a file counts as damaged only because
+    ///     the folder index records a committed revision for it
     private record Damage(SimulatedMachine machine, Digest now, boolean isOfUser) {}
 
-    /// A content that appeared in a folder at once.
+    /// A content that a node moved into its folder with an atomic rename.
     record Placed(SimulatedMachine machine, RelativePath path, Digest digest, String text, long atNanos) {}
 
     Ledger(Simulation simulation) {
@@ -88,14 +93,14 @@ final class Ledger {
         return digests;
     }
 
-    // --- programs ---
+    // --- operations of programs ---
 
     SimulatedDisk.Witness witness(SimulatedMachine machine) {
         return new SimulatedDisk.Witness() {
             @Override
             public void destroyed(Inode inode) {
 
-                stands(machine, digests.of(inode), -1);
+                countFiles(machine, digests.of(inode), -1);
             }
 
             @Override
@@ -106,8 +111,8 @@ final class Ledger {
                 growth.writtenByProgram(inode);
             }
 
-            // Before it was compared, a damaged file that a program has touched looks like any other edit, and so may
-            // one in a directory that got another name.
+            // If a program touches a damaged file before the node has verified it, the damage looks like an
+            // ordinary edit. The same can happen to a damaged file in a directory that a program has renamed.
             @Override
             public void changed(Inode inode) {
                 leaveToUser(machine, inode);
@@ -123,7 +128,7 @@ final class Ledger {
         };
     }
 
-    /// Whether a program took away its last name.
+    /// Returns whether a program has removed the last hard link to the inode.
     boolean isForgotten(Inode inode) {
         return forgotten.containsKey(inode);
     }
@@ -132,7 +137,7 @@ final class Ledger {
         Bytes content = inode.kind == Kind.SYMLINK ? inode.target : Bytes.wrap(inode.bytes);
         Digest digest = digests.of(content);
         written.computeIfAbsent(machine, _ -> new HashSet<>()).add(digest);
-        stands(machine, digest, 1);
+        countFiles(machine, digest, 1);
         if (content.size() == 0 || forgotten.containsKey(inode)) {
             return;
         }
@@ -148,8 +153,8 @@ final class Ledger {
         owedInOrder.put(now.number(), now);
     }
 
-    private void stands(SimulatedMachine machine, Digest digest, int files) {
-        standing.computeIfAbsent(machine, _ -> new HashMap<>()).merge(digest, files, Integer::sum);
+    private void countFiles(SimulatedMachine machine, Digest digest, int files) {
+        fileCounts.computeIfAbsent(machine, _ -> new HashMap<>()).merge(digest, files, Integer::sum);
     }
 
     static String text(Bytes content) {
@@ -165,7 +170,7 @@ final class Ledger {
         }
         owedInOrder.remove(before.number());
         long since = Math.max(before.sinceNanos(), before.machine().soundSinceNanos());
-        // A new file waits while another program has it open.
+        // The node delays the commit of a new file while another program has the file open.
         long openNanos = inode.writers > 1 ? DirtyPaths.UNFINISHED_NANOS : 0;
         boolean isSettled = simulation.time().nowNanos() - since > SETTLED_NANOS + openNanos;
         if (isSettled && isInFolder(before.machine(), inode)) {
@@ -175,10 +180,10 @@ final class Ledger {
 
     // --- power losses ---
 
-    /// What a machine owes to its programs when its power goes.
+    /// The owed contents of a machine just before a power loss.
     ///
-    /// @param isSettled whether each must have been committed by now
-    /// @param ignored   what its node ignored in the folder
+    /// @param isSettled for each owed content, whether it is so old that it must have been committed
+    /// @param ignored the inodes in the folder that the node was ignoring
     record BeforeLoss(SimulatedMachine machine, Map<Owed, Boolean> isSettled, Set<Inode> ignored) {}
 
     BeforeLoss beforeLoss(SimulatedMachine machine) {
@@ -201,14 +206,18 @@ final class Ledger {
         return new BeforeLoss(machine, isSettled, ignored);
     }
 
-    /// What was not synced may be gone or torn, and is owed no more; what was committed is still to be found.
-    /// Bytes that no program put down as they are now are damage, which nobody may propose; so are others, if the
-    /// index still knows a committed revision in their place that nothing has touched since. An ignored file is
-    /// its user's, damaged or not.
+    /// Updates the ledger after a power loss.
+    ///
+    /// An unsynced content that the power loss destroyed is not owed any more, but a committed content must still
+    /// be retrievable. A damaged file must not be proposed as an edit, unless a program had left the file
+    /// unsynced. Even an unsynced file must not be proposed if the folder index still records a committed
+    /// revision for it and nothing has touched it since. An ignored file always counts as written by a program,
+    /// whether or not it is damaged.
     void lost(BeforeLoss before, List<DurablePlane.Damaged> files) {
         SimulatedMachine machine = before.machine();
         dev.lockstep.disk.index.FolderIndex index = new dev.lockstep.disk.index.FolderIndex(machine.indexStore());
-        // What told one loss from the next is gone with the next.
+        // If this power loss removed the index record of a file, the node cannot recognize the file's earlier
+        // damage.
         damaged.entrySet()
                 .removeIf(one -> one.getValue().machine() == machine
                         && one.getValue().isOfUser()
@@ -251,8 +260,8 @@ final class Ledger {
         });
     }
 
-    /// Whether the node could not distinguish a content from the damage of a power loss, and has kept it as an undone
-    /// version. It is still owed, so it has to be found by its name in the end.
+    /// Returns whether the node could not distinguish a content from power loss damage, and kept it as an
+    /// `undone` version. The content is still owed, so it must be retrievable by its path at the end of the run.
     boolean isUndoneAfterLoss(Owed one) {
         return youngAtLoss.contains(one) && undoneCopies(one.machine()).contains(one.digest());
     }
@@ -263,7 +272,8 @@ final class Ledger {
         if (undone != null) {
             Oracle.eachFile(undone, RelativePath.ROOT, (path, inode) -> {
                 copies.add(digests.of(inode));
-                // The copy of a file that was appended to has only the new bytes, so its digest names no version.
+                // The copy of a file that was appended to contains only the appended bytes, so its digest matches
+                // no version.
                 if (path.toString().contains(".added-after-")) {
                     copies.addAll(written.getOrDefault(machine, Set.of()));
                 }
@@ -277,7 +287,8 @@ final class Ledger {
         return beforeLoss(machine);
     }
 
-    /// What programs wrote since the image is owed no more, unless it was committed.
+    /// Updates the ledger after a disk was restored from an image. Contents that programs wrote after the image
+    /// was taken may be lost, unless they were committed.
     void restored(BeforeLoss before) {
         SimulatedMachine machine = before.machine();
         damaged.values().removeIf(one -> one.machine() == machine);
@@ -291,7 +302,8 @@ final class Ledger {
         });
     }
 
-    /// A node goes on: what it ignores now, or ignored once since the loss, is its user's, damaged or not.
+    /// Called before each disk operation of a node. A damaged file that the node ignores at any time after the
+    /// power loss is treated from then on as if a program had written it.
     void goesOn(SimulatedMachine machine) {
         if (simulation.hasRules() && !damaged.isEmpty()) {
             for (Inode inode : List.copyOf(damaged.keySet())) {
@@ -309,12 +321,14 @@ final class Ledger {
         }
     }
 
-    /// Whether the loss has brought out what a program had synced and written over before anybody saw it.
+    /// Returns whether the power loss rolled the file back to an uncommitted content that a program had written
+    /// earlier.
     private boolean isUncommittedEdit(SimulatedMachine machine, Inode inode, Digest now) {
         return inode.bytes.length > 0 && isWrittenAt(machine, now) && !simulation.isCommitted(now);
     }
 
-    /// What a program has touched since the record may be taken for an edit.
+    /// Returns whether an index record still describes the file. If a program has touched the file since it was
+    /// recorded, the node is allowed to treat the file as edited.
     private static boolean isRecord(Stamp record, Stamp now) {
         boolean isTouchedSince = now.ctimeNanos() > record.ctimeNanos() && now.mtimeNanos() != record.mtimeNanos();
         return record.isSameInode(now) && !isTouchedSince;
@@ -325,7 +339,8 @@ final class Ledger {
         inode.children.values().forEach(child -> collect(child.inode, found));
     }
 
-    /// What was committed by a run since the last power loss of its machine is none of the damage.
+    /// Checks that a committed proposal contains no file that a power loss damaged. Only the proposals of a
+    /// machine's most recent process are checked.
     void committed(long logIndex) {
         simulation.proposal(logIndex).ifPresent(proposal -> {
             SimulatedMachine machine = simulation.machineOf(proposal.operation().node());
@@ -339,7 +354,7 @@ final class Ledger {
         if (change.first() instanceof Change.Put put && put.content() instanceof Content.File file) {
             RelativePath path = put.entryPath().path();
             Inode inode = machine.disk().findOrNull(machine.folder(), path);
-            // Else it is another file that stood there.
+            // If the mtime differs, the proposal refers to another file that was at this path earlier.
             boolean isSame =
                     inode != null && inode.mtimeNanos == put.attributes().mtimeNanos();
             Damage damage = damaged.get(inode);
@@ -370,7 +385,7 @@ final class Ledger {
         return null;
     }
 
-    // --- processes ---
+    // --- operations of nodes ---
 
     void madeInside(SimulatedMachine machine, SimulatedFolderRoot root, RelativePath path) {
         if (root.top() == machine.folder()) {
@@ -385,19 +400,21 @@ final class Ledger {
     }
 
     void received(SimulatedMachine machine, Inode inode, RelativePath path) {
-        if (machine.room().isOverdrawnBy(path, inode)) {
+        if (machine.diskSpace().isOverdrawnBy(path, inode)) {
             simulation.violation("node " + machine.number() + " takes the spare of its log for " + path);
         }
     }
 
-    /// @param isRaced whether a program wrote to the file during this very call. As on one disk it has the bytes of
-    ///     both then, and these are owed
+    /// Called when a node has appended bytes to a file.
+    ///
+    /// @param isRaced whether a program wrote to the file during the same write call. As on a single machine, the
+    ///     file then contains the bytes of both writers, and that content must be preserved
     void appended(SimulatedMachine machine, Inode inode, boolean isRaced) {
         if (isRaced) {
             release(inode);
             owe(machine, inode);
         } else if (isInFolder(machine, inode)) {
-            stands(machine, digests.of(inode), 1);
+            countFiles(machine, digests.of(inode), 1);
         }
     }
 
@@ -417,14 +434,15 @@ final class Ledger {
         Inode inode = machine.disk().there(machine.folder(), target);
         if (inode.kind == Kind.FILE) {
             Bytes content = Bytes.wrap(inode.bytes);
-            // The file that the node found there may be torn, and is only put back.
+            // The node may be moving back a file that it had just displaced. That file may be damaged, and does
+            // not count as written by the node.
             boolean isPutBack = StagedName.parse(source.name())
                     .filter(name -> name.expected().endsWith(digests.of(content).toString()))
                     .isPresent();
             if (isPutBack) {
                 withdraw(machine, machine.disk().findOrNull(from.top(), source));
             } else {
-                stands(machine, digests.of(content), 1);
+                countFiles(machine, digests.of(content), 1);
                 placed.add(new Placed(
                         machine,
                         target,
@@ -433,32 +451,34 @@ final class Ledger {
                         simulation.time().nowNanos()));
             }
         }
-        // Else it is a program's file that returns to the folder.
+        // If the digest is not the one in the staged name, a program's own file is returning to the folder.
         StagedName.parse(source.name())
                 .filter(name -> name.placed().endsWith(digests.of(inode).toString()))
                 .ifPresent(name -> noteOrder(machine, name, target));
     }
 
-    /// A node has undone an exchange, so its own file counts as never placed.
+    /// Called when a node has reverted an atomic exchange. The node's file then counts as never written to the
+    /// folder.
     private void withdraw(SimulatedMachine machine, @Nullable Inode own) {
         if (own != null && own.kind == Kind.FILE) {
             uncount(machine, digests.of(own));
         }
     }
 
-    /// A file has left the folder, but no program has destroyed it.
+    /// Records that a file has left the folder without being overwritten or deleted by a program.
     private void uncount(SimulatedMachine machine, Digest digest) {
-        standing.computeIfAbsent(machine, _ -> new HashMap<>())
+        fileCounts.computeIfAbsent(machine, _ -> new HashMap<>())
                 .computeIfPresent(digest, (_, files) -> files == 1 ? null : files - 1);
     }
 
-    /// A process drops a file of its own. What was a program's before may go if the folder has the same bytes.
+    /// Called when a node deletes a file in its state directory. The node may delete a file that a program wrote
+    /// if the folder has another file with the same content.
     void unlinks(SimulatedMachine machine, @Nullable Inode inode) {
         if (inode != null
                 && inode.kind == Kind.FILE
                 && isOwedBy(machine, inode)
                 && holds(machine.folder(), digests.of(inode))) {
-            stands(machine, digests.of(inode), -1);
+            countFiles(machine, digests.of(inode), -1);
         }
     }
 
@@ -497,14 +517,14 @@ final class Ledger {
         newest.put(name.entry(), name.revision());
     }
 
-    // --- at the end ---
+    // --- queries for the final checks ---
 
-    /// What no program has destroyed, in the order in which it was written.
+    /// Returns the contents that no program has overwritten or deleted, in the order in which they were written.
     List<Owed> owed() {
         return List.copyOf(owedInOrder.values());
     }
 
-    /// What programs destroyed when it must have been committed already.
+    /// Returns the contents that existed long enough to be committed before they were destroyed.
     List<Owed> settled() {
         return List.copyOf(settled);
     }
@@ -513,9 +533,10 @@ final class Ledger {
         received.computeIfAbsent(machine, _ -> new HashSet<>()).add(digest);
     }
 
-    /// Whether programs destroyed a content on every server that ever had it, and on a majority, before any held it as
-    /// history: nobody is asked before a program writes into its own file. A restore of the other holder has the
-    /// same effect, until the content is copied again.
+    /// Returns whether programs destroyed a content on every server that ever had it, and on a majority of the
+    /// servers, before any server saved it in the history. Lockstep cannot prevent this loss, because a program
+    /// overwrites its file without asking the node. Restoring the disk of the only other holder has the same
+    /// effect, until the content is copied again.
     boolean isDestroyedEverywhere(Digest digest) {
         List<SimulatedMachine> servers = simulation.machines().stream()
                 .filter(machine -> !machine.isWitness())
@@ -538,7 +559,7 @@ final class Ledger {
     }
 
     private boolean isDestroyedAt(SimulatedMachine machine, Digest digest) {
-        Integer files = standing.getOrDefault(machine, Map.of()).get(digest);
+        Integer files = fileCounts.getOrDefault(machine, Map.of()).get(digest);
         return files != null && files <= 0;
     }
 
@@ -546,7 +567,7 @@ final class Ledger {
         return List.copyOf(placed);
     }
 
-    /// What a power loss or a restore took out of a folder after it was committed.
+    /// Returns the committed contents that a power loss or a disk restore removed from a folder.
     List<Owed> committedBeforeLoss() {
         return List.copyOf(committedBeforeLoss);
     }
@@ -559,9 +580,9 @@ final class Ledger {
         return written.values().stream().anyMatch(some -> some.contains(digest));
     }
 
-    /// Whether a file in the folder of the machine has or had this content.
+    /// Returns whether a file in the machine's folder has or ever had this content.
     boolean wasInFolder(SimulatedMachine machine, Digest digest) {
-        return standing.getOrDefault(machine, Map.of()).containsKey(digest)
+        return fileCounts.getOrDefault(machine, Map.of()).containsKey(digest)
                 || isWrittenAt(machine, digest)
                 || holds(machine.folder(), digest);
     }

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/// The programs of one machine, by every way in which programs save, rename and replace: the others only receive. Now
-/// and then there are more changes at once than one proposal or one plan holds.
+/// Generates programs that all run on one machine, so the other machines only receive changes. The programs save,
+/// rename and replace files in all common ways. Occasionally they make more changes at once than fit into one
+/// proposal or one plan.
 final class LoneWriter {
     static final int MACHINE = 1;
     private static final String[] NAMES = {"a", "b", "c", "d", "e"};
@@ -24,19 +25,21 @@ final class LoneWriter {
     private long pauseNanosMax;
     private int lastToken;
 
-    /// @param lines takes what the programs do
+    /// @param lines the list to which the steps of the programs are added
     LoneWriter(Random random, List<Script.Line> lines, long nowNanos) {
         this.random = random;
         this.lines = lines;
         this.nowNanos = nowNanos;
     }
 
-    /// @return when the last program ends
+    /// Adds the steps of the programs to the script.
+    ///
+    /// @return the time in nanoseconds at which the last program ends
     long write() {
         boolean isMany = random.nextInt(100) == 0;
         int programs = isMany ? 1 : 4 + random.nextInt(12);
         for (int i = 0; i < programs; i++) {
-            // All at once, or each step found alone, or some of both.
+            // Depending on the pause, the node detects the steps all together, one by one, or in groups.
             pauseNanosMax = new long[] {0, 0, MILLI / 100, 2 * MILLI, 40 * MILLI, 2_000 * MILLI}[random.nextInt(6)];
             if (isMany) {
                 pauseNanosMax = Math.min(pauseNanosMax, MILLI / 100);
@@ -101,7 +104,8 @@ final class LoneWriter {
         }
     }
 
-    /// Each file takes the name of its neighbour: up, down, or in a ring.
+    /// Creates numbered files, and renames each file to the next number. The numbers are shifted up, down, up and
+    /// down again, or in a cycle.
     private void renumber(RelativePath directory, int count) {
         List<RelativePath> names = IntStream.rangeClosed(0, count)
                 .mapToObj(number -> directory.child(Name.of("%04d".formatted(number))))
@@ -130,7 +134,7 @@ final class LoneWriter {
         save(path);
     }
 
-    /// As rsync does it.
+    /// Writes several files in the way that rsync does: under temporary names that are then renamed.
     private void copyAll(RelativePath directory, boolean isDelayed) {
         List<RelativePath> copied = new ArrayList<>();
         for (String name : NAMES) {
@@ -149,7 +153,7 @@ final class LoneWriter {
         then(new UserStep.RemoveDirectory(directory.child(Name.of(".~tmp~"))));
     }
 
-    /// A new tree takes the place of the old one.
+    /// Replaces the directory at the path with a newly unpacked tree.
     private void deploy(RelativePath path) {
         RelativePath next = beside(path, ".next");
         unpack(next, 1 + random.nextInt(6));

@@ -13,15 +13,17 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A history with more records than a node reads at once.
+/// Tests a history that has more records than a node reads in one batch.
 final class LongHistoryTest {
     private static final int FILES = 300;
 
     private final List<Script.Line> lines = new ArrayList<>();
 
-    /// Each round also copies for half a second, and a removal waits only 20 seconds for the count.
+    /// Before a member is removed, the servers count the copies of each content. The removal waits only 20
+    /// seconds for that count, and each round also spends half a second on copying, so one round has to be
+    /// enough.
     @Test
-    void countForARemovalTakesOneRound(@TempDir Path snapshots) {
+    void countingCopiesBeforeRemovingAMemberTakesOneRound(@TempDir Path snapshots) {
         acts(1, new UserStep.MakeDirectories(RelativePath.of("d")));
         for (int i = 1; i <= FILES; i++) {
             acts(1, new UserStep.Open(i, RelativePath.of("d/f" + i), UserStep.Opening.TRUNCATE));

@@ -10,13 +10,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The disks of a machine at one moment. Restoring sets the same inodes back, so the [Ledger] still knows them.
+/// A snapshot of a machine's disks. A restore resets the existing inode objects instead of creating new ones, so
+/// that the [Ledger] still recognizes them.
 final class MachineImage {
     private final List<Runnable> files = new ArrayList<>();
     private final Set<Inode> inodes = new LinkedHashSet<>();
     private final List<Runnable> stores;
 
-    /// @param stores each sets one store of the state directory back
+    /// @param stores one action for each store in the state directory, which resets that store to its current
+    ///     state
     MachineImage(SimulatedDisk disk, List<Runnable> stores) {
         this.stores = List.copyOf(stores);
         copy(disk.top());

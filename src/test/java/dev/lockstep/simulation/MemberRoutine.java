@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Scripts in which servers, witnesses and readers join, are removed and die, while a server has been away, is cut off,
-/// or has a full disk. Programs write on the first machine before that.
+/// Generates scripts with membership changes. First, programs write files on machine 1 while another server is
+/// down, is disconnected, or has a full disk. Then servers, witnesses and readers join, and members are removed
+/// or die.
 final class MemberRoutine {
     private static final long MILLI = 1_000_000;
     private static final int FILES = 3;
@@ -23,10 +24,10 @@ final class MemberRoutine {
     private long nowNanos = 700 * MILLI;
     private int lastToken;
 
-    private MemberRoutine(long seed, boolean hasSeats) {
+    private MemberRoutine(long seed, boolean hasVoterSlots) {
         this.random = new SplittableRandom(seed * 31 + 70);
-        this.hasWitness = !hasSeats && random.nextInt(4) == 0;
-        this.machines = hasWitness || hasSeats ? Seats.VOTERS : 3 + random.nextInt(3);
+        this.hasWitness = !hasVoterSlots && random.nextInt(4) == 0;
+        this.machines = hasWitness || hasVoterSlots ? Seats.VOTERS : 3 + random.nextInt(3);
     }
 
     static Script script(long seed) {
@@ -35,11 +36,11 @@ final class MemberRoutine {
         return routine.toScript(seed);
     }
 
-    /// A cluster of `lockstep up`: two readers write and wait for a seat, while the founders renew their keys, are
-    /// removed or die.
+    /// Returns a script for a cluster that was set up with `lockstep up`. Two readers write files and wait to
+    /// become voters, while the founding members renew their keys, are removed or die.
     static Script withSeats(long seed) {
         MemberRoutine routine = new MemberRoutine(seed, true);
-        routine.writeSeats();
+        routine.writeVoterChanges();
         return routine.toScript(seed);
     }
 
@@ -49,7 +50,7 @@ final class MemberRoutine {
         return new Script(hasWitness ? setting.withWitness() : setting, lines);
     }
 
-    private void writeSeats() {
+    private void writeVoterChanges() {
         then(new Happening.Weather(random.nextBoolean()));
         then(new Happening.Joins(Duty.WRITING_READER));
         then(new Happening.Joins(Duty.WRITING_READER));
@@ -68,13 +69,13 @@ final class MemberRoutine {
             if (leaving > 1) {
                 saves(founder);
             }
-            disturbSeating(reader);
+            disturbPromotion(reader);
         }
         pause(22_000, 23_000);
         then(new Happening.Healed());
     }
 
-    private void disturbSeating(int reader) {
+    private void disturbPromotion(int reader) {
         for (int left = random.nextInt(8); left > 0; left--) {
             pause(0, 700);
             then(
@@ -85,33 +86,34 @@ final class MemberRoutine {
         then(new Happening.Started(reader));
     }
 
-    /// While one server is in trouble, contents get the fewest holders that they may.
+    /// One server has a fault while the files are saved, so each content gets only the minimum number of copies.
     private void write() {
-        int troubled = hasWitness ? 2 : machines;
+        int faulty = hasWitness ? 2 : machines;
         boolean isBounded = random.nextInt(6) == 0;
         if (isBounded) {
             then(new Happening.BoundsHistory(FILES));
         }
         then(
                 switch (random.nextInt(3)) {
-                    case 0 -> new Happening.Killed(troubled, 0);
-                    case 1 -> new Happening.CutOff(troubled);
-                    default -> new Happening.DiskFills(troubled, 0);
+                    case 0 -> new Happening.Killed(faulty, 0);
+                    case 1 -> new Happening.CutOff(faulty);
+                    default -> new Happening.DiskFills(faulty, 0);
                 });
         saves(1);
         pause(6_000, 9_000);
         then(new Happening.Healed());
         if (random.nextInt(4) > 0) {
-            then(new Happening.Started(troubled));
+            then(new Happening.Started(faulty));
         }
         changeMembers();
-        // Pruning spares young versions, and runs once a minute.
+        // Pruning skips recent versions and runs once a minute, so a run with a limited history needs a longer
+        // pause.
         pause(isBounded ? 150_000 : 22_000, isBounded ? 151_000 : 23_000);
         then(new Happening.Healed());
     }
 
-    /// The founders leave one after the other, and newcomers may take their places. Or all leave at once, as by
-    /// Ansible.
+    /// Removes the founding members one after the other, while new members may join. In some scripts all members
+    /// ask to leave simultaneously instead, as they do when Ansible runs the command on every server.
     private void changeMembers() {
         if (random.nextInt(4) == 0) {
             pause(0, 3_000);

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 
-/// The faults of virtual machines: restored disks, wrong clocks and write errors. They are drawn apart from the rest
-/// of a script, which is the same without them.
+/// Adds faults that are typical of virtual machines to a script: restored disks, wrong clocks and write errors.
+/// These faults have their own random generator, so adding them does not change the rest of the script.
 final class Mishaps {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final long HOURS = Duration.ofHours(2).toNanos();
-    /// For a cluster to commit and place everything.
+    /// The time in nanoseconds that a cluster needs to commit all changes and write them to all folders.
     private static final long SETTLING = 9 * SECOND;
 
     private final SplittableRandom random;
@@ -28,7 +28,8 @@ final class Mishaps {
         this.endNanos = (lines.isEmpty() ? 0 : lines.getLast().atNanos()) + SECOND;
     }
 
-    /// One machine gets an image back while programs work on all. Restored and lost voters must be a minority.
+    /// Restores one machine from an image while programs are writing on all machines. Only one machine is
+    /// restored, because the restored and lost voters together must be a minority.
     static Script withRestore(Script script) {
         Mishaps mishaps = new Mishaps(script, 80);
         int machine = mishaps.machine();
@@ -38,7 +39,7 @@ final class Mishaps {
         return mishaps.done();
     }
 
-    /// Clocks jump by hours.
+    /// Adds clock jumps of up to two hours.
     static Script withWrongClocks(Script script) {
         Mishaps mishaps = new Mishaps(script, 81);
         for (int left = 1 + mishaps.random.nextInt(3); left > 0; left--) {
@@ -47,7 +48,7 @@ final class Mishaps {
         return mishaps.done();
     }
 
-    /// For a while, nodes cannot write large files, or any.
+    /// Adds periods in which a node cannot write large files, or cannot write any file.
     static Script withWriteErrors(Script script) {
         Mishaps mishaps = new Mishaps(script, 82);
         for (int left = 1 + mishaps.random.nextInt(2); left > 0; left--) {
@@ -62,11 +63,12 @@ final class Mishaps {
         return mishaps.done();
     }
 
-    /// A machine gets an image back after all programs have ended. Nothing may change by that.
+    /// Returns a script that restores a machine from an image after all programs have ended. The restore must not
+    /// change any folder.
     static Script restoreChangesNothing(long seed) {
         Mishaps mishaps = new Mishaps(calm(seed, acts -> acts), 83);
         int machine = mishaps.machine();
-        // An image may hold a state of its own programs that was never committed.
+        // No programs run on the restored machine, because its image could otherwise contain uncommitted changes.
         mishaps.lines.removeIf(line -> line.happening() instanceof Happening.Acts acts && acts.machine() == machine);
         mishaps.add(mishaps.moment(), new Happening.TakesImage(machine));
         mishaps.add(mishaps.endNanos + SETTLING, new Happening.IsFinal(machine));
@@ -74,13 +76,15 @@ final class Mishaps {
         return mishaps.done();
     }
 
-    /// Programs go on working on a machine that is cut off, and its power fails some seconds after they have ended.
+    /// Returns a script in which programs continue to write on a disconnected machine. That machine loses power
+    /// some seconds after the programs have ended.
     static Script workOutlastsPowerLoss(long seed) {
         Mishaps mishaps =
                 new Mishaps(calm(seed, acts -> new Happening.Acts(1, acts.step(), acts.afterOperations())), 84);
         long lossNanos = mishaps.endNanos + mishaps.random.nextLong(SETTLING, 8 * SETTLING);
         mishaps.add(SECOND + mishaps.moment() / 2, new Happening.CutOff(1));
-        // In odd seeds the scan pauses early, and only the clock dates the changes that it has not read.
+        // Only even seeds get a wrong clock. In odd seeds the scan may pause early, and the node then needs the
+        // clock to determine when an unread change was made.
         if (seed % 2 == 0) {
             mishaps.stepClock(1, mishaps.random.nextLong(lossNanos));
         }
@@ -89,7 +93,7 @@ final class Mishaps {
         return mishaps.done();
     }
 
-    /// The programs of a seed, without faults.
+    /// Returns the script of a seed with only its programs and without any faults.
     private static Script calm(long seed, UnaryOperator<Happening.Acts> change) {
         Script script = ScriptWriter.write(
                 seed, Soak.OPTIONS.withPowerLosses(false).withRules(false).withHardLinks(false));

@@ -11,12 +11,13 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What holds as long as the programs of one machine write alone: there are no conflict copies, its node leaves its
-/// folder as it is, and a name that is there all the time is there all the time on the others, too.
+/// Checks the guarantees for runs in which only the programs on one machine write. There are no conflict copies,
+/// and the writer's node does not change its own folder. A path that exists continuously on the writer's machine
+/// also exists continuously on the other machines.
 final class NoConflicts {
     private final Simulation simulation;
     private final SimulatedMachine writer;
-    /// Names that were free for a moment since they were first made.
+    /// The paths that were missing on the writer's machine at some time after they were first created.
     private final Set<RelativePath> freed = new HashSet<>();
 
     NoConflicts(Simulation simulation, SimulatedMachine writer) {
@@ -24,7 +25,7 @@ final class NoConflicts {
         this.writer = writer;
     }
 
-    /// A program has done something.
+    /// Called after each step of a program.
     void wrote(UserStep step) {
         switch (step) {
             case UserStep.Rename(RelativePath from, RelativePath to, RenameMode mode) -> {
@@ -41,10 +42,11 @@ final class NoConflicts {
         }
     }
 
-    /// Updates leave this name free for a moment. The other nodes must have it all the time.
+    /// The directory of a plug-in. An update removes this path briefly on the writer's machine, but the path must
+    /// exist continuously on the other nodes.
     static final RelativePath PLUG_IN = RelativePath.of("plugins/shop");
 
-    /// @param moved what had the name until now; null if it is gone
+    /// @param moved the inode that was at the path before this step, or null if the inode was deleted
     private void freed(RelativePath path, @Nullable Inode moved) {
         if (path.equals(PLUG_IN)) {
             return;
@@ -60,7 +62,7 @@ final class NoConflicts {
         }
     }
 
-    /// A node has moved something away from a name in its folder, or removed it.
+    /// Called when a node has renamed or removed an entry in its folder.
     void left(SimulatedMachine machine, RelativePath path, Inode moved) {
         if (machine == writer) {
             simulation.violation("the node of the only writer changes " + path);
@@ -70,7 +72,8 @@ final class NoConflicts {
         Oracle.eachFile(moved, path, (below, inode) -> requireThere(machine, below, inode));
     }
 
-    /// A file that becomes a directory is another name: no system call puts one in the place of the other unseen.
+    /// Reports a violation if the path is missing. The path may be missing briefly when a file becomes a
+    /// directory or vice versa, because that counts as a different entry.
     private void requireThere(SimulatedMachine machine, RelativePath path, Inode before) {
         boolean isDirectory = before.kind == Kind.DIRECTORY;
         if (!isThere(machine, path, isDirectory)

@@ -37,7 +37,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Administrators who give orders at any moment, and check each answer. For one thread.
+/// Simulates administrators who run commands at random times, and checks the result of each command. Not
+/// thread-safe.
 final class Operators {
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
     private static final int ASKED_MAX = 100;
@@ -45,10 +46,10 @@ final class Operators {
 
     private final Simulation simulation;
     private final Retention retention;
-    /// The contents of files that `sync` has confirmed.
+    /// The file contents that a successful `sync` has confirmed as committed.
     private final Set<Content.File> confirmed = new LinkedHashSet<>();
 
-    /// Every version of the ignore rules in the script.
+    /// All versions of the ignore rules that occur in the script.
     private final List<IgnoreRules> rules;
     private int removals;
     private boolean isAnyDead;
@@ -76,8 +77,8 @@ final class Operators {
         return retention;
     }
 
-    /// Whether a full disk may have made a node prune the content: only the last version of each file is sure to stay,
-    /// and only on one server.
+    /// Returns whether a node may have pruned the content because a disk was full. When disks are full, only the
+    /// last version of each file is guaranteed to be kept, and only on one server.
     boolean mayBePruned(Digest content) {
         return hasFilled && (simulation.hasRestores() || !isWorthMost(content));
     }
@@ -86,8 +87,8 @@ final class Operators {
         return !retention.equals(Retention.DEFAULT);
     }
 
-    /// Adds orders to a script: `sync` at random moments and after each start, `sync --from-all`, and sometimes a disk
-    /// that fills.
+    /// Returns the script with commands added: `sync` at random times and after each start of a node, and
+    /// `sync --from-all` at random times. Occasionally a disk also fills up.
     static Script addedTo(Script script) {
         SplittableRandom random = new SplittableRandom(script.setting().seed() * 31 + 60);
         List<Script.Line> lines = new ArrayList<>(script.lines());
@@ -120,7 +121,7 @@ final class Operators {
             case Happening.Gathers(int machine, int choice) -> gather(simulation.machine(machine), choice);
             case Happening.DiskFills(int machine, long freeBytes) -> {
                 hasFilled = true;
-                simulation.machine(machine).room().limit(freeBytes);
+                simulation.machine(machine).diskSpace().limit(freeBytes);
             }
             case Happening.Removes(int at, int machine) ->
                 remove(simulation.machine(at), simulation.machine(machine), this::discard);
@@ -153,7 +154,9 @@ final class Operators {
         }
     }
 
-    /// @return completes when the barrier for the path has passed; never if the process ends before
+    /// Runs the sync barrier for a path, and checks that the files saved below that path are committed.
+    ///
+    /// @return a future that completes when the barrier has passed. It never completes if the process dies first
     private CompletableFuture<Void> commit(SimulatedProcess process, RelativePath top) {
         SimulatedMachine machine = process.machine();
         List<Ledger.Owed> saved = simulation.ledger().owed().stream()
@@ -173,7 +176,8 @@ final class Operators {
                             .barrier(top, scans)
                             .thenCompose(_ -> process.replica().status())
                             .thenAccept(status -> {
-                                // The command fails on a folder that is halted.
+                                // The real `sync` command fails if the folder is halted, so it confirms nothing
+                                // in that case.
                                 if (!status.isOlder()) {
                                     confirm(machine, paths);
                                     passed.complete(null);
@@ -183,7 +187,7 @@ final class Operators {
         return passed;
     }
 
-    /// Each file that was saved before the order, and has not been touched since, is committed on a majority.
+    /// Checks that every file that was saved before the `sync` command, and not touched since, is committed.
     private void confirm(SimulatedMachine machine, Map<Ledger.Owed, RelativePath> saved) {
         Set<Ledger.Owed> owed = new HashSet<>(simulation.ledger().owed());
         saved.forEach((one, path) -> {
@@ -200,9 +204,9 @@ final class Operators {
         });
     }
 
-    // --- members ---
+    // --- membership changes ---
 
-    /// @param then takes the machine once it is removed
+    /// @param then called with the leaving machine after it has been removed
     private void remove(SimulatedMachine at, SimulatedMachine leaving, Consumer<SimulatedMachine> then) {
         SimulatedProcess process = at.process();
         if (process != null && !isAnyDead && process.members().voters().contains(leaving.member())) {
@@ -223,7 +227,7 @@ final class Operators {
         }
     }
 
-    /// As [Members#remove] does, which blocks.
+    /// Runs the rounds of a removal as scheduled tasks. [Members#remove] runs the same rounds in a blocking loop.
     private void drive(SimulatedProcess process, RemovalRun run, SimulatedMachine leaving, AtomicBoolean hasEnded) {
         Optional<Duration> pause = process.blocking(() -> {
                     try {
@@ -251,7 +255,7 @@ final class Operators {
         return Optional.empty();
     }
 
-    /// A node stops as soon as it is removed.
+    /// Polls until the removal has finished, so that the removed node can be stopped immediately.
     private void awaitRemoval(
             SimulatedProcess process,
             SimulatedMachine leaving,
@@ -284,7 +288,8 @@ final class Operators {
     }
 
     private void die(SimulatedMachine machine, int left) {
-        // The status promises nothing for a cluster that a server is leaving.
+        // The status gives no guarantee about failures while a server is being removed, so wait for removals to
+        // finish.
         if (removals == 0 && !isAnyDead && !machine.isRemoved() && mayAnyFail()) {
             discard(machine);
             removeDead(machine);
@@ -311,7 +316,9 @@ final class Operators {
         return simulation.log().listAt(simulation.log().lastIndex());
     }
 
-    /// As the verdict: all voters answer, and every server has counted and found no content with too few holders.
+    /// Returns whether any one server may fail, by the same rule as the verdict of `lockstep status`. All voters
+    /// must be reachable, and every server must have completed its count without finding a content that has too
+    /// few copies.
     private boolean mayAnyFail() {
         List<Member> voters = members().voters();
         return voters.size() > 2
@@ -324,7 +331,7 @@ final class Operators {
                         .allMatch(count -> count.isComplete() && count.few() == 0);
     }
 
-    /// Whether a content is that of a file, or the last version before it.
+    /// Returns whether the content is the current version of a file, or the most recent version in its history.
     private boolean isWorthMost(Digest content) {
         return simulation.machines().stream()
                 .anyMatch(machine -> new Catalog(machine.catalogStore()).walk(view -> {
@@ -344,7 +351,7 @@ final class Operators {
                 : simulation.log().commits().getLast().logIndex();
     }
 
-    /// The confirmed contents that are on the disk of a member, or in its memory.
+    /// Returns the confirmed contents that at least one member has on its disk or in memory.
     private Set<Content.File> held() {
         Set<Digest> there = new HashSet<>();
         for (SimulatedMachine machine : simulation.machines()) {
@@ -362,7 +369,7 @@ final class Operators {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    // --- at the end ---
+    // --- final checks ---
 
     void judge() {
         List<SimulatedProcess> servers = simulation.machines().stream()
@@ -377,7 +384,7 @@ final class Operators {
                 simulation.violation("node " + machine.number() + " has not joined");
             }
         }
-        judgeSeats();
+        judgeVoterCount();
         for (SimulatedProcess server : servers) {
             requireNothingStaged(server.machine());
             long versions = server.machine()
@@ -391,7 +398,8 @@ final class Operators {
             if (versions > retention.countMax() + added) {
                 simulation.violation("node " + server.machine().number() + " keeps " + versions + " old versions");
             }
-            // The count begins again two minutes after a removal was refused.
+            // The count of copies restarts two minutes after a removal was refused, so it may still be in
+            // progress.
             for (int left = COUNT_SECONDS_MAX;
                     left > 0 && !server.upkeep().holders().isComplete();
                     left--) {
@@ -415,8 +423,9 @@ final class Operators {
         }
     }
 
-    /// No reader ever became a fourth voter, and none waits while a seat is free.
-    private void judgeSeats() {
+    /// Checks that no reader ever became a fourth voter, and that no reader is still waiting to become a voter
+    /// while there are fewer than three voters.
+    private void judgeVoterCount() {
         for (long logIndex = 1; logIndex <= simulation.log().lastIndex(); logIndex++) {
             MemberList before = simulation.log().listAt(logIndex - 1);
             List<Member> voters = simulation.log().membersAt(logIndex);
@@ -452,7 +461,7 @@ final class Operators {
                 .there(machine.state(), ContentStore.STAGED)
                 .children
                 .keySet();
-        // An ignored file may keep an entry from being placed.
+        // With ignore rules, a content may remain staged because an ignored file occupies its path.
         if (!staged.isEmpty() && !simulation.hasRules()) {
             simulation.violation("node " + machine.number() + " keeps in staged/: " + staged);
         }

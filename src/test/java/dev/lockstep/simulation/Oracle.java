@@ -32,7 +32,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/// Says what is wrong at the end of a run, when all troubles are over and the log is still.
+/// Checks the main invariants at the end of a run, when all faults have been lifted and the cluster is idle.
 final class Oracle {
     private static final Owners OWNERS = new Owners(() -> 0, () -> false);
 
@@ -40,7 +40,8 @@ final class Oracle {
     private final Set<Digest> committed = new HashSet<>();
     private final Map<Digest, Kind> undone = new TreeMap<>();
     private final Set<Digest> inFolders = new HashSet<>();
-    /// Where something that is ignored has the place of something else.
+    /// The machines that cannot write some entry, because an ignored entry occupies its path or because programs
+    /// destroyed its content on every server.
     private final Set<SimulatedMachine> waiting = new HashSet<>();
 
     Oracle(Simulation simulation) {
@@ -144,7 +145,7 @@ final class Oracle {
         });
     }
 
-    // --- each node ---
+    // --- checks of each node ---
 
     private void requireSettled(SimulatedMachine machine) {
         SimulatedProcess process = machine.process();
@@ -155,7 +156,8 @@ final class Oracle {
         CompletableFuture<ReplicaStatus> asked = process.replica().status();
         simulation.rest();
         ReplicaStatus status = asked.join();
-        // An ignored entry may have the place of another, which waits where it was.
+        // An ignored entry may occupy the path of a replicated entry. The replicated entry then remains at its
+        // old path.
         boolean isInTheWay = simulation.hasRules() && !status.unplaceable().isEmpty();
         boolean hasOnlyToPlace = status.pending() == 0 && status.unreadable().isEmpty() && status.toPlace() > 0;
         if (hasOnlyToPlace && (isInTheWay || status.toPlace() <= destroyedEntries(process))) {
@@ -165,7 +167,7 @@ final class Oracle {
         }
     }
 
-    /// The number of files whose current content programs have destroyed on every server.
+    /// Returns the number of files whose current content programs have destroyed on every server.
     private long destroyedEntries(SimulatedProcess process) {
         return process.catalog().walk(view -> view.entriesAfter(EntryId.ROOT, Integer.MAX_VALUE)).stream()
                 .filter(entry -> entry.content() instanceof Content.File file
@@ -197,7 +199,8 @@ final class Oracle {
         });
         Set<RelativePath> all = new TreeSet<>(wanted.keySet());
         all.addAll(found.keySet());
-        // A directory stays for the sake of what is ignored in it, and that stays where something else is wanted.
+        // Skip two kinds of paths: those at or below an ignored entry, and directories that remain only because
+        // they contain an ignored entry.
         all.removeIf(path -> ignored.stream().anyMatch(one -> path.startsWith(one))
                 || (!wanted.containsKey(path) && ignored.stream().anyMatch(one -> one.startsWith(path))));
         for (RelativePath path : all) {
@@ -242,7 +245,8 @@ final class Oracle {
         };
     }
 
-    /// What a file with these attributes is to have on a disk with access control lists.
+    /// Returns the stat data that a file with these attributes must have on a disk that supports access control
+    /// lists.
     private static Stamp given(Attributes attributes) {
         Stamp before = new Stamp(Kind.FILE, 1, 1, 0, 0, 0, 0, 0, 1, 0, 0, "");
         try {
@@ -295,7 +299,7 @@ final class Oracle {
                 });
     }
 
-    // --- all nodes ---
+    // --- checks of the whole cluster ---
 
     private void requireNothingLost() {
         Findable findable = new Findable(simulation, simulation.namedPaths());
@@ -308,7 +312,8 @@ final class Oracle {
                                 .filter(one -> one.mayBePruned(owed.digest()))
                                 .isPresent());
         undone.forEach((digest, kind) -> {
-            // The only copy is on the node that has undone it.
+            // Only the node that reverted a version has a copy of it, so restoring that node's disk may lose the
+            // version.
             if (!findable.has(digest, kind)
                     && !simulation.isErased(digest)
                     && !simulation.ledger().isRestoredAway(digest)) {
@@ -323,7 +328,7 @@ final class Oracle {
             }
         }
         for (Ledger.Owed settled : simulation.ledger().settled()) {
-            // What was ignored is nobody's but its machine's.
+            // A file that was ignored is never committed, so this check does not apply to runs with ignore rules.
             if (!simulation.hasRules()
                     && !committed.contains(settled.digest())
                     && !undone.containsKey(settled.digest())) {

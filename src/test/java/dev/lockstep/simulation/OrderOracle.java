@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The files of the first machine appear on the others in the order in which they were closed. A file may pass earlier
-/// ones after two seconds, unless it is new and they are in its directory or below. No file of a run is long.
+/// Checks that the files written on machine 1 appear on the other machines in the order in which they were
+/// closed. After two seconds, a file may overtake earlier files. However, a new file never overtakes earlier
+/// files in or below its own directory. The exceptions for slow files do not apply, because no simulated file is
+/// slow to transfer.
 final class OrderOracle {
     private static final long PATIENCE_NANOS = 2_000_000_000L;
 
@@ -18,7 +20,7 @@ final class OrderOracle {
     private final List<Version> versions = new ArrayList<>();
     private final Map<SimulatedMachine, Set<Version>> appeared = new HashMap<>();
 
-    /// @param token tells it from all others; later ones have larger tokens
+    /// @param token the number that identifies this version. Later versions have larger tokens
     private record Version(RelativePath path, int token, long closedNanos, boolean isNew) {}
 
     OrderOracle(Simulation simulation, Script script) {
@@ -43,7 +45,7 @@ final class OrderOracle {
                 versions.stream().noneMatch(one -> one.path().equals(path))));
     }
 
-    /// The node of a machine is about to use its disk.
+    /// Checks the folder of a machine. Called before each disk operation of the machine's node.
     void observe(SimulatedMachine machine) {
         Set<Version> known = appeared.computeIfAbsent(machine, _ -> new HashSet<>());
         for (Version version : machine.number() == 1 ? List.<Version>of() : versions) {
@@ -60,7 +62,8 @@ final class OrderOracle {
         }
     }
 
-    /// A version that its program has overwritten may be skipped.
+    /// Returns whether `later` has to wait for `earlier`. A version that a program has overwritten may be
+    /// skipped.
     private boolean isAwaited(Version earlier, Version later) {
         long nowNanos = simulation.time().nowNanos();
         boolean isOverwritten = versions.stream()
@@ -73,7 +76,7 @@ final class OrderOracle {
                                 && earlier.path().startsWith(later.path().parent())));
     }
 
-    /// @return 0 if the machine has no file at the path
+    /// Returns the token in the file at the path, or 0 if the machine has no such file.
     private static int shown(SimulatedMachine machine, RelativePath path) {
         SimulatedDisk.Inode file = machine.disk().findOrNull(machine.folder(), path);
         return file == null || file.bytes.length < SimulatedUser.TOKEN_BYTES

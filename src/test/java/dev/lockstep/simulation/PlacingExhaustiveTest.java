@@ -19,10 +19,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// All short sequences of what a program does to three names, each with a kill before every disk operation and
-/// every write of the folder index, on the node where it is done and on one where it is placed.
+/// Tests all sequences of up to three operations that a program can perform on three names. For each sequence, a
+/// node is killed before every disk operation and before every write to the folder index. This is done both on
+/// the node where the program runs and on a node that receives the changes.
 ///
-/// Of the pairs every n-th is tried, of the sequences of three every n squared; `./test --soak` tries all.
+/// A normal run tries one in `STRIDE` of the sequences of two operations, and one in `STRIDE * STRIDE` of the
+/// sequences of three. `./test --soak` tries all sequences.
 final class PlacingExhaustiveTest {
     private static final long MILLI = 1_000_000;
     private static final long BEGIN_NANOS = 4_000 * MILLI;
@@ -30,7 +32,8 @@ final class PlacingExhaustiveTest {
     private static final int ORIGIN = 1;
     private static final int OTHER = 2;
     private static final int OPERATIONS_MAX = 2_000;
-    /// No divisor in common with the size of the alphabet, or all sequences would begin with the same few letters.
+    /// The sampling interval. It must have no common divisor with the size of `ALPHABET`, or all sampled
+    /// sequences would begin with the same few operations.
     private static final int STRIDE = Effort.of(23, 5, 1);
 
     private static final Setting SETTING = new Setting(1, 3, 1, true, Long.MAX_VALUE, 2 * MILLI, false);
@@ -54,8 +57,9 @@ final class PlacingExhaustiveTest {
             List.of(new UserStep.ChangeMode(A, 0600)),
             List.of(new UserStep.MakeDirectories(D), new UserStep.Rename(D, A, RenameMode.EXCHANGE)));
 
-    /// Sequences that show a known failure of `docs/inside/simulation.md`: a name is missing for a moment. No other
-    /// violation is allowed in them, and one that is mended has to leave this list.
+    /// The sequences that reproduce a known failure from `docs/inside/simulation.md`, in which a name is briefly
+    /// missing. No other violation is allowed in these sequences. Remove a sequence from this set when its bug is
+    /// fixed.
     private static final Set<Integer> KNOWN = Set.of(150, 850, 1775);
 
     private static final Pattern ABOUT_A_NAME = Pattern.compile("node \\d has \\S+ no more, which is always there");
@@ -79,7 +83,7 @@ final class PlacingExhaustiveTest {
     }
 
     @Test
-    void noKillLosesOrTearsAnything() {
+    void killBeforeAnyDiskOperationLosesOrDamagesNoFile() {
         int letters = ALPHABET.size();
         int all = letters + letters * letters + letters * letters * letters;
         List<String> violations = IntStream.range(0, all)
@@ -124,7 +128,8 @@ final class PlacingExhaustiveTest {
         return found;
     }
 
-    /// The letters of a sequence: first those of one, then of two, then of three.
+    /// Returns the operations of a sequence as indexes into `ALPHABET`. Sequences are numbered by length: first
+    /// those with one operation, then those with two, then those with three.
     private static List<Integer> letters(int number) {
         int letters = ALPHABET.size();
         int rest = number;
@@ -151,7 +156,8 @@ final class PlacingExhaustiveTest {
             for (UserStep step : ALPHABET.get(letter)) {
                 lines.add(acts(atNanos, step));
             }
-            // Sometimes found together, sometimes one by one.
+            // The pause varies, so that the node detects the operations together in some sequences and separately
+            // in others.
             atNanos += number % 3 * 15L * MILLI;
         }
         lines.add(new Script.Line(RESTART_NANOS, new Happening.Started(machine)));

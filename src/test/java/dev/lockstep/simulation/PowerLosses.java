@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.ListIterator;
 import java.util.Random;
 
-/// Puts power losses into a third of the scripts, and into those programs that sync. Drawn apart from the rest of
-/// the script, which is the same without them.
+/// Adds power losses to a third of the scripts, and makes some programs in those scripts sync their files. The
+/// power losses have their own random generator, so adding them does not change the rest of the script.
 final class PowerLosses {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final long BOOT_NANOS = Duration.ofMillis(50).toNanos();
@@ -17,7 +17,7 @@ final class PowerLosses {
     private final int machines;
     private final long endNanos;
 
-    /// @param endNanos when the programs are done
+    /// @param endNanos the time at which the programs of the script have finished
     PowerLosses(long seed, int machines, long endNanos) {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 2);
         this.machines = machines;

@@ -14,10 +14,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The first machine writes in an ordered directory. On the others no change appears before an earlier one, and a
-/// folder that rests, because the writer or the network has failed, is in a state that the writer's folder has been in.
+/// Checks an ordered directory that machine 1 writes to. On the other machines, no change may appear before an
+/// earlier change. If a folder is idle because the writer or the network has failed, it must be in a state that
+/// the writer's folder has been in.
 final class PrefixOracle {
-    /// Longer than a node takes from one step of a batch to the next.
+    /// A folder counts as idle after this time without a change. It is longer than the pause between two steps of
+    /// a batch.
     private static final long REST_NANOS = 500_000_000;
 
     private static final int DELETED = 0;
@@ -28,11 +30,14 @@ final class PrefixOracle {
     private final Map<SimulatedMachine, Shown> shown = new HashMap<>();
     private Map<RelativePath, Integer> last = Map.of();
 
-    /// Whether the writer's node was restarted. The deletions that it has not watched come last.
+    /// Whether the writer's node has been restarted. Deletions that happened while the node was down are
+    /// committed last.
     private boolean wasUnwatched;
 
-    /// @param step  the number of the program's step; a rename is two changes with one
-    /// @param token of the content
+    /// One change that a program has completed on the writer's machine.
+    ///
+    /// @param step the number of the program's step. A rename consists of two changes with the same step number
+    /// @param token the number that identifies the new content, or `DELETED`
     private record Completed(int step, RelativePath path, int token) {}
 
     private record Shown(
@@ -61,7 +66,7 @@ final class PrefixOracle {
         return paths;
     }
 
-    /// The node of a machine is about to use its disk.
+    /// Checks the folder of a machine. Called before each disk operation of the machine's node.
     void observe(SimulatedMachine machine) {
         long nowNanos = simulation.time().nowNanos();
         Shown before = shown.getOrDefault(machine, new Shown(Map.of(), nowNanos, machine.process()));
@@ -78,7 +83,8 @@ final class PrefixOracle {
                 isSameRun && now.equals(before.files()) ? before : new Shown(now, nowNanos, machine.process()));
     }
 
-    /// A version that the writer has replaced may be skipped. Only a deletion waits for the one that stands in for it.
+    /// Checks that all changes that precede the change at the path have arrived. A version that the writer has
+    /// since replaced may be skipped. Only a later deletion has to wait for the replacing version.
     private void requireEarlierOnes(SimulatedMachine machine, RelativePath path, Map<RelativePath, Integer> files) {
         int token = files.getOrDefault(path, DELETED);
         Completed change = changes.stream()
@@ -116,7 +122,8 @@ final class PrefixOracle {
                 || (change.token() == DELETED && later.stream().noneMatch(one -> one.token() == DELETED));
     }
 
-    /// If the file was deleted under its new name, that deletion stands in for the rename.
+    /// Returns whether the file was renamed and then deleted or replaced under its new name. That later change
+    /// then substitutes for the rename.
     private boolean isRenamed(int token, RelativePath path) {
         return changes.stream()
                 .anyMatch(one -> one.token() == token
@@ -124,7 +131,8 @@ final class PrefixOracle {
                         && !Objects.equals(last.get(one.path()), token));
     }
 
-    /// Whether a deletion may still wait for a version that was written after it, in place of one from before it.
+    /// Returns whether a deletion may still be waiting for a later version of some file. It does so if that
+    /// version replaces one that was written before the deletion.
     private boolean isBehindStandIn(Completed deletion, Completed change) {
         return changes.stream()
                 .filter(one -> one.step() <= deletion.step())
@@ -134,7 +142,7 @@ final class PrefixOracle {
                                 && next.token() != DELETED));
     }
 
-    /// The tokens of the closed files.
+    /// Returns the token in each file of the machine's folder, except for files that are open for writing.
     private static Map<RelativePath, Integer> files(SimulatedMachine machine) {
         Map<RelativePath, Integer> files = new HashMap<>();
         Oracle.eachFile(machine.folder(), RelativePath.ROOT, (path, file) -> {

@@ -1,6 +1,7 @@
 package dev.lockstep.simulation;
 
-/// Thrown through a process at the operation it does not live to do. No part of it may catch this.
+/// Simulates the death of a process. It is thrown at the first operation that the process does not get to
+/// perform. The production code must never catch it.
 final class ProcessKilled extends Error {
     private final transient SimulatedProcess process;
 

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// The first machine switches a symlink from release to release. On the others it always leads to a whole one, and no
-/// file ever shows a part under its final name.
+/// Checks a deployment in which machine 1 switches a symlink from one release to the next. On every machine, the
+/// symlink must always point to a complete release, and no file may be incomplete under its final name.
 final class ReleaseOracle {
     private final Simulation simulation;
     private final RelativePath link;
 
-    /// The bytes that the files had when they were complete.
+    /// The complete content of each release file, as written on machine 1.
     private final Map<RelativePath, byte[]> complete = new HashMap<>();
 
     private final Set<byte[]> compared = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -35,7 +35,7 @@ final class ReleaseOracle {
         });
     }
 
-    /// The node of a machine is about to use its disk.
+    /// Checks the folder of a machine. Called before each disk operation of the machine's node.
     void observe(SimulatedMachine machine) {
         complete.forEach((path, bytes) -> {
             SimulatedDisk.Inode file = machine.disk().findOrNull(machine.folder(), path);

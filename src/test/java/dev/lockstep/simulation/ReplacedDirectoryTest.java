@@ -15,7 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How people replace a web root: `mv www old; mv new www; rm -r old`, before the nodes have agreed on any of it.
+/// Tests the usual way to replace a web root, `mv www old; mv new www; rm -r old`. All three commands run before
+/// the cluster has committed any of their changes.
 class ReplacedDirectoryTest {
     private static final List<String> FILES = List.of("p1", "js/q1", "p2", "js/q2", "p3", "js/q3");
 
@@ -33,7 +34,7 @@ class ReplacedDirectoryTest {
     }
 
     @Test
-    void whatWasDeletedStaysDeleted() {
+    void deletedOldDirectoryIsNotCreatedAgain() {
         for (int seed = 0; seed < Effort.of(25, 150, 1500); seed++) {
             random = new Random(seed);
             lines.clear();
@@ -58,9 +59,9 @@ class ReplacedDirectoryTest {
         }
     }
 
-    /// As WordPress updates a plug-in.
+    /// This is how WordPress updates a plug-in.
     @Test
-    void directoryThatIsReplacedByTwoRenamesLacksNoFileElsewhere() {
+    void filesAreNeverMissingOnOtherNodesWhileTwoRenamesReplaceADirectory() {
         for (int seed = 0; seed < Effort.of(10, 60, 600); seed++) {
             random = new Random(seed);
             lines.clear();

@@ -19,8 +19,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Checks that the deletion or overwriting of a whole folder can be undone, although the folder is several times as
-/// large as the floors of the history, a file is saved all the time, and the nodes prune and restart. For one thread.
+/// Checks that a folder can be rewound after all its files were deleted or overwritten. The folder is several
+/// times larger than the base limits of the history. Meanwhile, another file is saved continuously, and the nodes
+/// prune their histories and restart. Not thread-safe.
 
 final class RewindOracle {
     static final HistoryLimits LIMITS = new HistoryLimits(1_000, 100, 4);

@@ -12,24 +12,28 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// What one kind of program does again and again. Each promises more than that nothing is lost: see [RoutineOracle].
+/// Realistic workloads, each of which imitates one kind of application. [RoutineOracle] checks the guarantees
+/// that each workload needs in addition to the absence of data loss.
 enum Routine {
-    /// The chunks of an upload land on the machines in turn.
+    /// The chunks of an upload arrive on the machines in turn, and are appended to one file.
     TURNS("upload.part"),
-    /// One machine writes a log and rotates it.
+    /// One machine writes a log file and rotates it.
     ROTATION("app.log"),
-    /// One machine writes a dump slowly, night after night.
+    /// One machine slowly overwrites a database dump several times, as a nightly job does.
     DUMP("shop.sql"),
-    /// One machine replaces a site by renames and carries its uploads over, while the others save uploads.
+    /// One machine replaces a website by renaming directories, and moves the uploads into the new website.
+    /// Meanwhile, the other machines save uploads.
     SWAP("app/uploads"),
-    /// One machine writes files of all sizes into old and new directories, a playlist that names them, and marks.
+    /// One machine writes files of various sizes into existing and new directories. In between, it rewrites a
+    /// playlist and creates marker files.
     COPY("live/playlist"),
-    /// One machine works in a bare repository as git does: it pushes, packs, and deletes what it has packed.
+    /// One machine imitates git in a bare repository. It receives pushes, packs objects, and deletes the packed
+    /// objects.
     REPOSITORY("app.git"),
-    /// One machine writes a release, switches a symlink to it, and removes the old release at once.
+    /// One machine writes a release, switches a symlink to it, and immediately removes the old release.
     DEPLOYMENT("app/current");
 
-    /// In each release.
+    /// The files that every release contains.
     static final List<String> RELEASE_FILES = List.of("index", "lib/a", "lib/b", "model");
 
     private static final long MILLI = 1_000_000;
@@ -45,7 +49,7 @@ enum Routine {
         return RelativePath.of(path);
     }
 
-    /// Takes the routines in turn.
+    /// Returns the script for a seed. Consecutive seeds cycle through the routines.
     static Script script(long seed) {
         return values()[(int) (seed % values().length)].write(seed);
     }
@@ -61,7 +65,8 @@ enum Routine {
             case REPOSITORY -> author.repository();
             case DEPLOYMENT -> author.deployment();
         }
-        // Files that no event reports are in the order of their times, which a coarse clock does not tell apart.
+        // Files that no event reports are ordered by their timestamps, so the routines that check the order need
+        // a clock with a fine resolution.
         long tickNanos = this == COPY || this == REPOSITORY || author.random.nextBoolean() ? 1 : 4 * MILLI;
         return new Script(
                 new Setting(seed, 3, tickNanos, true, Long.MAX_VALUE, 2 * MILLI, true),
@@ -89,7 +94,9 @@ enum Routine {
             nowNanos += random.nextLong(millisMin * MILLI, millisMax * MILLI);
         }
 
-        /// Of a write that travels in the log, beside it, or is read in the background.
+        /// Returns a random size for a write, as a number of copies of the token. The sizes cover contents that
+        /// are sent in the Raft log, contents that are transferred separately, and files that are read in the
+        /// background.
         private int copies() {
             return new int[] {1, 1, 1, 5_000, 5_000, 140_000}[random.nextInt(6)];
         }
@@ -110,7 +117,8 @@ enum Routine {
                 int machine = 1 + random.nextInt(3);
                 lines.add(new Script.Line(nowNanos, new Script.Happening.Killed(machine, 1 + random.nextInt(150))));
             }
-            // A program that waits looks at the file whenever the node uses the disk, at the latest in a rescan.
+            // A waiting program checks the file whenever the node uses the disk, which happens at the next rescan
+            // at the latest.
             pause(3_000, 4_000);
             IntStream.rangeClosed(1, 3)
                     .forEach(machine -> lines.add(new Script.Line(nowNanos, new Script.Happening.Started(machine))));
@@ -176,7 +184,7 @@ enum Routine {
                 saveInAnyWay(random.nextInt(8) == 0 ? RelativePath.of("done" + file) : name);
                 pause(0, random.nextBoolean() ? 1 : pauseMillisMax);
             }
-            trouble(random.nextLong(beganNanos, nowNanos));
+            fault(random.nextLong(beganNanos, nowNanos));
             pause(4_000, 5_000);
         }
 
@@ -222,12 +230,12 @@ enum Routine {
                     pause(0, pauseMillisMax);
                 }
             }
-            trouble(random.nextLong(beganNanos, nowNanos + 100 * MILLI));
+            fault(random.nextLong(beganNanos, nowNanos + 100 * MILLI));
             pause(4_000, 5_000);
         }
 
-        /// The objects of a push are written into a temporary directory, and then moved into new ones. Some are
-        /// replicated before that.
+        /// Writes the objects of a push into a temporary directory, and then moves them into new directories.
+        /// Some objects are replicated before they are moved.
         private List<RelativePath> receiveInQuarantine() {
             RelativePath quarantine = in("objects/incoming" + lastToken);
             String directory = "objects/q" + lastToken + "-";
@@ -247,7 +255,7 @@ enum Routine {
             return received;
         }
 
-        /// Writes a file under a temporary name, and links or renames it to its own.
+        /// Writes a file under a temporary name, and then hard-links or renames it to its final name.
         private RelativePath publish(RelativePath file, int copies) {
             RelativePath temporary = file.parent().child(Name.of("tmp" + lastToken));
             then(1, new UserStep.MakeDirectories(file.parent()));
@@ -284,11 +292,12 @@ enum Routine {
                 then(1, new UserStep.RemoveTree(RelativePath.of(path.parent() + "/r" + (number - 1))));
                 pause(0, pauseMillisMax);
             }
-            trouble(random.nextLong(BEGIN_NANOS, nowNanos + 100 * MILLI));
+            fault(random.nextLong(BEGIN_NANOS, nowNanos + 100 * MILLI));
             pause(4_000, 5_000);
         }
 
-        /// Some files are written in two attempts under a temporary name, and the first one is replicated.
+        /// Writes a file of a release. Some files are written in two attempts under a temporary name, with a
+        /// pause that lets the first attempt be replicated.
         private void download(RelativePath file) {
             if (random.nextInt(6) > 0) {
                 saveInAnyWay(file);
@@ -301,8 +310,8 @@ enum Routine {
             then(1, new UserStep.Rename(incomplete, file, RenameMode.REPLACE));
         }
 
-        /// In half of the runs a node is killed or cut off in the middle.
-        private void trouble(long atNanos) {
+        /// In half of the runs, kills or disconnects a node at the given time.
+        private void fault(long atNanos) {
             int machine = 1 + random.nextInt(3);
             long endNanos = atNanos + random.nextLong(3_000 * MILLI);
             switch (random.nextInt(4)) {

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What the programs of a [Routine] see on the other machines must be what they would see on the first one.
+/// Checks that the programs of a [Routine] see the same on the other machines as they would see on machine 1.
 final class RoutineOracle {
     private static final long ROTATION_WAIT_NANOS = 2_000_000_000L;
 
@@ -35,11 +35,11 @@ final class RoutineOracle {
     @SuppressWarnings("ArrayRecordComponent")
     private record RotatedLog(byte[] bytes, long rotatedNanos) {}
 
-    /// Follows a name, as `tail -F` does.
+    /// Follows a file by its name, as `tail -F` does.
     private static final class Follower {
         private final ByteArrayOutputStream shown = new ByteArrayOutputStream();
 
-        /// For each file that has lost the name, when the follower has noticed that.
+        /// The times at which the follower noticed that the file it was reading had been renamed or replaced.
         private final List<Long> leftNanos = new ArrayList<>();
 
         private @Nullable Inode file;
@@ -56,7 +56,7 @@ final class RoutineOracle {
         this.releases = routine == Routine.DEPLOYMENT ? new ReleaseOracle(simulation, routine.path()) : null;
     }
 
-    /// A program has taken a step.
+    /// Called after each step of a program.
     void wrote() {
         if (prefixes != null) {
             prefixes.wrote();
@@ -72,7 +72,7 @@ final class RoutineOracle {
                 .flatMap(one -> one instanceof Script.Happening.Acts acts ? Stream.of(acts.step()) : Stream.empty());
     }
 
-    /// The node of a machine is about to use its disk.
+    /// Checks the folder of a machine. Called before each disk operation of the machine's node.
     void observe(SimulatedMachine machine) {
         if (order != null) {
             order.observe(machine);
@@ -86,7 +86,8 @@ final class RoutineOracle {
         Follower follower = followers.computeIfAbsent(machine, _ -> new Follower());
         Inode now = machine.disk().findOrNull(machine.folder(), routine.path());
         long nowNanos = simulation.time().nowNanos();
-        // A node's steps in one turn take no virtual time.
+        // The operations in one turn of a node's loop take no virtual time, so a path may be missing within a
+        // turn.
         if (routine == Routine.SWAP && follower.missingSinceNanos >= 0 && nowNanos > follower.missingSinceNanos) {
             simulation.violation("node " + machine.number() + " lacks " + routine.path() + " for a time");
         }
@@ -157,7 +158,8 @@ final class RoutineOracle {
         }
     }
 
-    /// The last lines of a log may be missing only if its rename has waited for them as long as documented.
+    /// Returns whether the follower saw every line exactly once. The last lines of a rotated log file may be
+    /// missing only if the rename has waited for them for the documented two seconds.
     private static boolean hasSeen(Follower follower, List<RotatedLog> logs) {
         byte[] shown = follower.shown.toByteArray();
         int position = 0;

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/// Puts edits of the rules that say what is ignored into half of the scripts, some of them in quick succession.
-/// Drawn apart from the rest of the script, which is the same without them.
+/// Adds edits of the ignore rules to half of the scripts, some of them in quick succession. The edits have their
+/// own random generator, so adding them does not change the rest of the script.
 final class RuleEdits {
     private static final String[] TEXTS = {"", "a\n", "b/\n", "/c\n", "a/b\nd\n", "*~\nt\n", "/a/*\n!/a/b\n"};
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -17,7 +17,7 @@ final class RuleEdits {
     private final int machines;
     private final long endNanos;
 
-    /// @param endNanos when the programs are done
+    /// @param endNanos the time at which the programs of the script have finished
     RuleEdits(long seed, int machines, long endNanos) {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 3);
         this.machines = machines;

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A deployment tool unpacks each release on all servers at the same time, though they share the folder.
+/// A deployment tool unpacks each release on all servers simultaneously, although the servers replicate the
+/// folder.
 final class SameReleaseTest {
     private static final int RELEASES = 3;
     private static final int FILES = 6;
@@ -29,7 +30,7 @@ final class SameReleaseTest {
     }
 
     @Test
-    void noConflictCopyRemains() {
+    void identicalReleasesOnAllServersLeaveNoConflictCopy() {
         boolean wasAnyCopied = false;
         for (int seed = 0; seed < Effort.of(40, 400); seed++) {
             lines.clear();

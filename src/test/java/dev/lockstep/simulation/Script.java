@@ -6,9 +6,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// What programs and the world do in one run, in order of time.
+/// The input of one simulated run: the steps of programs, the faults and the administrators' commands, sorted by
+/// time.
 ///
-/// @param routine whose promises hold in addition
+/// @param routine the workload whose additional guarantees are checked, if there is one
 record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
     Script(Setting setting, List<Line> lines) {
         this(setting, lines, Optional.empty());
@@ -20,7 +21,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         lines = List.copyOf(ordered);
     }
 
-    /// The same where every event is heard, and nothing else finds what changed.
+    /// Returns this script without lost inotify events and without periodic rescans, so only events report
+    /// changes.
     Script withoutRescans() {
         return new Script(
                 setting.withoutRescans(),
@@ -29,7 +31,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
                         .toList());
     }
 
-    /// Whether the programs of the first machine write alone, and no power loss makes old of new.
+    /// Returns whether only the programs on machine 1 write, and nothing rolls a disk back to an older state. A
+    /// script that edits the ignore rules does not qualify.
     boolean isOfOneWriter() {
         return lines.stream().map(Line::happening).allMatch(one -> switch (one) {
             case Happening.Acts acts ->
@@ -43,7 +46,7 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         });
     }
 
-    /// The same on two servers and a witness, where no program works.
+    /// Returns this script for a cluster of two servers and a witness. No programs run on the witness.
     Script withWitness() {
         return new Script(
                 setting.withWitness(),
@@ -52,17 +55,17 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
                         .toList());
     }
 
-    /// The same with a reader as the last machine.
+    /// Returns this script with a reader as the last machine.
     Script withReader() {
         return new Script(setting.withReader(), lines);
     }
 
-    /// The same on nodes that get no leases.
+    /// Returns this script for nodes that cannot take file leases.
     Script withoutLeases() {
         return new Script(setting.withoutLeases(), lines);
     }
 
-    /// The same with disks that fail where a machine loses power.
+    /// Returns this script with each power loss of a single machine replaced by a disk failure.
     Script withFailingDisks() {
         return with(lines.stream()
                 .map(line -> line.happening() instanceof Happening.PowerLost(int machine, int _)
@@ -71,7 +74,7 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
                 .toList());
     }
 
-    /// @param atNanos of the virtual time
+    /// @param atNanos the virtual time at which the event happens
     record Line(long atNanos, Happening happening) {
         @Override
         public String toString() {
@@ -79,110 +82,125 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         }
     }
 
-    /// Something that happens.
+    /// An event in a script: a step of a program, a fault, or an administrator's command.
     sealed interface Happening {
-        /// @param afterOperations how many disk operations of the node's process come first
+        /// A program on the machine takes a step.
+        ///
+        /// @param afterOperations the number of disk operations that the node performs before the step
         record Acts(int machine, UserStep step, int afterOperations) implements Happening {}
 
-        /// The process ends, as by SIGKILL.
+        /// The node's process is killed, as by SIGKILL.
         ///
-        /// @param afterOperations after how many of its disk operations; 0 for at once
+        /// @param afterOperations the number of disk operations that the node still performs. 0 kills it
+        ///     immediately
         record Killed(int machine, int afterOperations) implements Happening {}
 
-        /// The machine loses power and is up again at once; its node is not.
+        /// The machine loses power and reboots immediately. Its node is not started.
         ///
-        /// @param afterOperations after how many disk operations of the node's process; 0 for at once
+        /// @param afterOperations the number of disk operations that the node still performs. 0 cuts the power
+        ///     immediately
         record PowerLost(int machine, int afterOperations) implements Happening {}
 
-        /// The disk loses what is written until it is synced next, and says so once.
+        /// The disk loses the unsynced data at the next sync of the file system, and reports that error only
+        /// once.
         record DiskFails(int machine) implements Happening {}
 
-        /// All machines lose power at one moment.
+        /// All machines lose power simultaneously.
         record PowerLostEverywhere() implements Happening {}
 
         record Started(int machine) implements Happening {}
 
-        /// One machine is cut off from the others.
+        /// A network partition separates one machine from all other machines.
         record CutOff(int machine) implements Happening {}
 
         record Healed() implements Happening {}
 
-        /// Messages are late, lost, or their answers are.
+        /// The network becomes unreliable, or reliable again. An unreliable network delays and loses proposals
+        /// and responses.
         record Weather(boolean isFoul) implements Happening {}
 
         record LeaderChanges(int machine) implements Happening {}
 
-        /// Events of the folder get lost.
+        /// The machine's watcher starts to lose all inotify events.
         record Deaf(int machine) implements Happening {}
 
-        /// @param tells whether the watch says that events were lost
+        /// The machine's watcher stops losing inotify events.
+        ///
+        /// @param tells whether the watcher reports that it has lost events
         record Hears(int machine, boolean tells) implements Happening {}
 
         record ClockSteps(int machine, long byNanos) implements Happening {}
 
-        /// The disks of a machine are synced and copied, as for a snapshot of a virtual machine.
+        /// The machine's disks are synced and copied to an image, as for a snapshot of a virtual machine.
         record TakesImage(int machine) implements Happening {}
 
-        /// The machine is switched off and gets its image back; its node is not started.
+        /// The machine is switched off and restored from its image. Its node is not started.
         ///
-        /// @param isFolderOnly whether the state directory is on another disk, which stays as it is
+        /// @param isFolderOnly whether only the folder is restored, as if the state directory were on another
+        ///     disk
         record RestoresImage(int machine, boolean isFolderOnly) implements Happening {}
 
-        /// Like [RestoresImage] for the folder alone, but its files are copied back and so get new inodes.
+        /// The folder is restored from a backup. Unlike with [RestoresImage], the files are copied and get new
+        /// inodes.
         record RestoresBackup(int machine) implements Happening {}
 
-        /// The node cannot write beyond a size in any file, for another reason than free space.
+        /// The node's writes fail beyond a certain file size, for a reason other than a full disk.
         ///
-        /// @param fileBytesMax [Long#MAX_VALUE] ends that
+        /// @param fileBytesMax the maximum file size. [Long#MAX_VALUE] removes the limit
         record WritesFail(int machine, long fileBytesMax) implements Happening {}
 
-        /// No program works after this, and all folders must end as the one on this machine is now.
+        /// Records this machine's folder as the expected result. No program writes afterwards, and all folders
+        /// must be in that state at the end of the run.
         record IsFinal(int machine) implements Happening {}
 
-        /// As `lockstep owners numbers`, repeated until the cluster has agreed.
+        /// An administrator runs `lockstep owners numbers`, and repeats the command until it is committed.
         record OwnersByNumber() implements Happening {}
 
-        /// An order of an administrator. In a script with one, the nodes also run their [SimulatedUpkeep].
+        /// An administrator's command. If a script contains a command, the nodes also run their
+        /// [SimulatedUpkeep].
         sealed interface Order extends Happening {}
 
-        /// As `lockstep sync`.
+        /// An administrator runs `lockstep sync`.
         record Syncs(int machine) implements Order {}
 
-        /// As `lockstep sync --from-all`.
+        /// An administrator runs `lockstep sync --from-all`.
         ///
-        /// @param choice selects one of the paths that exist then
+        /// @param choice a random number that selects one of the paths that exist at that time
         record Gathers(int machine, int choice) implements Order {}
 
-        /// Other programs fill the disk, until so many bytes are left for the node besides its spare.
+        /// Other programs fill the disk. The node has `freeBytes` left, in addition to the reserve for its Raft
+        /// log.
         record DiskFills(int machine, long freeBytes) implements Order {}
 
-        /// As `lockstep members remove`; the machine is then lost with its disk.
+        /// An administrator runs `lockstep members remove`. The removed machine and its disk are then discarded.
         ///
-        /// @param at the machine on which it is typed
+        /// @param at the machine on which the command runs
         record Removes(int at, int machine) implements Order {}
 
-        /// As `lockstep renew-key`.
+        /// An administrator runs `lockstep renew-key`.
         ///
-        /// @param duty with which the node joins again
+        /// @param duty the role with which the node joins the cluster again
         record RenewsKey(int machine, JoinTerms.Duty duty) implements Order {}
 
-        /// A new machine, with the next number, joins.
+        /// A new machine joins the cluster, and gets the next free machine number.
         record Joins(JoinTerms.Duty duty) implements Order {}
 
-        /// The machine is lost with its disk as soon as the status says that any one may fail, and is then removed as
-        /// by `lockstep members replace`.
+        /// The machine and its disk are lost as soon as the status says that any one server may fail. The member
+        /// is then removed, as by `lockstep members replace`.
         record Dies(int machine) implements Order {}
 
-        /// As `history-count` on all nodes, from the beginning.
+        /// Sets `history-count` on all nodes for the whole run.
         record BoundsHistory(int versions) implements Order {}
 
-        /// As `lockstep erase --yes`.
+        /// An administrator runs `lockstep erase --yes`.
         ///
-        /// @param choice selects a path that the journal has named, and sometimes a moment for `--older-than`
+        /// @param choice a random number that selects a path from the journal, and sometimes a time for
+        ///     `--older-than`
         record Erases(int machine, int choice) implements Order {}
 
-        /// At the end, a rewind to this moment must be able to return every file that is on the machine now. In a
-        /// script with this order, the floors of the history are far below the size of the folder.
+        /// Marks a point in time. At the end of the run, a rewind to this point must be able to restore every
+        /// file that the machine has now. In such a script, the base limits of the history are far below the size
+        /// of the folder.
         record MarksMoment(int machine) implements Order {}
     }
 

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// Makes a script from a seed: programs on all machines that use few names, so that they meet, and troubles among
-/// them.
+/// Generates a script from a seed. The script has programs on all machines, and faults between their steps. The
+/// programs use only a few file names, so that their operations collide.
 final class ScriptWriter {
     private static final String[] NAMES = {"a", "b", "c", "d"};
     private static final String[] LOCK_NAMES = {".~lock.a#", ".#b", "~$c.doc", "d"};
@@ -34,16 +34,18 @@ final class ScriptWriter {
     private int lastToken;
     private int lastSlot;
 
-    /// What production is able to stand by now; everything in the end.
+    /// Selects the features that a generated script may use.
     ///
-    /// @param hasCoarseStamps whether stamps may be the same though something changed
-    /// @param hasLateWriters  see [Setting]; also edits that put size and time back just then
-    /// @param hasHardLinks    whether programs make hard links
-    /// @param hasPowerLosses  whether machines lose power, in a third of the seeds; the others are the same
-    /// @param hasGathering    whether what stands at a path goes into a directory that takes its place, and back
-    /// @param hasRules        whether what is ignored changes, in half of the seeds; the others are the same
-    /// @param hasRescans      see [Setting]
-    /// @param hasLocks        whether most files are lock files
+    /// @param hasCoarseStamps whether timestamps may be so coarse that a change leaves the stat data unchanged
+    /// @param hasLateWriters whether programs write to open files that were replaced (see [Setting]). It also
+    ///     allows edits that restore size and mtime between two disk operations of a node
+    /// @param hasHardLinks whether programs create hard links
+    /// @param hasPowerLosses whether machines lose power in a third of the seeds. The other seeds are unaffected
+    /// @param hasGathering whether programs move an entry into a new directory that takes over its name, and
+    ///     replace a directory by one of its children
+    /// @param hasRules whether the ignore rules change in half of the seeds. The other seeds are unaffected
+    /// @param hasRescans whether the nodes rescan their folders periodically
+    /// @param hasLocks whether most files are lock files
     record Options(
             boolean hasCoarseStamps,
             boolean hasLateWriters,
@@ -136,14 +138,15 @@ final class ScriptWriter {
 
     static Script write(long seed, Options options) {
         if (!options.hasRescans()) {
-            // Of a write through another name no event tells.
+            // A write through one hard link causes no event for the other links, so only a rescan would detect
+            // it.
             return write(seed, options.withRescans(true).withHardLinks(false)).withoutRescans();
         }
         ScriptWriter writer = new ScriptWriter(seed, options);
         Setting setting = writer.setting(seed);
         writer.programs();
         if (!writer.isCalm) {
-            writer.troubles();
+            writer.faults();
         }
         if (options.hasPowerLosses()) {
             new PowerLosses(seed, writer.machines, writer.nowNanos).addTo(writer.lines);
@@ -154,7 +157,7 @@ final class ScriptWriter {
         return new Script(setting, writer.lines);
     }
 
-    /// The script of the same seed, and whole trees of files besides.
+    /// Returns the script for the seed with whole directory trees added.
     static Script withTrees(long seed, Options options) {
         Script script = write(seed, options);
         List<Script.Line> lines = new ArrayList<>(script.lines());
@@ -163,13 +166,13 @@ final class ScriptWriter {
         return script.with(lines);
     }
 
-    /// The programs of one machine alone.
+    /// Returns a script in which only the programs on one machine write.
     static Script ofOneWriter(long seed) {
         ScriptWriter writer = new ScriptWriter(seed, Soak.OPTIONS);
         Setting setting = writer.setting(seed);
         writer.nowNanos = new LoneWriter(writer.random, writer.lines, writer.nowNanos).write();
         if (!writer.isCalm) {
-            writer.troubles();
+            writer.faults();
         }
         return new Script(setting, writer.lines);
     }
@@ -202,8 +205,8 @@ final class ScriptWriter {
         };
     }
 
-    /// Between two steps of one program.
-    private long breath() {
+    /// Returns a random pause between two steps of one program, in nanoseconds.
+    private long pauseBetweenSteps() {
         return switch (random.nextInt(8)) {
             case 0, 1, 2, 3 -> 0;
             case 4, 5 -> random.nextLong(MILLI);
@@ -252,7 +255,7 @@ final class ScriptWriter {
         }
     }
 
-    /// The steps of one program, each some time after the one before.
+    /// Adds the steps of one program to the script, with a random pause after each step.
     private final class Steps {
         private final int machine;
         private long atNanos = nowNanos;
@@ -267,7 +270,7 @@ final class ScriptWriter {
                 afterOperations = 0;
             }
             lines.add(new Script.Line(atNanos, new Happening.Acts(machine, step, afterOperations)));
-            atNanos += breath();
+            atNanos += pauseBetweenSteps();
         }
 
         int open(RelativePath path, Opening opening) {
@@ -333,7 +336,8 @@ final class ScriptWriter {
         }
     }
 
-    /// Writes, waits so long that the file may be replaced, and writes again.
+    /// Keeps a file open, and pauses between writes for so long that the node may replace the file in the
+    /// meantime.
     private void keepOpen(Steps steps, RelativePath path) {
         int slot = steps.open(path, random.nextBoolean() ? Opening.APPEND : Opening.EXISTING);
         for (int i = random.nextInt(3); i >= 0; i--) {
@@ -350,7 +354,7 @@ final class ScriptWriter {
         steps.then(new UserStep.Rename(path, other, renameMode()));
     }
 
-    /// As `mv path t; mkdir -p path/x; mv t path/x/y`.
+    /// Moves an entry into a new directory that takes over its name: `mv path t; mkdir -p path/x; mv t path/x/y`.
     private void gather(Steps steps, RelativePath path) {
         RelativePath aside = aside(path);
         if (random.nextBoolean()) {
@@ -362,7 +366,7 @@ final class ScriptWriter {
         steps.then(new UserStep.Rename(aside, directory.child(name()), renameMode()));
     }
 
-    /// As `mv path/x t; rm -r path; mv t path`.
+    /// Replaces a directory by an entry inside it: `mv path/x t; rm -r path; mv t path`.
     private void spread(Steps steps, RelativePath path) {
         RelativePath aside = aside(path);
         RelativePath directory = random.nextInt(3) == 0 ? path.child(name()) : path;
@@ -376,7 +380,7 @@ final class ScriptWriter {
         steps.then(new UserStep.Rename(aside, path, renameMode()));
     }
 
-    /// A file, or a directory with one.
+    /// Creates either a file or a directory that contains one file.
     private void make(Steps steps, RelativePath path) {
         if (random.nextBoolean()) {
             rewrite(steps, path);
@@ -414,19 +418,19 @@ final class ScriptWriter {
         }
     }
 
-    // --- troubles ---
+    // --- faults ---
 
-    private void troubles() {
+    private void faults() {
         long endNanos = nowNanos + SECOND;
-        int troubles = 1 + random.nextInt(4);
-        for (int i = 0; i < troubles; i++) {
+        int faults = 1 + random.nextInt(4);
+        for (int i = 0; i < faults; i++) {
             long atNanos = random.nextLong(endNanos);
             long untilNanos = atNanos + random.nextLong(5 * SECOND);
-            trouble(1 + random.nextInt(machines), atNanos, untilNanos);
+            fault(1 + random.nextInt(machines), atNanos, untilNanos);
         }
     }
 
-    private void trouble(int machine, long atNanos, long untilNanos) {
+    private void fault(int machine, long atNanos, long untilNanos) {
         switch (random.nextInt(10)) {
             case 0, 1, 2, 3 -> {
                 int afterOperations = random.nextInt(3) == 0 ? 0 : 1 + random.nextInt(60);

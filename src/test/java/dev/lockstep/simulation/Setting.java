@@ -1,18 +1,18 @@
 package dev.lockstep.simulation;
 
-/// What holds for a whole run.
+/// The parameters of a simulated run.
 ///
-/// @param seed               of everything random that is not in the script
-/// @param machines           how many there are, 3 to 5
-/// @param tickNanos          of the file systems' stamps
-/// @param reusesInodeNumbers whether a new file may get the inode number of one that is gone
-/// @param snapshotEvery      entries of the log after which it is cut, [Long#MAX_VALUE] for never
-/// @param lagNanosMax        longest time a process takes to begin with what it was handed
-/// @param hasLateWriters     whether programs write to files that were replaced while they had them open
-/// @param hasRescans         whether folders are compared now and then; if not, events must do
-/// @param hasWitness         whether the third machine has no folder
-/// @param hasLeases          whether nodes can find out that a file is open for writing
-/// @param hasReader          whether the changes on the last machine are undone; unlike a real reader it votes
+/// @param seed the seed for all random choices that the script does not determine
+/// @param machines the number of machines, from 3 to 5
+/// @param tickNanos the resolution of the file systems' timestamps
+/// @param reusesInodeNumbers whether a new file may get the inode number of a deleted file
+/// @param snapshotEvery the number of log entries between snapshots, or [Long#MAX_VALUE] for no snapshots
+/// @param lagNanosMax the maximum delay before a process starts a queued task
+/// @param hasLateWriters whether programs write to files that were replaced while they had them open
+/// @param hasRescans whether folders are rescanned periodically. If not, only events report changes
+/// @param hasWitness whether machine 3 is a witness, which has no folder
+/// @param hasLeases whether nodes can use file leases to detect that a file is open for writing
+/// @param hasReader whether the last machine reverts its local changes. Unlike a real reader, it votes
 record Setting(
         long seed,
         int machines,
@@ -47,7 +47,7 @@ record Setting(
                 false);
     }
 
-    /// Without a reader.
+    /// Creates the parameters for a cluster without a reader.
     Setting(
             long seed,
             int machines,
@@ -73,7 +73,7 @@ record Setting(
                 false);
     }
 
-    /// Whether every second machine is in another office, far from the rest.
+    /// Returns whether every second machine is in another site, with a high-latency link between the two sites.
     boolean hasTwoSites() {
         return seed % 4 == 3;
     }

@@ -4,14 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Makes a script that violates as short as it gets: leaves out ever smaller parts as long as it still violates.
+/// Minimizes a script that causes a violation. It removes smaller and smaller ranges of lines, and keeps each
+/// removal after which the violation still occurs.
 final class Shrinking {
     private static final int RUNS_MAX = 2_000;
 
     private final Predicate<Script> violates;
     private int runs;
 
-    /// @param violates plays a script
+    /// @param violates runs a script and returns whether the violation occurs
     Shrinking(Predicate<Script> violates) {
         this.violates = violates;
     }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// A catalog's records in memory; they outlive the process that wrote them. A power loss takes the newest of those
-/// written since they were last flushed, or the file system synced.
+/// Stores the records of a catalog in memory, where they survive a kill of the process. A power loss may discard
+/// the newest records that were written since the last flush or the last sync of the file system.
 final class SimulatedCatalogStore implements OrderedStore {
     private final MemoryStore store = new MemoryStore();
     private final SimulatedJournal journal = new SimulatedJournal();
@@ -28,7 +28,7 @@ final class SimulatedCatalogStore implements OrderedStore {
         writeWithLast(batch);
     }
 
-    /// A power loss takes both back, the last commit and this.
+    /// Writes the batch as part of the most recent commit, so that a power loss discards both or neither.
     private void writeWithLast(Batch batch) {
         Batch before = new Batch();
         for (var key : batch.writes().keySet()) {
@@ -39,7 +39,7 @@ final class SimulatedCatalogStore implements OrderedStore {
         store.commit(batch);
     }
 
-    /// A build without a journal has applied the last log indexes.
+    /// Changes the store as if an older version without a journal had applied the last `indexes` log entries.
     void wasOfOlderBuild(int indexes) {
         Batch changes = BuildWithoutJournal.changes(store.records(), indexes);
         if (journal.isEmpty()) {
@@ -68,7 +68,7 @@ final class SimulatedCatalogStore implements OrderedStore {
         journal.commit();
     }
 
-    /// @return sets all records back to what they are now
+    /// Returns an action that resets all records to their current state.
     Runnable image() {
         Map<Bytes, Bytes> copy = new TreeMap<>();
         store.records()

@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 
-/// Nodes on a [SimulatedLog].
+/// A cluster of three nodes on a [SimulatedLog], for the contract tests of the consensus layer.
 final class SimulatedCluster extends LogCluster {
     private static final int STEPS_MAX = 1_000_000;
 

@@ -24,9 +24,9 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A file system in memory as Linux shows one: inodes, names that move with their renames, hard links, symlinks,
-/// stamps that only a coarse clock tells apart, inode numbers that are used again. Programs and the node's process
-/// call the same operations. What survives a power loss is its [DurablePlane]. For one thread.
+/// An in-memory file system that behaves like Linux. It has inodes, renames, hard links, symlinks, timestamps
+/// with a configurable resolution, and reused inode numbers. The simulated programs and the node call the same
+/// operations. [DurablePlane] determines what survives a power loss. Not thread-safe.
 final class SimulatedDisk {
     private static final int SET_GROUP = 02000;
 
@@ -46,7 +46,7 @@ final class SimulatedDisk {
     private @Nullable Witness witness;
     private boolean isUserActing;
 
-    /// What one directory, file or symlink is.
+    /// The content and attributes of one directory, file or symlink.
     static final class Inode {
         final long number;
         final Kind kind;
@@ -57,27 +57,28 @@ final class SimulatedDisk {
         int mode;
         int owner;
         int group;
-        /// Access control lists, see [Stamp#lists]; those of a directory are default lists, which a new one in it
-        /// gets.
+        /// The access control lists, in the format of [Stamp#lists]. A directory has default lists, which a new
+        /// subdirectory inherits.
         String lists = "";
 
         @Nullable
         Bytes ageNote;
 
         int links;
-        /// How many handles are open, and how many of them may write.
+        /// The number of open handles. The next field counts only the handles that are open for writing.
         int handles;
         int writers;
-        /// How often it was opened for writing.
+        /// The number of times that the file has been opened for writing.
         int opened;
-        /// Since it was synced last.
+        /// Whether a program has renamed the file or changed its attributes since the file was last synced.
         boolean isRenamedByUser;
-        /// Never changed, only replaced.
+        /// The content of the file. A write replaces this array and never modifies it.
         byte[] bytes = NOTHING;
         final Unsynced unsynced = new Unsynced();
         Bytes target = Bytes.EMPTY;
         final NavigableMap<Name, Dentry> children = new TreeMap<>();
-        /// The name of a directory; null for the top, and for one that is gone.
+        /// The entry of this directory in its parent. It is null for the root directory and for a deleted
+        /// directory.
         @Nullable
         Dentry self;
 
@@ -102,7 +103,7 @@ final class SimulatedDisk {
                     kind, 0, number, birthNanos, size, mtimeNanos, ctimeNanos, mode, links, owner, group, known);
         }
 
-        /// @return sets everything but bytes and children back to what it is now
+        /// Returns an action that resets the inode to its current state, except for its bytes and children.
         Runnable attributesNow() {
             Stamp stamp = stamp();
             String listsNow = lists;
@@ -126,7 +127,8 @@ final class SimulatedDisk {
         }
     }
 
-    /// One name of an inode. It stays the same through renames; events of an open file are told where its name is.
+    /// A directory entry, which links a name to an inode. A rename keeps the same object, so the events for an
+    /// open file are reported under its current name.
     static final class Dentry {
         final Inode inode;
 
@@ -146,7 +148,7 @@ final class SimulatedDisk {
         }
     }
 
-    /// Is told what happens to names and files, as it happens.
+    /// Receives an event for every change to a name or a file, at the time of the change.
     interface Watcher {
         void dirty(Inode directory, Name name, Cause cause);
 
@@ -155,22 +157,23 @@ final class SimulatedDisk {
         void moved(Inode from, Name oldName, Inode to, Name newName, Kind kind);
     }
 
-    /// Is told what programs did to what they had written.
+    /// Is notified when a simulated program changes a file. It is not notified of the node's own operations.
     interface Witness {
-        /// Its bytes are about to be replaced, or its last name is gone.
+        /// Called just before a program replaces the bytes of the file, or after it has removed the last hard
+        /// link.
         void destroyed(Inode inode);
 
         void written(Inode inode);
 
-        /// Another name, or other attributes.
+        /// Called when a program has renamed or hard-linked the inode, or has changed its attributes.
         void changed(Inode inode);
 
         void forgotten(Inode inode);
     }
 
-    /// @param wallNanos     the machine's clock, nanoseconds since 1970
-    /// @param tickNanos     how coarse stamps are; 1 tells every two operations apart
-    /// @param reusesNumbers whether a new inode gets the number of one that is gone
+    /// @param wallNanos the machine's clock, in nanoseconds since 1970
+    /// @param tickNanos the resolution of timestamps. With 1, every operation gets a different timestamp
+    /// @param reusesNumbers whether a new inode gets the number of a deleted inode
     SimulatedDisk(LongSupplier wallNanos, long tickNanos, boolean reusesNumbers) {
         this.wallNanos = wallNanos;
         this.tickNanos = tickNanos;
@@ -195,7 +198,7 @@ final class SimulatedDisk {
         witness = theWitness;
     }
 
-    /// Runs what a program does.
+    /// Runs an action, and attributes its disk operations to a simulated program instead of the node.
     void byUser(Runnable act) {
         isUserActing = true;
         try {
@@ -216,9 +219,9 @@ final class SimulatedDisk {
         return new Inode(free == null ? ++lastNumber : free, kind, mode, nowNanos(), isUserActing);
     }
 
-    // --- looking ---
+    // --- looking up paths ---
 
-    /// @throws FolderException if a parent is missing or no directory
+    /// @throws FolderException if a parent of the path is missing or is not a directory
     @Nullable
     Dentry find(Inode root, RelativePath path, String operation) throws FolderException {
         return directory(root, path.parent(), operation).children.get(path.name());
@@ -232,7 +235,7 @@ final class SimulatedDisk {
         return found;
     }
 
-    /// The directory at the path; symlinks are not followed.
+    /// Returns the directory at the path. Symlinks are not followed.
     Inode directory(Inode root, RelativePath path, String operation) throws FolderException {
         Inode at = root;
         for (Name name : path.names()) {
@@ -259,7 +262,7 @@ final class SimulatedDisk {
         }
     }
 
-    /// What stands at a path that is known to be there.
+    /// Returns the inode at a path that is known to exist.
     Inode there(Inode root, RelativePath path) {
         try {
             return existing(root, path, "look").inode;
@@ -268,7 +271,7 @@ final class SimulatedDisk {
         }
     }
 
-    /// Where a directory is below `root`; null if it is not.
+    /// Returns the path of a directory relative to `root`, or null if the directory is not below `root`.
     static @Nullable RelativePath pathWithin(Inode root, Inode directory) {
         List<Name> names = new ArrayList<>();
         Inode at = directory;
@@ -284,7 +287,7 @@ final class SimulatedDisk {
         return new RelativePath(names);
     }
 
-    // --- making ---
+    // --- creating entries ---
 
     Dentry createFile(Inode root, RelativePath path, int mode) throws FolderException {
         Inode parent = freePlace(root, path, "create");
@@ -371,7 +374,7 @@ final class SimulatedDisk {
         directory.ctimeNanos = directory.mtimeNanos;
     }
 
-    // --- taking away ---
+    // --- removing entries ---
 
     void unlink(Inode root, RelativePath path) throws FolderException {
         Dentry dentry = existing(root, path, "remove");
@@ -427,7 +430,7 @@ final class SimulatedDisk {
         }
     }
 
-    // --- moving ---
+    // --- renaming entries ---
 
     void rename(Inode root, RelativePath source, Inode targetRoot, RelativePath target, RenameMode mode)
             throws FolderException {
@@ -544,24 +547,24 @@ final class SimulatedDisk {
         wasWritten(inode);
     }
 
-    /// A node's call keeps the setgid and sticky bits of a directory.
+    /// Sets the mode. When the node calls this method, a directory keeps its setgid and sticky bits.
     void setMode(Dentry dentry, int mode) {
         int kept = isUserActing ? 0 : dentry.inode.stamp().directoryBits();
-        setRights(dentry, inode -> inode.mode = mode | kept);
+        setPermissions(dentry, inode -> inode.mode = mode | kept);
     }
 
     void setDirectoryBits(Dentry dentry, int bits) {
-        setRights(dentry, inode -> inode.mode = (inode.mode & 0777) | bits);
+        setPermissions(dentry, inode -> inode.mode = (inode.mode & 0777) | bits);
     }
 
     void setOwner(Dentry dentry, int owner, int group) {
-        setRights(dentry, inode -> {
+        setPermissions(dentry, inode -> {
             inode.owner = owner;
             inode.group = group;
         });
     }
 
-    private void setRights(Dentry dentry, Consumer<Inode> change) {
+    private void setPermissions(Dentry dentry, Consumer<Inode> change) {
         durable.begin();
         durable.note(dentry.inode);
         change.accept(dentry.inode);
@@ -608,12 +611,12 @@ final class SimulatedDisk {
 
     // --- durability ---
 
-    /// What becomes of a power loss.
+    /// Returns the model that determines which data survives a power loss.
     DurablePlane durable() {
         return durable;
     }
 
-    /// The power goes, and comes back; nothing is open any more.
+    /// Simulates a power loss, which also closes all open files. Returns the files that the power loss damaged.
     List<DurablePlane.Damaged> losePower(RandomGenerator random) {
         List<DurablePlane.Damaged> damaged = durable.losePower(random);
         Set<Long> used = new HashSet<>();

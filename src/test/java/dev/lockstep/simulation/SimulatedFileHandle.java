@@ -8,7 +8,7 @@ import dev.lockstep.disk.linux.Errno;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// A file of a [SimulatedDisk] as a process has it open.
+/// A file on a [SimulatedDisk] that a node's process has opened.
 final class SimulatedFileHandle implements FileHandle {
     private final SimulatedProcess process;
     private final SimulatedDisk disk;
@@ -79,10 +79,10 @@ final class SimulatedFileHandle implements FileHandle {
 
     @Override
     public void write(ByteBuffer source, long offset) throws FolderException {
-        process.machine().room().requireWritable(path, offset + source.remaining());
+        process.machine().diskSpace().requireWritable(path, offset + source.remaining());
         if (isAppending) {
             process.ledger().growth().beginsToAppend(dentry.inode);
-            // A kill can end a write between two pages.
+            // Append in two halves, because a kill can interrupt a real write between two pages.
             append(source, source.remaining() / 2);
             append(source, source.remaining());
             process.ledger().growth().appendedByNode(process.machine(), dentry.inode);
@@ -177,7 +177,8 @@ final class SimulatedFileHandle implements FileHandle {
         return process.machine().hasLeases();
     }
 
-    /// Here a program does not wait: it has opened the file, and perhaps closed it again.
+    /// Returns whether a program has opened the file for writing since the lease was taken. Unlike a real
+    /// program, a simulated program does not block on the lease, so it may already have closed the file again.
     @Override
     public boolean isAwaited() {
         return process.machine().hasLeases() && dentry.inode.opened != opened;

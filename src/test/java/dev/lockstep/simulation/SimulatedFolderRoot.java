@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A directory of a [SimulatedDisk] as a process holds it open. Every operation may be the last of the process,
-/// and programs may act just before it.
+/// A directory on a [SimulatedDisk] that a node's process has opened. Just before each operation, the process may
+/// be killed and simulated programs may change the disk.
 final class SimulatedFolderRoot implements FolderRoot {
     private final SimulatedProcess process;
     private final SimulatedDisk disk;
@@ -47,7 +47,7 @@ final class SimulatedFolderRoot implements FolderRoot {
         return true;
     }
 
-    /// Of the folder: nobody takes it away.
+    /// Always returns a marker, because no simulated program removes the marker of the folder.
     @Override
     public Bytes marker() {
         process.looks("marker", RelativePath.ROOT);
@@ -120,7 +120,7 @@ final class SimulatedFolderRoot implements FolderRoot {
 
     @Override
     public FreeSpace freeSpace() {
-        return process.machine().room().free();
+        return process.machine().diskSpace().free();
     }
 
     @Override

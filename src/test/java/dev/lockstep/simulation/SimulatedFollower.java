@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A client that builds a tree of its own from the changes alone. It asks the nodes in random order, and is killed at
-/// times: it then continues from its last saved state. Its requests do not influence the nodes, so that a seed gives
-/// the same run with and without it.
+/// A client of the change feed that builds its own tree from the changes alone. It queries the nodes in random
+/// order. From time to time it is killed, and then resumes from its last saved state. Its requests do not affect
+/// the nodes, so a seed produces the same run with and without this client.
 final class SimulatedFollower {
     private static final Duration[] PAUSES_MAX = {Duration.ofMillis(3), Duration.ofMillis(100), Duration.ofSeconds(5)};
     private static final int LIMIT_MAX = 8;
@@ -26,15 +26,15 @@ final class SimulatedFollower {
 
     private final Simulation simulation;
     private final RandomGenerator random;
-    /// All lines in log order, each from the node that was the first to apply its commit.
+    /// All journal records in log order. Each record comes from the first node that applied its commit.
     private final List<JournalLine> written = new ArrayList<>();
 
     private Start start = new Start(0, Map.of(), new ArrayList<>());
-    /// The follower has all changes up to this log index.
+    /// The log index up to which this client has received all changes.
     private long index;
     private Saved saved = new Saved(start, 0, 0);
 
-    /// The entries at a log index, and the changes since.
+    /// The catalog's entries at a log index, and the changes that the client has received since that index.
     private record Start(long index, Map<EntryId, Entry> entries, List<JournalLine> lines) {}
 
     private record Saved(Start start, int lines, long index) {}
@@ -44,14 +44,14 @@ final class SimulatedFollower {
         this.random = random;
     }
 
-    /// A node has applied a commit before all others.
+    /// Called for each commit when the first node has applied it.
     void committed(Catalog catalog, long logIndex) {
         catalog.<List<JournalLine>>read(view -> view.journal(logIndex - 1, 1)).stream()
                 .filter(line -> !line.what().isLoser())
                 .forEach(written::add);
     }
 
-    /// Sends requests until a moment.
+    /// Sends requests at random intervals until the given time.
     void follow(long untilNanos) {
         long pauseNanos = random.nextLong(PAUSES_MAX[random.nextInt(PAUSES_MAX.length)].toNanos());
         long nextNanos = simulation.time().nowNanos() + pauseNanos;
@@ -80,7 +80,7 @@ final class SimulatedFollower {
         List<SimulatedMachine> machines = simulation.machines();
         SimulatedMachine machine = machines.get(random.nextInt(machines.size()));
         SimulatedProcess process = machine.process();
-        // A real node asks the leader about an index that it does not have.
+        // Skip a node that has not reached the client's log index. A real node would ask the leader in that case.
         if (!machine.isWitness()
                 && process != null
                 && process.isAlive()
@@ -96,7 +96,7 @@ final class SimulatedFollower {
                 changes.forEach(change -> take(process, change));
                 index = last;
             }
-            case Answer.Unknown _ -> startAnew(process.catalog());
+            case Answer.Unknown _ -> startOver(process.catalog());
             case Answer.NoQuorum() -> throw new IllegalStateException("a node that has the index asks no other one");
         }
     }
@@ -114,7 +114,7 @@ final class SimulatedFollower {
         }
     }
 
-    private void startAnew(Catalog catalog) {
+    private void startOver(Catalog catalog) {
         start = catalog.read(view -> new Start(view.appliedIndex(), entries(view), new ArrayList<>()));
         index = start.index();
     }
@@ -125,7 +125,8 @@ final class SimulatedFollower {
         return entries;
     }
 
-    /// Reads the remaining changes; the log is still, and all nodes run.
+    /// Reads the remaining changes and checks the result. The cluster must be idle, and all nodes must be
+    /// running.
     void judge() {
         long last = simulation.log().size();
         for (int requests = 0; index < last; requests++) {

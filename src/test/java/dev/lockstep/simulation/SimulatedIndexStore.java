@@ -12,8 +12,8 @@ import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A folder index's records in memory; they outlive the process that wrote them. A power loss takes the newest of
-/// those written since the last sync of the file system.
+/// Stores the records of a folder index in memory, where they survive a kill of the process. A power loss may
+/// discard the newest records that were written since the last sync of the file system.
 final class SimulatedIndexStore implements IndexStore {
     private final TreeMap<Bytes, byte[]> map = new TreeMap<>();
     private final SimulatedJournal journal = new SimulatedJournal();
@@ -60,7 +60,7 @@ final class SimulatedIndexStore implements IndexStore {
         journal.commit();
     }
 
-    /// @return sets all records back to what they are now
+    /// Returns an action that resets all records to their current state.
     Runnable image() {
         TreeMap<Bytes, byte[]> copy = new TreeMap<>(map);
         return () -> {

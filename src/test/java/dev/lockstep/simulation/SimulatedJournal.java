@@ -4,12 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// What was done since the last commit of a journal, in order: a power loss takes back a part of it, the newest
-/// first.
+/// An undo log of the operations that are not durable yet. A power loss rolls back a random number of these
+/// operations, starting with the newest.
 final class SimulatedJournal {
     private final List<List<Runnable>> operations = new ArrayList<>();
 
-    /// What is noted from now on happens at once, or not at all.
+    /// Begins an atomic operation. The changes that are noted until the next call all survive a power loss, or
+    /// none does.
     void begin() {
         operations.add(new ArrayList<>());
     }
@@ -22,12 +23,13 @@ final class SimulatedJournal {
         return operations.isEmpty();
     }
 
-    /// All of it is durable.
+    /// Makes all operations durable.
     void commit() {
         operations.clear();
     }
 
-    /// Keeps as much of the beginning as chance has it: all and nothing are as likely as something in between.
+    /// Keeps a prefix of the operations and rolls back the rest. Keeping all, keeping none and keeping a random
+    /// number are equally likely.
     void losePower(RandomGenerator random) {
         int kept = switch (random.nextInt(3)) {
             case 0 -> 0;

@@ -27,12 +27,12 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One ordered log behind the [Consensus] port of any number of nodes, without network, disk or threads of its
-/// own.
+/// Simulates the Raft log behind the [Consensus] interface for any number of nodes, without a network, a disk or
+/// threads.
 ///
-/// What is committed is one list; what a node has of it, and when, is decided by delays, by who is running, and by
-/// how the nodes are split. A node's log and its snapshots outlive its runs, as on a disk that keeps what it was
-/// told to. Everything happens in tasks of the [VirtualTime], on one thread.
+/// The committed entries are stored in a single list. Message delays, stopped nodes and network partitions
+/// determine when each node receives an entry. A node's log and snapshots survive its restarts, as on a disk that
+/// never loses a write. All work runs in tasks of the [VirtualTime], on one thread.
 public final class SimulatedLog {
     private static final Duration ELECTION_TAKES = Duration.ofMillis(500);
     private static final int NOWHERE = -1;
@@ -44,7 +44,7 @@ public final class SimulatedLog {
     private Weather weather = Weather.FAIR;
 
     private final List<Entry> entries = new ArrayList<>();
-    /// Which members are in force from an index on.
+    /// The member lists, keyed by the log index at which each list takes effect.
     private final NavigableMap<Long, MemberList> configurations = new TreeMap<>();
     private final Map<StoreId, Disk> disks = new HashMap<>();
     private final Map<StoreId, SimulatedNode> running = new LinkedHashMap<>();
@@ -55,14 +55,14 @@ public final class SimulatedLog {
     private long term;
     private boolean isElecting;
 
-    /// How messages fare.
+    /// The delays and failure rates of the simulated network.
     ///
-    /// @param delayMin    shortest time one is under way
-    /// @param delayMax    longest
-    /// @param patience    after which the one who asked is told that there was no answer
-    /// @param lostProposals  share of proposals that never arrive
-    /// @param lateProposals  share of proposals that arrive after they were given up
-    /// @param lostAnswers share of proposals that are committed without an answer
+    /// @param delayMin the minimum delay of a message
+    /// @param delayMax the maximum delay of a message
+    /// @param patience the timeout after which an unanswered request fails
+    /// @param lostProposals the fraction of proposals that never arrive
+    /// @param lateProposals the fraction of proposals that arrive after their timeout
+    /// @param lostAnswers the fraction of proposals that are committed, but whose response is lost
     public record Weather(
             Duration delayMin,
             Duration delayMax,
@@ -76,10 +76,10 @@ public final class SimulatedLog {
                 new Weather(Duration.ofMillis(1), Duration.ofMillis(400), Duration.ofSeconds(1), 0.1, 0.1, 0.1);
     }
 
-    /// When the log is cut.
+    /// Determines when the log is compacted.
     ///
-    /// @param snapshotTriggerEntries a node takes a snapshot after that many entries
-    /// @param preservedEntries       entries before its snapshot that it keeps
+    /// @param snapshotTriggerEntries the number of entries after which a node takes a snapshot
+    /// @param preservedEntries the number of entries before the snapshot that the node keeps
     public record Limits(long snapshotTriggerEntries, long preservedEntries) {
         public static final Limits NEVER = new Limits(Long.MAX_VALUE, 0);
     }
@@ -88,7 +88,7 @@ public final class SimulatedLog {
 
     record Snapshot(Path file, long logIndex) {}
 
-    /// What of the log a node has, whether it runs or not.
+    /// The part of the log that one node has stored. It persists while the node is stopped.
     static final class Disk {
         long knownIndex;
         long cutUpTo;
@@ -104,8 +104,8 @@ public final class SimulatedLog {
         UNANSWERED
     }
 
-    /// @param founders  the members at first
-    /// @param directory where snapshots are kept
+    /// @param founders the initial members of the cluster
+    /// @param directory the directory in which snapshots are stored
     public SimulatedLog(
             List<Member> founders, Limits limits, VirtualTime time, RandomGenerator random, Path directory) {
         this.time = time;
@@ -115,20 +115,20 @@ public final class SimulatedLog {
         configurations.put(0L, new MemberList(0, founders, List.of()));
     }
 
-    /// Before any node starts.
+    /// Makes one of the initial members a witness. Call this before any node starts.
     void foundWithWitness(Member witness) {
         configurations.put(0L, new MemberList(0, membersAt(0), List.of(), Optional.of(witness), List.of(), List.of()));
     }
 
-    // --- what a test does to it ---
+    // --- methods that tests use to control the cluster ---
 
     public void setWeather(Weather now) {
         weather = now;
     }
 
-    /// Starts a node on the log that its store has; a store never seen begins empty.
+    /// Starts a node with the log that its store already has. A new store starts with an empty log.
     ///
-    /// @throws IOException if the state refuses the node's own snapshot
+    /// @throws IOException if `state` cannot install the node's own snapshot
     public Consensus start(Member member, ReplicatedState state) throws IOException {
         if (running.containsKey(member.store())) {
             throw new IllegalStateException(member + " is running");
@@ -148,7 +148,7 @@ public final class SimulatedLog {
         return node;
     }
 
-    /// As by a kill: what is under way to or from the node is lost.
+    /// Stops a node as if it had been killed. Messages in flight to or from the node are lost.
     public void stop(Member member) {
         SimulatedNode node = running.remove(member.store());
         if (node != null) {
@@ -157,7 +157,8 @@ public final class SimulatedLog {
         }
     }
 
-    /// @return sets the log of a node back to what it is now; the node must be stopped then
+    /// Returns an action that resets a node's log to its current state. Run that action only while the node is
+    /// stopped.
     Runnable image(Member member) {
         Disk disk = disks.computeIfAbsent(member.store(), _ -> new Disk());
         long knownIndex = disk.knownIndex;
@@ -170,12 +171,13 @@ public final class SimulatedLog {
         };
     }
 
-    /// Gives the log of a stopped node to its next store.
+    /// Moves the log of a stopped node to the node's new store ID.
     void renew(Member old, Member next) {
         disks.put(next.store(), Objects.requireNonNull(disks.remove(old.store())));
     }
 
-    /// From now on only members of one group hear each other; one in no group is alone.
+    /// Partitions the network, so that only members of the same group can communicate. A member that is not in
+    /// any group is isolated.
     public void split(List<List<Member>> groups) {
         sides.replaceAll((_, _) -> NOWHERE);
         int alone = groups.size();
@@ -197,29 +199,29 @@ public final class SimulatedLog {
         worldChanged();
     }
 
-    /// Whether both are running and hear each other.
+    /// Returns whether both members are running and can reach each other.
     public boolean isTogether(Member one, Member other) {
         SimulatedNode first = running.get(one.store());
         SimulatedNode second = running.get(other.store());
         return first != null && second != null && isTogether(first, second);
     }
 
-    /// The current leader steps down for another node.
+    /// Makes the current leader step down in favour of the given member.
     public void handOver(Member to) {
         handOver(to, new CompletableFuture<>());
     }
 
-    /// @return null for an entry that is no command
+    /// Returns the command at the log index, or null if that entry is not a command.
     public @Nullable Bytes command(long logIndex) {
         return entries.get((int) logIndex - 1).command();
     }
 
-    /// How many entries there are, commands and others.
+    /// Returns the number of log entries, including the entries that are not commands.
     public long size() {
         return entries.size();
     }
 
-    /// Everything committed so far that is a command.
+    /// Returns all commands that have been committed.
     public List<Commit> commits() {
         List<Commit> commits = new ArrayList<>();
         for (int i = 0; i < entries.size(); i++) {
@@ -231,7 +233,7 @@ public final class SimulatedLog {
         return commits;
     }
 
-    /// The first index that the store still has, 1 if nothing was cut.
+    /// Returns the first log index that the member still stores, which is 1 if its log was never compacted.
     public long firstKeptIndex(Member member) {
         Disk disk = disks.get(member.store());
         return disk == null ? 1 : disk.cutUpTo + 1;
@@ -241,7 +243,7 @@ public final class SimulatedLog {
         return Optional.ofNullable(leader).map(SimulatedNode::self);
     }
 
-    // --- what nodes ask ---
+    // --- methods that the simulated nodes call ---
 
     List<Member> membersAt(long logIndex) {
         return listAt(logIndex).voters();
@@ -292,8 +294,10 @@ public final class SimulatedLog {
         return isUnanswered ? Fate.UNANSWERED : Fate.ARRIVES;
     }
 
-    /// @param command null for an entry that only moves the log on
-    /// @return the log index, at which it is committed, and applied at the leader
+    /// Commits an entry, and applies it on the leader immediately.
+    ///
+    /// @param command the command, or null for an entry that only advances the log index
+    /// @return the log index of the new entry
     long append(@Nullable Bytes command) {
         entries.add(new Entry(term, command));
         long logIndex = entries.size();
@@ -386,7 +390,7 @@ public final class SimulatedLog {
         done.complete(null);
     }
 
-    // --- leading ---
+    // --- leader election ---
 
     private List<Member> currentMembers() {
         return configurations.lastEntry().getValue().voters();
@@ -406,7 +410,7 @@ public final class SimulatedLog {
         return node.isRunning && members.contains(node.self()) && 2 * together > members.size();
     }
 
-    /// Somebody came, went, or hears other nodes than before.
+    /// Called when a node has started or stopped, or when the members or the network partitions have changed.
     private void worldChanged() {
         if (leader != null && !mayLead(leader)) {
             leader = null;
@@ -443,7 +447,7 @@ public final class SimulatedLog {
         }
     }
 
-    // --- following ---
+    // --- replication and snapshots ---
 
     private void catchUp(SimulatedNode node, long upTo) {
         SimulatedNode from = leader;

@@ -38,13 +38,14 @@ final class SimulatedLogTest extends ConsensusContractTest {
     }
 
     @Test
-    void theSameSeedBringsTheSameRunBack() throws IOException {
+    void sameSeedReproducesTheSameCommits() throws IOException {
         List<Commit> first = run(7);
         assertThat(run(7)).isEqualTo(first);
         assertThat(run(8)).isNotEqualTo(first);
     }
 
-    /// Everything goes wrong, and all nodes still see one sequence.
+    /// Proposes commands over an unreliable network with partitions, and checks that all nodes apply the same
+    /// sequence.
     private List<Commit> run(long seed) throws IOException {
         SimulatedCluster cluster = started(seed);
         cluster.simulated().setWeather(SimulatedLog.Weather.FOUL);
@@ -73,7 +74,7 @@ final class SimulatedLogTest extends ConsensusContractTest {
     }
 
     @Test
-    void aProposalWithoutAnswerIsCommittedNevertheless() throws IOException {
+    void proposalIsCommittedEvenIfItsResponseIsLost() throws IOException {
         SimulatedCluster cluster = started(1);
         cluster.simulated().setWeather(weather(0, 0, 1));
         Member member = cluster.founders().getFirst();
@@ -85,7 +86,7 @@ final class SimulatedLogTest extends ConsensusContractTest {
     }
 
     @Test
-    void aLateProposalIsCommittedAfterItHasFailed() throws IOException {
+    void delayedProposalIsCommittedAfterItsTimeout() throws IOException {
         SimulatedCluster cluster = started(1);
         cluster.simulated().setWeather(weather(0, 1, 0));
         Member member = cluster.founders().getFirst();
@@ -96,7 +97,7 @@ final class SimulatedLogTest extends ConsensusContractTest {
     }
 
     @Test
-    void aLostProposalIsNowhere() throws IOException {
+    void lostProposalFailsAndIsNotCommitted() throws IOException {
         SimulatedCluster cluster = started(1);
         cluster.simulated().setWeather(weather(1, 0, 0));
         Member member = cluster.founders().getFirst();

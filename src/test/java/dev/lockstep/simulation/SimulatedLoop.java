@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// A control loop whose turns are tasks of the [VirtualTime].
+/// A control loop that runs each of its iterations (turns) as a task of the [VirtualTime].
 final class SimulatedLoop implements ControlLoop {
     private static final int TASKS_AT_ONCE = 256;
     private static final long REST_NANOS_MAX = Duration.ofSeconds(1).toNanos();
@@ -25,7 +25,7 @@ final class SimulatedLoop implements ControlLoop {
     private boolean isClosed;
     private boolean isBetweenTurns;
 
-    /// @param lag how long the loop takes to begin with what was handed over
+    /// @param lag supplies the delay before the loop starts a newly submitted task
     SimulatedLoop(SimulatedProcess process, VirtualTime time, Supplier<Duration> lag, LongSupplier work) {
         this.process = process;
         this.time = time;
@@ -39,8 +39,8 @@ final class SimulatedLoop implements ControlLoop {
         planAt(time.nowNanos());
     }
 
-    /// Runs a request from outside the cluster. Its tasks run at once: in a later turn, they would change the times of
-    /// all that follows.
+    /// Runs a request from outside the cluster between two turns. Tasks that the request submits run immediately,
+    /// because running them in a later turn would change the timing of the rest of the run.
     <T> T between(Callable<T> request) throws Exception {
         boolean wasBetween = isBetweenTurns;
         isBetweenTurns = true;

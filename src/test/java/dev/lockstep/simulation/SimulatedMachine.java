@@ -21,8 +21,9 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// One machine: its disk with folder, state directory and what lies outside both, its clock, the programs on it,
-/// and the node's process as long as one runs.
+/// One simulated machine with its disk, its clock, its programs, and the node's process while the node is
+/// running. The disk contains the folder, the state directory, and a directory outside both that the node must
+/// not touch.
 final class SimulatedMachine implements InstantSource {
     static final RelativePath FOLDER = RelativePath.of("folder");
     static final RelativePath STATE = RelativePath.of("state");
@@ -51,12 +52,12 @@ final class SimulatedMachine implements InstantSource {
     private @Nullable SimulatedProcess newestProcess;
     private long wallOffsetNanos;
     private long incarnation;
-    /// The sessions that the newest process has asked for.
+    /// The IDs of the sessions that the most recent process has proposed to open.
     private final Set<Long> sessions = new HashSet<>();
     private @Nullable MachineImage image;
-    private final SimulatedRoom room = new SimulatedRoom(this);
+    private final SimulatedRoom diskSpace = new SimulatedRoom(this);
     private boolean isRemoved;
-    /// Since when nothing has kept the node from finding and committing what is saved in its folder.
+    /// The time since which no fault has prevented the node from detecting and committing changes in its folder.
     private long soundSinceNanos = Long.MAX_VALUE;
 
     SimulatedMachine(Member member, int number, JoinTerms.Duty duty, Simulation simulation, Setting setting) {
@@ -95,7 +96,7 @@ final class SimulatedMachine implements InstantSource {
         return duty == JoinTerms.Duty.WITNESS;
     }
 
-    /// Whether its changes are undone.
+    /// Returns whether the node is a reader, which reverts the local changes in its folder.
     boolean isReader() {
         return duty == JoinTerms.Duty.READER;
     }
@@ -104,7 +105,8 @@ final class SimulatedMachine implements InstantSource {
         duty = JoinTerms.Duty.SERVER;
     }
 
-    /// As [KeyRenewal#complete] and the start after it. The old store has been removed.
+    /// Gives the node a new store ID and restarts it, as [KeyRenewal#complete] and the following start do. The
+    /// old store must already have been removed from the cluster.
     void renewKey(JoinTerms.Duty next) {
         if (process != null) {
             process.kill();
@@ -128,11 +130,11 @@ final class SimulatedMachine implements InstantSource {
         return number;
     }
 
-    SimulatedRoom room() {
-        return room;
+    SimulatedRoom diskSpace() {
+        return diskSpace;
     }
 
-    /// It is no member any more, and never starts again.
+    /// Kills the node after its removal from the cluster. The node is never started again.
     void remove() {
         isRemoved = true;
         if (process != null) {
@@ -192,8 +194,9 @@ final class SimulatedMachine implements InstantSource {
 
     void start() {
         if (!isRunning() && !isRemoved) {
-            // Outdated files are told by the journal, which such a build cuts off.
-            // Nor can such a build run once the log has commands for the history.
+            // Sometimes pretend that an older version without a journal ran last. Skip this in runs with
+            // restores, because the node needs the journal to recognize outdated files. Also skip it in runs with
+            // erasures or rewinds, because the older version cannot apply history commands.
             if (buildRandom.nextInt(4) == 0
                     && !simulation.hasRestores()
                     && simulation.erasures().isEmpty()
@@ -208,7 +211,8 @@ final class SimulatedMachine implements InstantSource {
         }
     }
 
-    /// Whether the node ignores what stands at a path, or did so when it last ran.
+    /// Returns whether the node ignores the entry at the path. If the node is stopped, its last ignore rules
+    /// apply.
     boolean ignores(RelativePath path, Kind kind) {
         return newestProcess != null && newestProcess.ignores(path, kind);
     }
@@ -219,11 +223,11 @@ final class SimulatedMachine implements InstantSource {
         soundSinceNanos = Long.MAX_VALUE;
     }
 
-    // --- what is durable ---
+    // --- durability ---
 
-    /// All that was written is durable, on the disk and in the stores that lie on it.
+    /// Syncs the disk, the folder index and the catalog.
     ///
-    /// @return false if some of it was lost
+    /// @return false if the disk lost some of the written data
     boolean syncAll() {
         boolean isWritten = disk.durable().syncAll();
         if (isWritten) {
@@ -233,7 +237,7 @@ final class SimulatedMachine implements InstantSource {
         return isWritten;
     }
 
-    /// The power goes and comes back: everything that ran is gone, and of what was written last a part.
+    /// Simulates a power loss and a reboot. All programs end, and some of the unsynced data is lost.
     void losePower() {
         Ledger.BeforeLoss before = simulation.ledger().beforeLoss(this);
         user.losePower();
@@ -247,7 +251,7 @@ final class SimulatedMachine implements InstantSource {
 
     void takeImage() {
         long counted = incarnation;
-        // A disk that has lost bytes gives no image.
+        // No image is taken of a disk that is failing or has lost written data.
         if (disk.durable().isSound() && syncAll()) {
             if (isRunning()) {
                 lastRun.alive(wallNanos());
@@ -263,7 +267,7 @@ final class SimulatedMachine implements InstantSource {
         }
     }
 
-    /// See [Script.Happening.RestoresImage].
+    /// Switches the machine off and restores it from its image. See [Script.Happening.RestoresImage].
     void restoreImage(boolean isFolderOnly) {
         MachineImage older = image;
         if (older == null) {
@@ -282,11 +286,13 @@ final class SimulatedMachine implements InstantSource {
         simulation.ledger().restored(before);
     }
 
-    /// See [Script.Happening.RestoresBackup]. A node identifies an inode by its number and its birth time.
+    /// Restores the folder as if its files were copied from a backup (see [Script.Happening.RestoresBackup]). A
+    /// new birth time is enough to simulate a new inode, because a node identifies an inode by its number and
+    /// birth time.
     void restoreBackup() {
         if (image != null) {
             restoreImage(true);
-            // The copy takes time, and the node is down meanwhile.
+            // Advance the clock, because copying the backup takes time and the node is down meanwhile.
             wallOffsetNanos += BOOT_TAKES_NANOS;
             Oracle.eachFile(folder(), RelativePath.ROOT, (_, inode) -> {
                 inode.birthNanos = disk.nowNanos();
@@ -295,9 +301,9 @@ final class SimulatedMachine implements InstantSource {
         }
     }
 
-    /// A run of the node begins.
+    /// Records that the node is starting.
     ///
-    /// @return how the last one ended
+    /// @return how the node's previous run ended
     PreviousRun beginRun() {
         return lastRun.begin(wallNanos());
     }
@@ -310,9 +316,9 @@ final class SimulatedMachine implements InstantSource {
         return lastRun;
     }
 
-    // --- soundness ---
+    // --- periods without faults ---
 
-    /// Something keeps the node from finding or committing.
+    /// Records that a fault prevents the node from detecting or committing changes.
     void unsound() {
         soundSinceNanos = Long.MAX_VALUE;
     }
@@ -349,7 +355,7 @@ final class SimulatedMachine implements InstantSource {
         return outsideAtFirst;
     }
 
-    /// What lies outside the folder, as it must stay.
+    /// Returns a description of the files in the `outside` directory. It must not change during a run.
     String outside() {
         StringBuilder seen = new StringBuilder();
         SimulatedDisk.Inode outside = disk.there(disk.top(), OUTSIDE);

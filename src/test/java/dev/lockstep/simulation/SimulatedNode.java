@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// One run of one node on the [SimulatedLog].
+/// One node's connection to the [SimulatedLog], from the start of the node until it stops.
 final class SimulatedNode implements Consensus {
     private static final Duration MEMBERS_PATIENCE = Duration.ofSeconds(30);
 
@@ -24,9 +24,9 @@ final class SimulatedNode implements Consensus {
     final SimulatedLog.Disk disk;
     boolean isRunning = true;
     boolean isWritingSnapshot;
-    /// The last entry given to the state in this run.
+    /// The index of the last log entry that was passed to the state machine since the node started.
     long handedIndex;
-    /// Proposals of one node do not overtake each other.
+    /// The arrival time of this node's last proposal. It keeps the node's proposals from overtaking each other.
     private long lastArrivalNanos;
 
     SimulatedNode(SimulatedLog log, Member self, ReplicatedState state, SimulatedLog.Disk disk) {
@@ -88,7 +88,7 @@ final class SimulatedNode implements Consensus {
         return answer;
     }
 
-    /// A question that is given up after a while.
+    /// Returns a future for a request. The future fails if the request is not answered within the timeout.
     private <T> CompletableFuture<T> asked(Duration patience) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         if (!isRunning) {

@@ -15,14 +15,16 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
 
-/// Owners by number: adds them to a script, lets the cluster agree, and judges the folders.
+/// Tests numeric owners. This class adds ownership changes to a script, switches the cluster to numeric owners,
+/// and checks the folders at the end of the run.
 final class SimulatedOwners {
-    /// Root, a user with a name, and one without.
+    /// The user and group IDs that programs set: root, an ID that has a name, and an ID that has no name.
     private static final int[] IDS = {0, 0, 1, 987_654};
 
     private static final int[] MODES = {02775, 01777, 03770, 0750, 06755};
     private static final Duration RETRY = Duration.ofMillis(50);
-    /// For the agreement before any program begins.
+    /// The delay of the whole script, which gives the cluster time to switch to numeric owners before any program
+    /// starts.
     private static final long HEAD_START_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final Simulation simulation;
@@ -31,8 +33,9 @@ final class SimulatedOwners {
         this.simulation = simulation;
     }
 
-    /// The same script with programs that set owners and bits. With an even seed the cluster agrees before they
-    /// begin, else while they work.
+    /// Returns the script with added programs that set owners and special mode bits. With an even seed, the
+    /// cluster switches to numeric owners before the programs start. With an odd seed, it switches while they are
+    /// running.
     static Script addedTo(Script script) {
         Random random = new Random(script.setting().seed() * 31 + 15);
         List<Script.Line> lines = new ArrayList<>();
@@ -94,7 +97,8 @@ final class SimulatedOwners {
         simulation.time().at(simulation.time().nowNanos() + RETRY.toNanos(), this::agree);
     }
 
-    /// Call this after [Oracle] has found the same tree everywhere.
+    /// Checks the owners and mode bits in all folders. Call this after [Oracle] has checked that all trees are
+    /// equal.
     void judge(Script script) {
         if (script.lines().stream().noneMatch(line -> line.happening() instanceof Happening.OwnersByNumber)) {
             return;
@@ -123,8 +127,10 @@ final class SimulatedOwners {
         }
     }
 
-    /// @param isExact whether nothing is from before the agreement. The catalog itself makes directories without an
-    ///     owner
+    /// Returns whether the inode has the owner, group and bits of its catalog entry. A directory may always lack
+    /// a recorded owner, because the catalog itself creates directories without one.
+    ///
+    /// @param isExact whether the cluster switched to numeric owners before any entry was created
     private static boolean isAsAgreed(Inode inode, Entry entry, boolean isExact) {
         Attributes agreed = entry.attributes();
         int bits = inode.stamp().directoryBits();
@@ -138,7 +144,8 @@ final class SimulatedOwners {
         return agreed.isEmpty() ? mayBeOpen : agreed.equals("+" + id) || (!isExact && !agreed.startsWith("+"));
     }
 
-    /// Neither the agreement nor an owner that a node has set is an edit.
+    /// Checks that only the writer's node has proposed changes. The other nodes must not mistake the switch to
+    /// numeric owners, or an owner that they have set themselves, for a local edit.
     private void requireNoOtherProposer() {
         LongStream.rangeClosed(1, simulation.log().size())
                 .mapToObj(simulation::proposal)

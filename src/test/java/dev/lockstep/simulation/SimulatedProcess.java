@@ -41,7 +41,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a node on its machine: the production code, from start to kill.
+/// Runs the production code of a node on a simulated machine, from the start of the process until it is killed.
 final class SimulatedProcess {
     static final Duration RESCAN_EVERY = Duration.ofSeconds(15);
     private static final Duration CATCH_UP_RETRY = Duration.ofMillis(20);
@@ -78,7 +78,7 @@ final class SimulatedProcess {
         this.startedNanos = simulation.time().nowNanos();
     }
 
-    /// Starts everything, in the order a node does.
+    /// Starts all components in the same order as a real node.
     void start() {
         run(() -> {
             try {
@@ -184,7 +184,8 @@ final class SimulatedProcess {
         }
     }
 
-    /// As an administrator who sees in the status that the folder is older.
+    /// Imitates an administrator who checks the status periodically. If the folder is halted because the disk is
+    /// older than the index, the administrator restores the missing files.
     private void restoreIfHalted() {
         later(ADMINISTRATOR_LOOKS, () -> {
             var _ = replica().status().thenAccept(status -> {
@@ -197,7 +198,7 @@ final class SimulatedProcess {
         });
     }
 
-    /// As a node does at every start.
+    /// Waits until the node has caught up with the leader's log, as a real node does at every start.
     private void catchUp(Consensus consensus, FolderReplica started) {
         var _ = consensus
                 .readIndex()
@@ -221,7 +222,7 @@ final class SimulatedProcess {
         });
     }
 
-    /// Runs work that may block.
+    /// Runs a background task, which is allowed to block.
     void read(Runnable task) {
         boolean wasReading = isReading;
         isReading = true;
@@ -229,21 +230,22 @@ final class SimulatedProcess {
             task.run();
         } finally {
             isReading = wasReading;
-            // Background work hands its end to the loop, which runs no more.
+            // If the process was killed during the task, clean up here. Background tasks report their failure to
+            // the control loop, which has stopped running.
             if (!isAlive && machine.process() == this) {
                 bury();
             }
         }
     }
 
-    /// Runs work that waits until the catalog was compared with the index.
+    /// Runs work that would block until the node has compared the catalog with the folder index.
     ///
-    /// @return empty if that has not happened yet
+    /// @return the result, or empty without running the work if that comparison has not finished yet
     <T> Optional<T> blocking(Callable<T> work) {
         return asking(() -> replica().compared().isDone()) ? Optional.of(asking(work)) : Optional.empty();
     }
 
-    /// Runs work that waits for answers of the control loop.
+    /// Runs work that blocks while it waits for results from the control loop.
     <T> T asking(Callable<T> work) {
         List<T> result = new ArrayList<>();
         read(() -> {
@@ -256,7 +258,7 @@ final class SimulatedProcess {
         return result.getFirst();
     }
 
-    /// Whether what happens now is slow reading, which may wait for others.
+    /// Returns whether the process is running a background task, which is allowed to block.
     boolean isReading() {
         return isReading;
     }
@@ -267,7 +269,7 @@ final class SimulatedProcess {
         }
     }
 
-    // --- life ---
+    // --- life cycle ---
 
     boolean isAlive() {
         return isAlive;
@@ -297,7 +299,7 @@ final class SimulatedProcess {
         return Objects.requireNonNull(catalog);
     }
 
-    /// Answers a client between two turns of the control loop.
+    /// Answers a client of the change feed between two turns of the control loop.
     Changes.Answer answer(Changes.Question question) {
         try {
             return Objects.requireNonNull(loop)
@@ -311,7 +313,8 @@ final class SimulatedProcess {
         return Objects.requireNonNull(contents);
     }
 
-    /// Fetches the bases that copies of undone files lack, as a node does in the background.
+    /// Fetches the missing base revisions of `undone` copies that store only appended bytes. A real node does
+    /// this in the background.
     void fetchBases() throws IOException {
         for (Content.File base : Objects.requireNonNull(undone).use().review(_ -> true)) {
             boolean _ = transfer()
@@ -342,7 +345,7 @@ final class SimulatedProcess {
         return Objects.requireNonNull(watch);
     }
 
-    /// Runs something as this process, unless it is dead.
+    /// Runs work on behalf of this process. Does nothing if the process is dead.
     void run(Runnable work) {
         if (!isAlive) {
             return;
@@ -360,25 +363,27 @@ final class SimulatedProcess {
         simulation.time().after(delay, () -> run(work));
     }
 
-    /// The end as by SIGKILL, now.
+    /// Kills the process immediately, as SIGKILL does.
     void kill() {
         isAlive = false;
         bury();
     }
 
-    /// The next process finds on the disk what is there. It is started at once.
+    /// Ends the process after the disk has reported lost writes, and schedules a restart. The unsynced data is
+    /// treated as in a power loss, so the next process sees only what reached the disk.
     private void endAfterLostWrites() {
         simulation.time().after(RESTART_TAKES, machine::start);
         losePowerAfter(0);
         throw new ProcessKilled(this);
     }
 
-    /// The end just before the disk operation after so many others.
+    /// Lets the process perform `moreOperations` further disk operations, and kills it just before the next one.
     void killAfter(int moreOperations) {
         diesAtOperation = operations + moreOperations;
     }
 
-    /// The power goes just before the disk operation after so many others.
+    /// Lets the process perform `moreOperations` further disk operations, and cuts the power just before the next
+    /// one. With 0, the power is cut immediately.
     void losePowerAfter(int moreOperations) {
         diesOfPowerLoss = true;
         if (moreOperations == 0) {
@@ -388,13 +393,13 @@ final class SimulatedProcess {
         }
     }
 
-    /// It is not killed after all.
+    /// Cancels a scheduled kill or power loss.
     void spare() {
         diesOfPowerLoss = false;
         diesAtOperation = Long.MAX_VALUE;
     }
 
-    /// Whether its last operation is set.
+    /// Returns whether a kill or a power loss is scheduled for this process.
     boolean isDoomed() {
         return diesAtOperation != Long.MAX_VALUE;
     }
@@ -412,19 +417,19 @@ final class SimulatedProcess {
         }
     }
 
-    // --- what it does on the disk ---
+    // --- hooks for disk operations ---
 
-    /// Before an operation that changes nothing.
+    /// Called before each operation that only reads from the disk.
     void looks(String operation, RelativePath path) {
         operation(operation, path);
     }
 
-    /// Before an operation that changes something.
+    /// Called before each operation that modifies the disk.
     void changes(String operation, RelativePath path) {
         operation(operation, path);
     }
 
-    /// After something was moved away from a name, or removed.
+    /// Called after the process has renamed or removed the entry at a path.
     void left(SimulatedFolderRoot root, RelativePath path, SimulatedDisk.Inode moved) {
         if (root.top() == machine.folder()) {
             simulation.left(machine, path, moved);

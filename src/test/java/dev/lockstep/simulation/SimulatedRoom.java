@@ -8,15 +8,16 @@ import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.metadata.FreeSpace;
 import dev.lockstep.disk.linux.Errno;
 
-/// The free space on the disk of a machine. A node that takes the spare of its log with a content that it
-/// receives violates a guarantee. Writes fail only by [Script.Happening.WritesFail].
+/// Simulates the free space on a machine's disk. A full disk does not make writes fail. Instead, the run reports
+/// a violation if a received content uses the space that is reserved for the Raft log. Writes fail only after
+/// [Script.Happening.WritesFail].
 final class SimulatedRoom {
     private static final long DISK_BYTES = 1L << 40;
     private static final long SPARE_BYTES = 64L << 20;
     private static final long UNLIMITED = DISK_BYTES / 2;
 
     private final SimulatedMachine machine;
-    /// For staged contents that travel beside the log.
+    /// The maximum total size of the staged contents that were transferred outside the Raft log.
     private long limitBytes = UNLIMITED;
     private long fileBytesMax = Long.MAX_VALUE;
 
@@ -36,7 +37,7 @@ final class SimulatedRoom {
         return fileBytesMax != Long.MAX_VALUE;
     }
 
-    /// As the kernel with `RLIMIT_FSIZE`.
+    /// Rejects a write beyond the maximum file size, as the kernel does with `RLIMIT_FSIZE`.
     void requireWritable(RelativePath path, long sizeBytes) throws FolderException {
         if (sizeBytes > fileBytesMax) {
             throw FolderException.of(Errno.TOO_LARGE, "write", path);
@@ -52,7 +53,8 @@ final class SimulatedRoom {
         return limitBytes != UNLIMITED;
     }
 
-    /// The history is not counted, so that no version is pruned that the oracle asks for.
+    /// Returns the free space. The history does not count as used space, so that the node does not prune versions
+    /// that the oracle expects to find.
     FreeSpace free() {
         return new FreeSpace(
                 DISK_BYTES,
@@ -61,7 +63,8 @@ final class SimulatedRoom {
                 1L << 19);
     }
 
-    /// Whether a write of the node to a file has taken a part of the spare.
+    /// Returns whether the node's write to this file has used some of the space that is reserved for the Raft
+    /// log.
     boolean isOverdrawnBy(RelativePath written, SimulatedDisk.Inode inode) {
         return isLimited()
                 && isReceived(written.name(), inode)

@@ -5,7 +5,8 @@ import dev.lockstep.replication.replica.recovery.PreviousRun;
 import java.time.Duration;
 import java.util.Optional;
 
-/// What the state directory remembers of the last run, as production's record of it does. Durable at once.
+/// Simulates the record of the node's previous run that a real node keeps in its state directory. Every update is
+/// durable immediately.
 final class SimulatedRunRecord {
     private static final Duration MARGIN = Duration.ofMinutes(1);
 
@@ -13,23 +14,23 @@ final class SimulatedRunRecord {
     private boolean hasBooted;
     private boolean isRecovering;
     private long bootNanos;
-    /// The latest time in the files of the stores.
+    /// The time of the last write to the files of the stores, in nanoseconds since 1970.
     private long lastWriteNanos;
     private long lossNanos;
     private long syncedIndex;
     private long syncedNanos;
 
-    /// The machine is up again after a power loss.
+    /// Records that the machine has rebooted after a power loss.
     ///
-    /// @param nowNanos since 1970
+    /// @param nowNanos the machine's time in nanoseconds since 1970
     void booted(long nowNanos) {
         hasBooted = true;
         bootNanos = nowNanos;
     }
 
-    /// A run begins.
+    /// Records that the node is starting, and returns how its previous run ended.
     ///
-    /// @param nowNanos since 1970
+    /// @param nowNanos the machine's time in nanoseconds since 1970
     PreviousRun begin(long nowNanos) {
         boolean wasKilled = !isFirst;
         isRecovering |= hasBooted && !isFirst;
@@ -44,12 +45,12 @@ final class SimulatedRunRecord {
         return new PreviousRun(syncedIndex, wasKilled, durableNanos(), loss);
     }
 
-    /// The node runs at this time.
+    /// Records that the node was running at the given time.
     void alive(long nowNanos) {
         lastWriteNanos = Math.max(lastWriteNanos, nowNanos);
     }
 
-    /// @return sets the record back to what it is now
+    /// Returns an action that resets this record to its current state.
     Runnable image() {
         boolean wasFirst = isFirst;
         boolean wasRecovering = isRecovering || hasBooted;
@@ -69,7 +70,7 @@ final class SimulatedRunRecord {
         isRecovering = false;
     }
 
-    /// @return nanoseconds since 1970: what was written before then is durable
+    /// Returns the time before which all writes are durable, in nanoseconds since 1970.
     long durableNanos() {
         return syncedNanos - MARGIN.toNanos();
     }

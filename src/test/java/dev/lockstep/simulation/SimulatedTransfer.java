@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// The production [Transfer] of one process, with calls in place of a network. A call runs on the peer at once, or
-/// fails if the two do not hear each other.
+/// Runs the production [Transfer] of one process, with direct method calls instead of a network. A call runs on
+/// the peer immediately, or fails if the peer is unreachable.
 final class SimulatedTransfer implements PeerContents, PeerLink {
     private static final Duration TRANSFER_TAKES_MAX = Duration.ofMillis(80);
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -32,7 +32,7 @@ final class SimulatedTransfer implements PeerContents, PeerLink {
     private final Simulation simulation;
     private final Transfer transfer;
     private final ContentSearch search;
-    /// Tasks that no worker has begun yet.
+    /// The tasks that are scheduled but have not started yet.
     private final List<Runnable> queued = new ArrayList<>();
 
     SimulatedTransfer(SimulatedProcess process, Simulation simulation, ContentStore store) {
@@ -60,7 +60,8 @@ final class SimulatedTransfer implements PeerContents, PeerLink {
         return search;
     }
 
-    /// Whoever blocks waits for the task, and there is but one thread.
+    /// Schedules a transfer task. If the caller may block on the result, the task runs immediately, because the
+    /// simulator has only one thread.
     private void work(Runnable task) {
         if (process.isReading()) {
             task.run();
@@ -74,7 +75,7 @@ final class SimulatedTransfer implements PeerContents, PeerLink {
         });
     }
 
-    /// Before somebody may wait for a fetch that is under way.
+    /// Runs all queued tasks immediately. Call this before code that may block on a fetch that is already queued.
     private void finishQueued() {
         while (!queued.isEmpty()) {
             queued.removeFirst().run();

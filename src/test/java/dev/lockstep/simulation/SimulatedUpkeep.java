@@ -43,8 +43,9 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// The background loops of one process that decide about contents and members: pruning, counting and copying, the sweep
-/// of `staged/`, the deposit of a witness, the promotion of a newcomer, and the seats of `up`.
+/// Runs the background loops of one process that manage contents and members. These loops prune the history,
+/// count and copy contents, clean up `staged/`, and manage the contents on a witness. They also promote new
+/// members, and turn readers into voters in a cluster that was set up with `lockstep up`.
 final class SimulatedUpkeep {
     private static final Duration PROMOTION_PAUSE = Duration.ofMillis(100);
     private static final Map<String, Standing> STANDINGS = Map.of(
@@ -176,7 +177,8 @@ final class SimulatedUpkeep {
         }
     }
 
-    /// A member that is asked changes the member list, without invitations and keys.
+    /// Simulates the calls of a joining node. The called member changes the member list without checking
+    /// invitations or keys.
     private final class JoinCalls implements PeerCalls {
         @Override
         public CompletableFuture<Bytes> call(Target peer, String method, Bytes request, Duration timeout) {
@@ -241,7 +243,7 @@ final class SimulatedUpkeep {
         return survey;
     }
 
-    /// The count after the first round of a removal.
+    /// Runs one round of counting the copies that would remain without the voter, and returns the count.
     HolderCount firstCountWithout(NodeId voter) {
         var _ = keeper.holdersWithout(voter);
         var _ = process.blocking(keeper::work);

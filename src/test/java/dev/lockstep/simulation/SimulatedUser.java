@@ -18,13 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The programs of one machine. What they do between two disk operations of the node's process, or when it rests,
-/// is in the script.
+/// Performs the steps of the simulated programs on one machine. A step runs either between two disk operations of
+/// the node or while the node is idle, as the script specifies.
 final class SimulatedUser {
     static final RelativePath RULES = RelativePath.ROOT.child(IgnoreRules.FILE);
     static final int TOKEN_BYTES = 8;
     static final RelativePath TAKEN_OUT = RelativePath.of("taken-out");
-    /// Whoever sets this mode sets access control lists as well; all other modes are set with none.
+    /// A program that sets this mode also sets access control lists. Setting any other mode removes the lists.
     private static final int LISTED_MODE = 0755;
 
     private static final String ACCESS_LIST = "u::rwx,u:0:r,g::x,m::rx,o::rx";
@@ -64,10 +64,11 @@ final class SimulatedUser {
         this.simulation = simulation;
     }
 
-    /// Takes a step, after those taken before.
+    /// Schedules a step. Steps always run in the order in which they were scheduled.
     ///
-    /// @param afterOperations how many operations of the node's process come first; 0 for at once
-    /// @param patienceNanos   after which it is taken in any case
+    /// @param afterOperations the number of disk operations that the node performs first. 0 runs the step
+    ///     immediately
+    /// @param patienceNanos the time after which the step runs even if the node has performed fewer operations
     void act(UserStep step, int afterOperations, long patienceNanos) {
         Armed next = new Armed(step, afterOperations);
         armed.addLast(next);
@@ -84,7 +85,7 @@ final class SimulatedUser {
         }
     }
 
-    /// The node's process is about to do something on the disk.
+    /// Runs the steps that are due. Called before each disk operation of the node.
     void actBetweenOperations() {
         if (!inTurn.isEmpty()) {
             steps++;
@@ -113,12 +114,12 @@ final class SimulatedUser {
         simulation.wrote(next.step);
     }
 
-    /// Grows whenever a program may have changed the folder.
+    /// Returns a counter that increases whenever a program may have changed the folder.
     long steps() {
         return steps;
     }
 
-    /// Ends every program that has a file open.
+    /// Runs all pending steps, and then closes every file that a program has open.
     void closeAll() {
         while (!armed.isEmpty()) {
             go(armed.removeFirst());
@@ -126,7 +127,7 @@ final class SimulatedUser {
         machine.disk().byUser(() -> List.copyOf(open.keySet()).forEach(this::close));
     }
 
-    /// Every program ends; nothing is closed.
+    /// Ends all programs without running their pending steps or closing their files.
     void losePower() {
         armed.clear();
         open.clear();

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Turns what happens on a disk into hints, as the inotify watcher does: late, sometimes twice, and while it is
-/// deaf not at all.
+/// Converts changes on a simulated disk into hints, as the inotify watcher does. Hints are delayed and sometimes
+/// duplicated. While the watcher is "deaf", all hints are lost.
 final class SimulatedWatch implements SimulatedDisk.Watcher {
     private static final long LATE_NANOS_MAX = Duration.ofMillis(8).toNanos();
 
@@ -40,14 +40,15 @@ final class SimulatedWatch implements SimulatedDisk.Watcher {
         this.sink = sink;
     }
 
-    /// From now on nothing is heard.
+    /// Drops all events until [#hearAgain] is called.
     void goDeaf() {
         isDeaf = true;
     }
 
-    /// Hears again.
+    /// Resumes the delivery of events.
     ///
-    /// @param tells whether it says that it missed something, as after an overflow; else only a rescan finds it
+    /// @param tells whether the watcher reports that it lost events, as after a queue overflow. Otherwise only a
+    ///     rescan detects the missed changes
     void hearAgain(boolean tells) {
         if (isDeaf && hasMissed && tells) {
             send(new Hint.EverythingDirty("events were lost"));

@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a whole cluster on one virtual clock, as a script says. For one thread.
+/// Runs one script on a whole simulated cluster with one virtual clock. Not thread-safe.
 final class Simulation {
     private static final int STEPS_MAX = Integer.getInteger("steps", 300_000);
     private static final Duration STILL_FOR =
@@ -76,12 +76,12 @@ final class Simulation {
     private int deaths;
     private long hash = 17;
 
-    /// What became of a run.
+    /// The result of a run.
     ///
-    /// @param hash   of everything that happened, in order
-    /// @param steps  tasks that were run
-    /// @param deaths kills before a certain operation
-    /// @param paths  in the folder of the first machine
+    /// @param hash a hash of all events of the run, in order
+    /// @param steps the number of tasks that were run
+    /// @param deaths the number of times that a node was killed just before a scheduled disk operation
+    /// @param paths the paths in the folder of machine 1 at the end of the run
     record Ending(long hash, int steps, long commits, int deaths, List<String> violations, List<RelativePath> paths) {}
 
     private Simulation(Script script, Path snapshots, @Nullable Consumer<String> listener) {
@@ -113,13 +113,16 @@ final class Simulation {
                 new NodeId("node" + number), new StoreId("%016x".formatted(number)), new Address("127.0.0.1", number));
     }
 
-    /// Most directories of a run are small.
+    /// Returns the number of files from which a deleted directory is removed with a single rename. Most simulated
+    /// directories are small, so two thirds of the seeds lower this threshold to 1.
     private int wholeTreeFilesMin() {
         return setting.seed() % 3 == 0 ? FolderReplica.Thresholds.USUAL.wholeTreeFilesMin() : 1;
     }
 
-    /// The trees of a run are small, so half of the seeds lower the limits of the heap. A node that restarts with a
-    /// backlog beyond its window keeps no order, as docs/order.md says, so a copy with a kill has the usual limits.
+    /// Returns the thresholds for a node. Simulated trees are small, so half of the seeds lower the limits on the
+    /// backlog that is kept on the heap. A run of [Routine#COPY] with a kill uses the normal limits, because a
+    /// node that restarts with a backlog beyond the limit does not preserve the order of files (see
+    /// `docs/order.md`).
     FolderReplica.Thresholds thresholds(Duration rescanEvery) {
         FolderReplica.Thresholds usual = FolderReplica.Thresholds.USUAL;
         boolean isSmall = setting.seed() % 2 == 1 && !isOrderCheckedAcrossKill;
@@ -135,7 +138,7 @@ final class Simulation {
         return setting.hasTwoSites();
     }
 
-    /// The lines of a process that has just started.
+    /// Returns the measurements of the links to its peers for a process that has just started.
     PeerLines linesOf(NodeId self) {
         PeerLines lines = new PeerLines(time::nowNanos);
         for (int number = 1; setting.hasTwoSites() && number < 10; number++) {
@@ -145,7 +148,7 @@ final class Simulation {
         return lines;
     }
 
-    /// A new machine, whose node is not started yet.
+    /// Adds a machine without starting its node.
     SimulatedMachine add(Duty duty) {
         int number = machines.size() + 1;
         SimulatedMachine machine = new SimulatedMachine(member(number), number, duty, this, setting);
@@ -154,8 +157,10 @@ final class Simulation {
         return machine;
     }
 
+    /// Runs a script and returns the result.
+    ///
     /// @param snapshots a directory for the snapshots of the log
-    /// @param listener  told of everything that happens; null for silence
+    /// @param listener receives one line of text for each event, or is null if no trace is needed
     static Ending run(Script script, Path snapshots, @Nullable Consumer<String> listener) {
         Simulation simulation = played(script, snapshots, listener);
         List<RelativePath> paths = new ArrayList<>();
@@ -169,7 +174,7 @@ final class Simulation {
                 paths);
     }
 
-    /// Like [#run], for a test that inspects the nodes afterwards.
+    /// Runs a script like [#run], but returns the simulation so that a test can inspect the nodes.
     static Simulation played(Script script, Path snapshots, @Nullable Consumer<String> listener) {
         Simulation simulation = new Simulation(script, snapshots, listener);
         simulation.play(script);
@@ -180,17 +185,17 @@ final class Simulation {
         return setting.hasRescans();
     }
 
-    /// Whether what is ignored changes in this run.
+    /// Returns whether programs edit the ignore rules in this run.
     boolean hasRules() {
         return hasRules;
     }
 
-    /// Whether a machine gets an older image in this run.
+    /// Returns whether a machine is restored from an image or a backup in this run.
     boolean hasRestores() {
         return hasRestores;
     }
 
-    /// See [Script.Happening.IsFinal].
+    /// Returns the tree that all folders must have at the end, if the script contains [Script.Happening.IsFinal].
     Optional<Map<RelativePath, String>> finalTree() {
         return Optional.ofNullable(finalTree);
     }
@@ -199,7 +204,7 @@ final class Simulation {
         return Optional.ofNullable(erasures);
     }
 
-    /// Whether an administrator has erased every version with this content.
+    /// Returns whether an administrator has erased every version that has this content.
     boolean isErased(Digest content) {
         return erasures != null && erasures.isErased(content);
     }
@@ -212,7 +217,7 @@ final class Simulation {
         return Optional.ofNullable(operators);
     }
 
-    /// Whether a node may have missed events, so that only a scan finds all changes.
+    /// Returns whether a node may have missed inotify events, so that only a scan can find all changes.
     boolean mayBeUnaware(SimulatedMachine machine) {
         return deaf.contains(machine) || unawareNodes > 0;
     }
@@ -243,8 +248,8 @@ final class Simulation {
             happens(line.happening());
         }
         goOnUntil(time.nowNanos() + Duration.ofMillis(500).toNanos());
-        endAllTroubles();
-        awaitStillness();
+        endAllFaults();
+        awaitIdle();
         if (violations.isEmpty()) {
             new Oracle(this).judge();
             follower.judge();
@@ -267,14 +272,14 @@ final class Simulation {
         }
     }
 
-    private void endAllTroubles() {
+    private void endAllFaults() {
         tell("all troubles end", "");
         machines.forEach(machine -> machine.user().closeAll());
         log.setWeather(SimulatedLog.Weather.FAIR);
         log.heal();
         for (SimulatedMachine machine : machines) {
             hears(machine, false);
-            machine.room().unlimit();
+            machine.diskSpace().unlimit();
             SimulatedProcess process = machine.process();
             if (process != null) {
                 process.spare();
@@ -283,11 +288,11 @@ final class Simulation {
         }
     }
 
-    private void awaitStillness() {
+    private void awaitIdle() {
         long limitNanos = time.nowNanos() + STILL_WITHIN.toNanos();
         long stillSinceNanos = time.nowNanos();
-        // Without leases, files that were taken out of the folder are watched for a minute.
-        // Copies that no proposal has used are in `staged/` for about as long.
+        // Without leases, a node watches the files that it moved out of the folder for a minute. Unused copies
+        // remain in `staged/` for about as long, so wait an extra minute in both cases.
         Duration stillFor = setting.hasLeases() && operators == null ? STILL_FOR : STILL_FOR.plusMinutes(1);
         long size = log.size();
         while (time.nowNanos() - stillSinceNanos < stillFor.toNanos() && violations.isEmpty()) {
@@ -302,19 +307,19 @@ final class Simulation {
         }
     }
 
-    /// Whether no machine still waits for contents to compare its files with after a power loss.
+    /// Returns whether all running nodes have finished verifying their files after a power loss.
     private boolean isRecovered() {
         return machines.stream()
                 .map(SimulatedMachine::process)
                 .allMatch(process -> process == null || process.replica().isRecovered());
     }
 
-    /// Lets a little time pass.
+    /// Runs the simulation for one more second of virtual time.
     void rest() {
         goOnUntil(time.nowNanos() + Duration.ofSeconds(1).toNanos());
     }
 
-    // --- what happens ---
+    // --- events of the script ---
 
     private void happens(Script.Happening happening) {
         tell("happens", happening);
@@ -355,7 +360,7 @@ final class Simulation {
             case Script.Happening.RestoresBackup(int machine) ->
                 machine(machine).restoreBackup();
             case Script.Happening.WritesFail(int machine, long fileBytesMax) ->
-                machine(machine).room().limitFiles(fileBytesMax);
+                machine(machine).diskSpace().limitFiles(fileBytesMax);
             case Script.Happening.IsFinal(int machine) -> finalTree = new Oracle(this).tree(machine(machine));
             case Script.Happening.OwnersByNumber() -> owners.agree();
             case Script.Happening.Order order ->
@@ -410,7 +415,7 @@ final class Simulation {
             process.watch().hearAgain(tells);
         }
         if (!tells) {
-            // Until the next rescan the node knows nothing of what it missed.
+            // The node does not know about the changes that it missed until its next rescan.
             unawareNodes++;
             time.at(time.nowNanos() + AWARE_AFTER.toNanos(), () -> {
                 unawareNodes--;
@@ -426,15 +431,15 @@ final class Simulation {
                 && unawareNodes == 0
                 && machines.stream()
                         .allMatch(machine -> machine.isRunning()
-                                && !machine.room().isLimited()
-                                && !machine.room().isRefusing());
+                                && !machine.diskSpace().isLimited()
+                                && !machine.diskSpace().isRefusing());
         if (isSoundNow != isSound) {
             isSound = isSoundNow;
             machines.forEach(isSoundNow ? SimulatedMachine::soundAgain : SimulatedMachine::unsound);
         }
     }
 
-    /// A program has done something.
+    /// Called after each step of a program.
     void wrote(UserStep step) {
         if (noConflicts != null) {
             noConflicts.wrote(step);
@@ -444,14 +449,14 @@ final class Simulation {
         }
     }
 
-    /// A node has moved something away from a name in its folder, or removed it.
+    /// Called when a node has renamed or removed an entry in its folder.
     void left(SimulatedMachine machine, RelativePath path, SimulatedDisk.Inode moved) {
         if (noConflicts != null) {
             noConflicts.left(machine, path, moved);
         }
     }
 
-    // --- what the parts ask ---
+    // --- methods that the simulated components call ---
 
     VirtualTime time() {
         return time;
@@ -465,24 +470,26 @@ final class Simulation {
         return ledger;
     }
 
-    /// The paths in the journal, also of lines that nodes have dropped.
+    /// Returns all paths that have appeared in the journal, including the paths of records that the nodes have
+    /// pruned.
     Set<RelativePath> namedPaths() {
         return namedPaths;
     }
 
-    /// False for a content that is in the log only in a proposal that the catalog refused for a gap.
+    /// Returns whether the content has appeared in the journal. A content is in the Raft log but not in the
+    /// journal if the catalog rejected its proposal because an earlier proposal was missing.
     boolean isInJournal(Digest digest) {
         return namedContents.stream()
                 .anyMatch(
                         one -> one instanceof Content.File file && file.digest().equals(digest));
     }
 
-    /// Those that have not been removed.
+    /// Returns the machines that have not been removed from the cluster.
     List<SimulatedMachine> machines() {
         return machines.stream().filter(machine -> !machine.isRemoved()).toList();
     }
 
-    /// How long a process takes to begin with what it was handed.
+    /// Returns a random delay before a process starts a queued task.
     Duration lag() {
         return upTo(Duration.ofNanos(setting.lagNanosMax()));
     }
@@ -496,7 +503,7 @@ final class Simulation {
         return setting.hasLateWriters() || ledger.isForgotten(inode) || Ledger.find(machine.folder(), inode) != null;
     }
 
-    /// A commit is in the catalog of a machine.
+    /// Called when a machine has applied a commit to its catalog.
     void applied(SimulatedMachine machine, Catalog catalog, long logIndex) {
         if (catalog.appliedIndex() == logIndex) {
             Digest digest = catalog.read(Catalog.View::digest);
@@ -558,7 +565,7 @@ final class Simulation {
                 : CommandCodec.decode(command).map(Object::toString).orElse("?");
     }
 
-    // --- what is noted ---
+    // --- trace and violations ---
 
     void operation(SimulatedMachine machine, String operation, RelativePath path) {
         mix(31L * operation.hashCode() + path.hashCode());

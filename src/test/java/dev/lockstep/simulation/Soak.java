@@ -16,26 +16,36 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/// Runs many seeds, or tells of one.
+/// Runs the simulator from the command line, either for many seeds or with a full trace of one seed.
 ///
-///     Soak FIRST COUNT        runs seeds and prints those that violate
-///     Soak tell SEED          prints everything that happens in one run
-///     Soak routines FIRST COUNT, Soak routine SEED     the same two for each [Routine] in turn
-///     Soak hash SEED          prints what tells one run from another
-///     Soak shrink SEED        prints the shortest script that still violates
+///     Soak FIRST COUNT             runs COUNT seeds and prints those that cause a violation
+///     Soak tell SEED               prints the trace of one seed
+///     Soak routines FIRST COUNT    runs COUNT seeds, using each Routine in turn
+///     Soak routine SEED            prints the trace of one seed of "routines"
+///     Soak hash SEED               prints a hash of all events in the run of one seed
+///     Soak shrink SEED             prints the shortest script that still causes the violation
 ///
-/// With `-Dlockstep.powerLosses=true` machines lose power in a third of the seeds, with `-Dlockstep.rules=true`
-/// what is ignored changes in half of them. With `-Dlockstep.gathering=false` a seed gives the script it gave
-/// before programs gathered; with `-Dlockstep.oneWriter=true` the programs of one machine write alone; with
-/// `-Dlockstep.rescans=false` events alone tell of what changed; with `-Dlockstep.locks=true` most files are lock
-/// files. Each twentieth seed also has whole trees of files; with `-Dlockstep.trees=true` each has, with
-/// `-Dlockstep.trees=false` none. With `-Dlockstep.witness=true` there are two servers and a witness, with
-/// `-Dlockstep.reader=true` the last machine is a reader. With `-Dlockstep.all=true`
-/// each seed draws its own options from all there are, and with `-Dlockstep.operators=true` as well, each has
-/// [Operators]. With `-Dlockstep.routine=repository` every seed runs that [Routine].
-/// With `-Dlockstep.members=true` members come and go. `-Dlockstep.restores=true` and
-/// `-Dlockstep.cutOffWork=true` run the two scripts of [Mishaps] whose result is known.
-/// `-Dlockstep.rewinds=true` runs those of [RewindOracle]; `-Dlockstep.erasures=true` adds erasures to all options.
+/// System properties select the kind of script:
+///
+/// - `-Dlockstep.powerLosses=true`: Machines lose power in a third of the seeds.
+/// - `-Dlockstep.rules=true`: The ignore rules change in half of the seeds.
+/// - `-Dlockstep.gathering=false`: Programs never move an entry into a directory that takes over its name, or
+///   replace a directory by one of its children. Use this to replay a seed that was found without these
+///   operations.
+/// - `-Dlockstep.oneWriter=true`: Only the programs on one machine write.
+/// - `-Dlockstep.rescans=false`: Only inotify events report changes.
+/// - `-Dlockstep.locks=true`: Most files are lock files.
+/// - `-Dlockstep.trees=true`: Every seed has whole directory trees. With `false`, no seed has them. By default,
+///   every twentieth seed has them.
+/// - `-Dlockstep.witness=true`: The cluster consists of two servers and a witness.
+/// - `-Dlockstep.reader=true`: The last machine is a reader.
+/// - `-Dlockstep.all=true`: Each seed chooses its own options at random. Add `-Dlockstep.operators=true` to
+///   include [Operators], or `-Dlockstep.erasures=true` to include erasures.
+/// - `-Dlockstep.routine=repository`: Every seed runs the named [Routine].
+/// - `-Dlockstep.members=true`: Members join and leave.
+/// - `-Dlockstep.restores=true`: Every seed runs [Mishaps#restoreChangesNothing].
+/// - `-Dlockstep.cutOffWork=true`: Every seed runs [Mishaps#workOutlastsPowerLoss].
+/// - `-Dlockstep.rewinds=true`: Every seed runs a script of [RewindOracle].
 final class Soak {
     private static final boolean HAS_POWER_LOSSES = Boolean.getBoolean("lockstep.powerLosses");
 
@@ -143,14 +153,14 @@ final class Soak {
         boolean hasReader = random.nextInt(8) == 0 || Boolean.getBoolean("lockstep.reader");
         script = hasReader && !script.setting().hasWitness() ? script.withReader() : script;
         boolean hasOperators = random.nextInt(3) == 0 || Boolean.getBoolean("lockstep.operators");
-        script = withAnyMishaps(script, random);
+        script = withAnyVmFaults(script, random);
         script = hasOperators ? Operators.addedTo(script) : script;
         return random.nextInt(12) == 0 || Boolean.getBoolean("lockstep.erasures")
                 ? ErasureOracle.addedTo(script)
                 : script;
     }
 
-    private static Script withAnyMishaps(Script script, SplittableRandom random) {
+    private static Script withAnyVmFaults(Script script, SplittableRandom random) {
         Script restored = random.nextInt(6) == 0 ? Mishaps.withRestore(script) : script;
         Script timed = random.nextInt(6) == 0 ? Mishaps.withWrongClocks(restored) : restored;
         return random.nextInt(6) == 0 ? Mishaps.withWriteErrors(timed) : timed;
@@ -164,14 +174,14 @@ final class Soak {
         };
     }
 
-    /// The packages warn of the faults that a simulation causes on purpose.
+    /// Turns logging off. The production code would otherwise warn about every fault that the simulator injects.
     static void silence() {
         ((Logger) LoggerFactory.getLogger("dev.lockstep")).setLevel(Level.OFF);
     }
 
-    /// Runs seeds on all processors.
+    /// Runs a range of seeds in parallel on all processors.
     ///
-    /// @return what was violated, a line each
+    /// @return one line for each seed that caused a violation
     static List<String> run(long first, long count, ScriptWriter.Options options)
             throws IOException, InterruptedException {
         return run(first, count, seed -> ScriptWriter.write(seed, options));
@@ -266,7 +276,7 @@ final class Soak {
         tell(shortest);
     }
 
-    /// What sort of violation it is, without numbers and names.
+    /// Returns the first characters of a violation's message without digits. They identify the kind of violation.
     private static String kind(String violation) {
         String text = violation.replaceAll("[0-9]", "");
         return text.substring(0, Math.min(text.length(), 18));

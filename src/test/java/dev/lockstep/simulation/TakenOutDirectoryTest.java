@@ -13,10 +13,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A person drags a directory out of the folder, and back at once.
+/// A user moves a directory out of the folder, and moves it back immediately.
 class TakenOutDirectoryTest {
     private static final int RUNS = Effort.of(5, 20, 200);
-    /// More than one proposal holds.
+    /// The number of files in the directory, which is more than fit into one proposal.
     private static final int FILES = 70;
     private static final double MILLIS_MAX = 10;
 
@@ -31,7 +31,7 @@ class TakenOutDirectoryTest {
     }
 
     @Test
-    void whatComesBackIsWhole() {
+    void directoryMovedOutAndBackKeepsAllItsFiles() {
         for (int seed = 0; seed < RUNS; seed++) {
             takeOutAndPutBack(seed);
             assertThat(paths(seed)).as("seed " + seed).hasSize(FILES + 2);
@@ -39,7 +39,7 @@ class TakenOutDirectoryTest {
     }
 
     @Test
-    void whatComesBackAndIsDeletedStaysDeleted() {
+    void directoryMovedBackAndThenDeletedDoesNotReappear() {
         for (int seed = 0; seed < RUNS; seed++) {
             double backMillis = takeOutAndPutBack(seed);
             double deletedMillis = backMillis + new Random(seed).nextDouble() * MILLIS_MAX;

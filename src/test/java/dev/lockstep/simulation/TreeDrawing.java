@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/// A [FolderTree] while it is being drawn, until it has enough files or bytes.
+/// Builds a random [FolderTree], until the tree has enough files or bytes.
 ///
-/// Sizes are lognormal: Allen Downey found that for the files of 562 file systems ("The structural cause of file size
-/// distributions", 2001, abstract). Some are rounded up to a power of two: John Douceur and William Bolosky found such
-/// sizes to be frequent ("A large-scale study of file-system contents", 1999, abstract).
+/// File sizes have a lognormal distribution, as Allen Downey found for the files of 562 file systems ("The
+/// structural cause of file size distributions", 2001, abstract). Some sizes are rounded up to a power of two,
+/// because John Douceur and William Bolosky found such sizes to be frequent ("A large-scale study of file-system
+/// contents", 1999, abstract).
 final class TreeDrawing {
     private static final int NAME_BYTES_MAX = 255;
     private static final int ENTRIES_MAX = 5_000;
@@ -75,10 +76,10 @@ final class TreeDrawing {
         }
     }
 
-    /// Leaves a file out if its path is taken, or if it would need much of the remaining bytes. Otherwise a few large
-    /// files would leave no room for others.
+    /// Adds a file, unless its path is already used or the file would take a large share of the remaining bytes.
+    /// Without that limit, a few large files would use up all bytes of the tree.
     ///
-    /// @param earlier see [FolderTree.File]
+    /// @param earlier the temporary paths of the file, as described in [FolderTree.File]
     void file(String path, long sizeBytes, String... earlier) {
         attemptsLeft--;
         boolean isTooLarge = sizeBytes > bytesLeft / (chance(6) ? 2 : 32);
@@ -116,7 +117,10 @@ final class TreeDrawing {
         return random.nextInt(below);
     }
 
-    /// @param sigma of the logarithm; 1 is a factor of 2.7
+    /// Returns a random file size.
+    ///
+    /// @param sigma the standard deviation of the logarithm of the size. A value of 1 corresponds to a factor of
+    ///     2.7
     long size(long medianBytes, double sigma) {
         if (chance(60)) {
             return 0;
@@ -125,7 +129,7 @@ final class TreeDrawing {
         return chance(8) ? Math.min(FolderTree.FILE_BYTES_MAX, Long.highestOneBit(Math.max(1, size)) * 2) : size;
     }
 
-    /// How many entries a directory has: few, as a rule.
+    /// Returns a random number of entries for a directory. Most directories get only a few entries.
     int entries(int median) {
         return Math.clamp(lognormal(median, 1.3), 1, ENTRIES_MAX);
     }
@@ -144,7 +148,7 @@ final class TreeDrawing {
         return hex.toString();
     }
 
-    /// Lower-case letters, as in the name of a package.
+    /// Returns a random word of lower-case letters, such as a package name.
     String word() {
         StringBuilder word = new StringBuilder();
         for (int length = 2 + random.nextInt(9); length > 0; length--) {
@@ -153,7 +157,7 @@ final class TreeDrawing {
         return word.toString();
     }
 
-    /// A name as people type it, sometimes as long as a name can be.
+    /// Returns a file name of the kind that people type. Some names have the maximum length of 255 bytes.
     String title(String extension) {
         StringBuilder title = new StringBuilder(WORDS[random.nextInt(WORDS.length)]);
         int words = chance(40) ? NAME_BYTES_MAX : random.nextInt(4);

@@ -9,14 +9,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/// Puts whole trees, as [FolderShape] draws them, into a script: copied, unpacked, moved in, or written by their own
-/// programs. Drawn apart from the rest of the script, whose programs may use the same names meanwhile.
+/// Adds whole directory trees from [FolderShape] to a script. A tree is copied, unpacked, moved into the folder,
+/// or written in the way that its application writes it. The trees have their own random generator. The other
+/// programs of the script may use the same names at the same time.
 final class TreePrograms {
     private static final List<FolderShape> SHAPES = List.of(FolderShape.values());
     private static final String[] TOPS = {"a", "b", "tree", "tree"};
     private static final long MILLI = Duration.ofMillis(1).toNanos();
     private static final long MEGABYTE = 1 << 20;
-    /// Of slots and tokens: others count from 1.
+    /// The start of this class's slot and token numbers. The other programs of a script count from 1.
     private static final int FIRST_NUMBER = 1_000_000;
 
     private final Random random;
@@ -24,7 +25,7 @@ final class TreePrograms {
     private final long endNanos;
     private int lastNumber = FIRST_NUMBER;
 
-    /// @param endNanos when the other programs are done
+    /// @param endNanos the time at which the other programs of the script have finished
     TreePrograms(long seed, int machines, long endNanos) {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 4);
         this.machines = machines;
@@ -39,7 +40,8 @@ final class TreePrograms {
         }
     }
 
-    /// Rarely more than one plan or the waiting room for changes holds.
+    /// Returns a random number of files for a tree. Occasionally the number exceeds the capacity of one plan or
+    /// of the queue of local changes.
     private int files() {
         return switch (random.nextInt(20)) {
             case 0 -> 300 + random.nextInt(1_500);
@@ -52,13 +54,14 @@ final class TreePrograms {
         return random.nextInt(200) == 0 ? 2 * FolderTree.FILE_BYTES_MAX : (1 + random.nextInt(8)) * MEGABYTE;
     }
 
-    /// One tree that comes into the folder of one machine.
+    /// Generates the steps that add one tree to the folder of one machine.
     private final class Arrival {
         private final FolderTree tree;
         private final List<Script.Line> lines;
         private final int machine = 1 + random.nextInt(machines);
         private final RelativePath top = RelativePath.of(TOPS[random.nextInt(TOPS.length)]);
-        /// From all at once to each file on its own.
+        /// The maximum pause between two steps. It determines whether the node detects the files together or one
+        /// by one.
         private final long pauseNanosMax = new long[] {0, MILLI / 50, MILLI, 20 * MILLI}[random.nextInt(4)];
 
         private final int firstContent = lastNumber;
@@ -89,7 +92,8 @@ final class TreePrograms {
             }
             then(new UserStep.PutBack(top));
             if (random.nextInt(4) == 0) {
-                // As an archive that is unpacked before the node watches its directories.
+                // Set an old mtime, to imitate an archive that is unpacked before the node watches its
+                // directories.
                 then(new UserStep.Touch(top, archivedNanos()));
             }
         }
@@ -101,7 +105,8 @@ final class TreePrograms {
             tree.files().forEach(file -> save(file, path(file.path()), Opening.TRUNCATE));
         }
 
-        /// As `tar -x`: with the times of the archive. A directory is private until its last file is there.
+        /// Unpacks the tree as `tar -x` does, with the mtimes from the archive. Each directory has mode 0700
+        /// until its last file has been written.
         private void unpack() {
             RelativePath directory = top;
             for (FolderTree.File file : tree.files()) {

@@ -6,15 +6,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// The bytes of a file as they were last synced, and what was written since: a power loss may leave any of it out.
+/// Tracks the content of a file at its last sync, and the writes since then. A power loss may lose any of those
+/// writes.
 final class Unsynced {
     private static final int BLOCK_BYTES = 4096;
 
     private Bytes durable = Bytes.EMPTY;
-    /// The oldest first.
+    /// The states of the file since its last sync, oldest first.
     private final List<Written> since = new ArrayList<>();
 
-    /// A state of the file after a write or a cut.
+    /// The content of the file after a write or a truncation.
     private record Written(Bytes bytes, boolean isByUser) {}
 
     void written(byte[] bytes, boolean isByUser) {
@@ -25,7 +26,7 @@ final class Unsynced {
         return since.size();
     }
 
-    /// The later ones have not happened.
+    /// Keeps the first `writes` unsynced writes, and discards the later ones as if they had never happened.
     void keep(int writes) {
         since.subList(writes, since.size()).clear();
     }
@@ -39,7 +40,8 @@ final class Unsynced {
         since.clear();
     }
 
-    /// What a power loss leaves: all that was written, nothing, an earlier state, or a part of the blocks.
+    /// Returns the content that survives a power loss. It is the latest content, the synced content, an
+    /// intermediate content, or a mixture of old and new blocks.
     byte[] remnant(RandomGenerator random) {
         if (since.isEmpty()) {
             return durable.unsafeArray();
@@ -57,7 +59,8 @@ final class Unsynced {
         };
     }
 
-    /// A size that shrinks is in the journal.
+    /// Truncates the bytes to the smallest size that the file had later, because a truncation is journalled and
+    /// survives.
     private static byte[] cut(Bytes bytes, List<Written> later) {
         int size = bytes.size();
         for (Written one : later) {
@@ -66,8 +69,8 @@ final class Unsynced {
         return Arrays.copyOf(bytes.unsafeArray(), size);
     }
 
-    /// Some blocks have reached the disk; the others are as before, or zero where nothing was. The size may have
-    /// stayed behind.
+    /// Returns a content in which only some new blocks have reached the disk. The other blocks have their old
+    /// bytes, or zeros where the file grew. The file may also be shorter than its latest size.
     private static byte[] torn(byte[] old, byte[] last, RandomGenerator random) {
         byte[] torn = Arrays.copyOf(old, last.length);
         for (int at = 0; at < last.length; at += BLOCK_BYTES) {

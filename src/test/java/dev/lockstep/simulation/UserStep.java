@@ -3,44 +3,49 @@ package dev.lockstep.simulation;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.RenameMode;
 
-/// One system call of a program, or what one command does at once. A step that the disk refuses does nothing.
+/// One step of a simulated program: a single system call, or a command that runs atomically. A step that fails on
+/// the disk has no effect.
 sealed interface UserStep {
-    /// How a program opens a file.
+    /// The mode in which a program opens a file.
     enum Opening {
-        /// Made or emptied.
+        /// Creates the file, or truncates it if it exists.
         TRUNCATE,
-        /// Made; refused if it is there.
+        /// Creates the file, and fails if it exists.
         EXCLUSIVE,
-        /// Made if it is not there; written from its end.
+        /// Creates the file if it does not exist, and writes at its end.
         APPEND,
-        /// As it is; written from its beginning.
+        /// Opens an existing file without truncating it, and writes from its beginning.
         EXISTING
     }
 
-    /// @param slot names the open file for later steps of the same machine
+    /// Opens a file for writing.
+    ///
+    /// @param slot a number that identifies the open file in later steps on the same machine, like a file
+    ///     descriptor
     record Open(int slot, RelativePath path, Opening opening) implements UserStep {}
 
-    /// Writes at the position of the open file.
+    /// Writes lines of text at the current position of the open file.
     ///
-    /// @param token  tells this write from all others
-    /// @param copies how often it is written in a row
+    /// @param token the number that is written on each line, which distinguishes this write from all other writes
+    /// @param copies the number of lines to write
     record Write(int slot, int token, int copies) implements UserStep {}
 
-    /// Reads the whole open file, for [WriteBack].
+    /// Reads the whole open file, for a later [WriteBack].
     record Read(int slot) implements UserStep {}
 
-    /// Replaces the bytes of the open file by a new line and those that were read.
+    /// Replaces the content of the open file with one new line, followed by the bytes that [Read] has read.
     record WriteBack(int slot, int token) implements UserStep {}
 
-    /// Writes a longer copy of a file under another name, and renames it over the file.
+    /// Writes a longer copy of a file under a temporary name, and renames the copy over the file.
     record Export(RelativePath path, int token, int copies) implements UserStep {}
 
-    /// Waits until a file has a size, and appends to it at once, as a server does with the chunk of an upload.
+    /// Waits until the file has the given size, and then appends to it, as a server does with a chunk of an
+    /// upload.
     record AppendInTurn(RelativePath path, int sizeBytes, int token, int copies) implements UserStep {}
 
     record CutOff(int slot, int sizeBytes) implements UserStep {}
 
-    /// As `fsync`.
+    /// Calls `fsync` on the open file.
     record Sync(int slot) implements UserStep {}
 
     record Close(int slot) implements UserStep {}
@@ -49,23 +54,23 @@ sealed interface UserStep {
 
     record RemoveDirectory(RelativePath path) implements UserStep {}
 
-    /// As `rm -r`.
+    /// Removes a file or a whole directory tree, as `rm -r` does.
     record RemoveTree(RelativePath path) implements UserStep {}
 
     record Remove(RelativePath path) implements UserStep {}
 
     record Rename(RelativePath from, RelativePath to, RenameMode mode) implements UserStep {}
 
-    /// Renames a directory or file to a place outside of the folder, where nothing else is.
+    /// Moves a directory or a file out of the folder, to a fixed path that must not exist yet.
     record TakeOut(RelativePath path) implements UserStep {}
 
-    /// Renames what was taken out, or prepared there, into the folder.
+    /// Moves the entry that [TakeOut] or [Prepare] left outside the folder into the folder.
     record PutBack(RelativePath path) implements UserStep {}
 
-    /// Writes a file outside of the folder, in the directory that [PutBack] renames into it.
+    /// Writes a file outside the folder, in the directory that [PutBack] later moves into the folder.
     ///
-    /// @param path   below that directory
-    /// @param copies as in [Write]
+    /// @param path the path of the file relative to that directory
+    /// @param copies the number of lines to write, as in [Write]
     record Prepare(RelativePath path, int token, int copies) implements UserStep {}
 
     record MakeSymlink(RelativePath path, String target) implements UserStep {}
@@ -76,12 +81,12 @@ sealed interface UserStep {
 
     record ChangeOwner(RelativePath path, int owner, int group) implements UserStep {}
 
-    /// @param mtimeNanos 0 for now
+    /// @param mtimeNanos the new mtime, or 0 for the current time
     record Touch(RelativePath path, long mtimeNanos) implements UserStep {}
 
-    /// Writes the rules of what is ignored, in place.
+    /// Overwrites the file with the ignore rules in place.
     record SaveRules(String text) implements UserStep {}
 
-    /// Other bytes of the same number, and the mtime set back to what it was.
+    /// Changes the content of a file without changing its size, and then restores the previous mtime.
     record Sneak(RelativePath path, int token) implements UserStep {}
 }

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/// Time that passes only from one task to the next. Tasks due at one moment run in the order they were given. For
-/// one thread.
+/// A virtual clock with a task queue. Time advances only between tasks. Tasks that are due at the same time run
+/// in the order in which they were scheduled. Not thread-safe.
 public final class VirtualTime {
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::number));
@@ -18,7 +18,7 @@ public final class VirtualTime {
         return nowNanos;
     }
 
-    /// A moment that is past counts as now.
+    /// Schedules a task. A time in the past is treated as the current time.
     public void at(long atNanos, Runnable work) {
         tasks.add(new Task(Math.max(nowNanos, atNanos), given++, work));
     }
@@ -27,10 +27,10 @@ public final class VirtualTime {
         at(nowNanos + delay.toNanos(), work);
     }
 
-    /// Runs all tasks up to a moment, which is then now.
+    /// Runs all tasks that are due up to the given time, and then advances the clock to that time.
     ///
-    /// @param stepsMax after which it gives up
-    /// @return how many tasks were run
+    /// @param stepsMax the number of tasks after which this method returns early
+    /// @return the number of tasks that were run
     public int until(long untilNanos, int stepsMax) {
         int steps = 0;
         for (Task next = tasks.peek(); next != null && next.atNanos() <= untilNanos; next = tasks.peek()) {
@@ -43,9 +43,9 @@ public final class VirtualTime {
         return steps;
     }
 
-    /// Goes on to the next task and runs it.
+    /// Advances the clock to the next task and runs that task.
     ///
-    /// @return false without one
+    /// @return false if no task is scheduled
     public boolean step() {
         Task next = tasks.poll();
         if (next == null) {

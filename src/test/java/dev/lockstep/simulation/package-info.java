@@ -1,5 +1,6 @@
-/// A cluster on one virtual clock: what is slow, unordered or random in the world comes from a seed here, and the
-/// seed brings the same run back.
+/// A deterministic simulator that runs a whole cluster in one thread, with one virtual clock. Every delay,
+/// ordering and random choice is derived from a seed, so the same seed always reproduces the same run.
+/// `docs/inside/simulation.md` describes the simulated faults and the invariants that are checked.
 @NullMarked
 package dev.lockstep.simulation;
 
