@@ -28,7 +28,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The contents of this node by digest: in memory, staged, in history or in the folder. Thread-safe.
+/// Stores and finds the file contents of this node by digest, whether they are in memory, staged, in the folder
+/// or in the history. The package description explains these locations. Thread-safe.
 public final class ContentStore {
     public static final RelativePath STAGED = RelativePath.ROOT.child(Name.of("staged"));
     public static final RelativePath HISTORY = RelativePath.ROOT.child(Name.of("history"));
@@ -51,13 +52,17 @@ public final class ContentStore {
     private final CopyLeases leases = new CopyLeases();
     private final StagedContents staged;
 
-    /// @param state the state directory, with [#STAGED] and [#HISTORY] in it
-    /// @param folder on the same file system as `state`
+    /// Creates a store that keeps its files in the directories [#STAGED] and [#HISTORY].
+    ///
+    /// @param state the state directory, which contains those two directories
+    /// @param folder the replicated folder, which must be on the same file system as `state`
     public ContentStore(FolderRoot state, FolderRoot folder, FolderIndex index) {
         this(state, STAGED, HISTORY, folder, index, InstantSource.system());
     }
 
-    /// @param state the folder itself if the state directory is on another file system
+    /// Creates a store that keeps its files in the directories `staged` and `history` below `state`.
+    ///
+    /// @param state the state directory, or the folder itself if the state directory is on another file system
     public ContentStore(
             FolderRoot state,
             RelativePath staged,
@@ -83,7 +88,7 @@ public final class ContentStore {
         return erasable;
     }
 
-    /// Contents from the log that may not be on disk yet.
+    /// Returns the small contents that are held in memory and may not be on disk yet.
     public InlineContents inline() {
         return inline;
     }
@@ -132,7 +137,8 @@ public final class ContentStore {
         return lost;
     }
 
-    /// For many calls in sequence, see [FolderRoot#stay].
+    /// Keeps directories open for the calling thread until the result is closed. This speeds up a long sequence
+    /// of calls. See [FolderRoot#stay].
     public HeldDirectories stay() {
         FolderRoot.Stay own = state.stay();
         FolderRoot.Stay folder = inFolder.stay();
@@ -144,7 +150,7 @@ public final class ContentStore {
 
     // --- staged ---
 
-    /// Stages small bytes; durable after the next sync of the file system.
+    /// Stages a small content. The file is only durable after the next sync of the file system.
     public void stage(Digest digest, Bytes content) throws IOException {
         if (staged.has(digest)) {
             return;
@@ -154,7 +160,7 @@ public final class ContentStore {
         files.remember(digest, state.stat(files.stagedPath(digest)));
     }
 
-    /// @return a new file with the bytes; none is left if the disk refuses them
+    /// Writes the bytes to a new temporary file and returns its path. If the write fails, the file is removed.
     private RelativePath writePart(Digest digest, Bytes content) throws IOException {
         RelativePath part = files.partPath(digest);
         try (FileHandle file = state.createExclusive(part, 0600)) {
@@ -166,14 +172,15 @@ public final class ContentStore {
         }
     }
 
-    /// Starts to receive a content in order. May wait for pruning, so do not call it on the control loop.
+    /// Starts to receive a content sequentially into the directory `staged`. This may wait until the history is
+    /// pruned, so the control loop must not call it.
     ///
-    /// @throws LackOfRoom if it does not fit
+    /// @throws LackOfRoom if the disk has too little free space for the content
     public Receiver receive(Content.File content, Reservations.DataSize data) throws IOException {
         return receive(content, files::stagedPath, reservations.pruning().of(content, 0, data));
     }
 
-    /// Like [#receive(Content.File, Reservations.DataSize)], for a content that is not expected to have holes.
+    /// Like [#receive(Content.File, Reservations.DataSize)], for a content that is not expected to be sparse.
     public Receiver receive(Content.File content) throws IOException {
         return receive(content, content::sizeBytes);
     }
@@ -183,9 +190,10 @@ public final class ContentStore {
         return receive(null, files::stagedPath, reservations.pruning());
     }
 
-    /// Continues in the file that an interrupted transfer has left, after [Receiver#received] bytes.
+    /// Resumes an interrupted transfer in its partial file. The caller continues at the offset
+    /// [Receiver#received].
     ///
-    /// @return null if there is none
+    /// @return null if there is no partial download of the content
     public @Nullable Receiver resume(Content.File content, Reservations.DataSize data) throws IOException {
         long begunBytes = partialDownloads.bytes(content);
         if (begunBytes == 0) {
@@ -211,15 +219,17 @@ public final class ContentStore {
     }
 
     private Receiver receive(
-            Content.@Nullable File expected, Function<Digest, RelativePath> target, Reservations.Reservation room)
+            Content.@Nullable File expected,
+            Function<Digest, RelativePath> target,
+            Reservations.Reservation reservation)
             throws IOException {
-        return receive(expected, target, room, part -> state.createExclusive(part, 0600));
+        return receive(expected, target, reservation, part -> state.createExclusive(part, 0600));
     }
 
     private Receiver receive(
             Content.@Nullable File expected,
             Function<Digest, RelativePath> target,
-            Reservations.Reservation room,
+            Reservations.Reservation reservation,
             Opening opening)
             throws IOException {
         RelativePath part = files.partPath(expected == null ? "upload" : expected.digest());
@@ -238,34 +248,36 @@ public final class ContentStore {
                     expected,
                     new Receiver.Remains(partialDownloads, refused),
                     finished,
-                    room);
+                    reservation);
         } catch (IOException failure) {
-            room.close();
+            reservation.close();
             throw failure;
         }
     }
 
-    /// @param maker called when the disk has too little room for a content
+    /// Sets the callback that frees disk space when a content does not fit on the disk.
     public void makesRoom(Room.Maker maker) {
         reservations.makesRoom(maker);
     }
 
-    /// The free space for staged contents.
+    /// Returns the free space of the disk that holds the staged contents.
     public Room room() throws IOException {
         return reservations.room();
     }
 
-    /// Whether so many bytes fit on the disk, after pruning if necessary. Do not call it on the control loop.
+    /// Returns whether this number of bytes fits on the disk. This may prune the history, so the control loop
+    /// must not call it.
     public boolean hasRoom(long bytes) throws IOException {
         return reservations.hasRoom(bytes);
     }
 
-    /// Whether other programs have taken most of the space that is kept free for the log.
+    /// Returns whether other programs have used up most of the disk space that is kept free for the log.
     public boolean isLogAtRisk() throws IOException {
         return reservations.isSpareTaken();
     }
 
-    /// Whether so many bytes fit now, beside the spare for the log.
+    /// Returns whether this number of bytes fits on the disk without pruning, and without using the space that is
+    /// kept free for the log.
     boolean fits(long bytes) throws IOException {
         try (var _ = reservations.free().add(bytes)) {
             return true;
@@ -274,8 +286,8 @@ public final class ContentStore {
         }
     }
 
-    /// Stages a durable copy of a content from the folder, where a user may overwrite it, or from history, where
-    /// it may be pruned.
+    /// Stages a durable copy of a content that this node already has. The original is not safe: a user may
+    /// overwrite a file in the folder, and a file in the history may be pruned.
     ///
     /// @throws IOException if this node does not have the content
     public void stagePrivately(Content.File content) throws IOException {
@@ -284,25 +296,26 @@ public final class ContentStore {
         }
         try (Receiver receiver = receiveOwn(content)) {
             if (receiver == null) {
-                throw new IOException("content is not on this node: " + content.digest());
+                throw new IOException("this node does not have the content " + content.digest());
             }
             receiver.finish();
         }
     }
 
-    /// Stages a content of this node by [GrowingCopies#stage].
+    /// Stages a content that this node already has by appending to a growing copy. See [GrowingCopies#stage].
     public boolean stageGrown(Content.File content, RelativePath path) {
         return growing.stage(content, path, (from, to, sink) -> {
             try (OpenContent source = open(content.digest(), ContentCheck.BY_CALLER)) {
                 if (source == null) {
-                    throw new IOException("content is not on this node: " + content.digest());
+                    throw new IOException("this node does not have the content " + content.digest());
                 }
                 source.read(from, to, sink);
             }
         });
     }
 
-    /// Copies a content of this node for [#stagePrivately], up to its last byte. The caller finishes the receiver.
+    /// Copies a content that this node already has into a new receiver, as the first half of [#stagePrivately].
+    /// The caller has to finish the receiver.
     ///
     /// @return null if this node does not have the content
     public @Nullable Receiver receiveOwn(Content.File content) throws IOException {
@@ -326,7 +339,7 @@ public final class ContentStore {
 
     // --- history ---
 
-    /// Writes small bytes to history.
+    /// Writes a small content to the history, unless the history already has it.
     public void keepHistory(Digest digest, Bytes content) throws IOException {
         if (state.stat(files.historyPath(digest)) != null) {
             return;
@@ -336,7 +349,7 @@ public final class ContentStore {
         state.rename(part, state, files.historyPath(digest), RenameMode.REPLACE);
     }
 
-    /// Copies a file to history; durable on return.
+    /// Copies a file to the history. The copy is durable when this method returns.
     ///
     /// @throws IOException if the file does not hold this content
     public void copyToHistory(Content.File content, FolderRoot root, RelativePath source) throws IOException {
@@ -350,35 +363,37 @@ public final class ContentStore {
         }
     }
 
-    /// Verifies an old content again. A damaged one is removed; [KeptFiles#takeLost] returns it.
+    /// Verifies a content in the history again, and returns whether it is intact. A damaged content is removed,
+    /// and [KeptFiles#takeLost] reports its digest.
     public boolean recheck(Digest digest) throws IOException {
         files.doubt(digest);
         RelativePath path = old.path(digest);
-        // A shared file may have grown meanwhile.
+        // A shared prefix file may have grown in the meantime, so that its digest differs although it is intact.
         return (path.equals(files.historyPath(digest)) && state.stat(path) == null)
                 ? prefixes.has(digest)
                 : files.verifyOrRemove(path, digest);
     }
 
-    /// Starts to receive a content in order into history.
+    /// Starts to receive a content sequentially into the history.
     public Receiver receiveHistory(Content.File content, Reservations.DataSize data) throws IOException {
         return receive(content, files::historyPath, reservations.free().of(content, 0, data));
     }
 
     // --- reading ---
 
-    /// Finds a content by file names and stat data alone, without reading any file. Reverted copies are not searched.
+    /// Finds a content by file names and stat data alone, without reading any file. The copies of reverted files
+    /// are not searched.
     public Optional<ContentLocation> locate(Digest digest) throws IOException {
         return inline.get(digest) != null ? Optional.of(ContentLocation.MEMORY) : locateOnDisk(digest);
     }
 
-    /// Whether [#locate] would find the content even if it were not in memory.
+    /// Returns whether the content is in any location that [#locate] searches, other than memory.
     public boolean isOnDisk(Digest digest) throws IOException {
         return locateOnDisk(digest).isPresent();
     }
 
     private Optional<ContentLocation> locateOnDisk(Digest digest) throws IOException {
-        // A content can move between two of these checks, so they follow the direction in which it moves.
+        // A content can move between two of these checks. Their order follows the direction of its moves.
         if (inFolder.has(digest)) {
             return Optional.of(ContentLocation.FOLDER);
         }
@@ -419,7 +434,8 @@ public final class ContentStore {
         }
     }
 
-    /// Use this to open many contents in the order of their entries.
+    /// Returns a reader that is faster than [#open] for many contents that are opened in the order of their
+    /// entries.
     public NeighbouringFiles neighbours() {
         return inFolder.neighbours(this);
     }
@@ -446,14 +462,16 @@ public final class ContentStore {
     }
 
     private @Nullable OpenContent openPossiblyGrown(Digest digest) throws IOException {
-        // A staged copy cannot change while it is read. That is worth a lookup only for a long read.
+        // A staged copy is preferable because it cannot change while it is read. Looking for the staged copy is
+        // only worth the cost for a large content.
         boolean isStagedPreferred = inFolder.proposedBytes(digest) > Staging.PROMPT_BYTES_MAX && staged.has(digest);
         OpenContent proposed = isStagedPreferred ? null : inFolder.openProposed(digest);
         OpenContent open = proposed == null ? open(digest, ContentCheck.STORED_FILES) : proposed;
         return open == null ? inFolder.openGrown(digest) : open instanceof OpenFile found ? found.growing() : open;
     }
 
-    /// Whether [#open] finds the content. Most questions are about old contents.
+    /// Returns whether [#open] would find the content. The history is checked early, because most callers ask
+    /// about old contents.
     public boolean has(Digest digest) throws IOException {
         if (inline.get(digest) != null
                 || files.verifyOrRemove(files.historyPath(digest), digest)
@@ -468,10 +486,11 @@ public final class ContentStore {
         }
     }
 
-    /// Opens a content for a client, who gets an error before its last byte if the file turns out to be another one.
+    /// Opens a content in order to send it to a client. If the file turns out to hold different bytes, the read
+    /// fails before the client gets the last byte.
     ///
-    /// @param path     of a file in the folder that may have grown from the content
-    /// @param verifies whether to read the whole content first
+    /// @param path a file in the folder that may have grown and still begin with the content
+    /// @param verifies whether to read and verify the whole content first
     /// @return null if the content is missing or damaged
     public @Nullable OpenContent openToSend(Content.File content, RelativePath path, boolean verifies)
             throws IOException {

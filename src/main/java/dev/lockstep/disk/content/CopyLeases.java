@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The two sides of a lease on a staged copy. A holder keeps the copy while a proposer claims it. It may end the lease
-/// of a copy that nobody has claimed, unless a proposer has asked for the copy again since. Thread-safe.
+/// Tracks leases on staged copies, for both roles that a node can have. A proposer claims a content for as long
+/// as it relies on the copies that other nodes hold. A holder keeps its copy while any proposer claims the
+/// content. The holder may end the lease on an unclaimed copy, unless a proposer has asked for the copy again in
+/// the meantime. Thread-safe.
 public final class CopyLeases {
     private final Set<Digest> claimed = ConcurrentHashMap.newKeySet();
-    /// Its lock also guards the observers, even while a copy is moved: no proposer must learn of a copy that is about
-    /// to go.
+    /// The lock on this list also guards the state of the observers. The lock is held while a copy is moved or
+    /// deleted, because a proposer must never be told about a copy that is about to be removed.
     private final List<Observer> observers = new ArrayList<>();
 
     @FunctionalInterface
@@ -22,7 +24,7 @@ public final class CopyLeases {
         void run() throws IOException;
     }
 
-    /// This node is about to propose a content that is in no file of its folder.
+    /// Claims a content that this node is about to propose, so that the holders keep their copies.
     public void claim(Digest content) {
         claimed.add(content);
     }
@@ -35,7 +37,7 @@ public final class CopyLeases {
         return claimed.contains(content);
     }
 
-    /// To be called before a proposer learns that this node has the content.
+    /// Renews the lease on a copy. Call this before telling a proposer that this node has the content.
     public void renew(Digest content) {
         synchronized (observers) {
             for (Observer one : observers) {
@@ -52,15 +54,16 @@ public final class CopyLeases {
         }
     }
 
-    /// Detects the renewals between the question for claims and the end of a lease.
+    /// Detects whether a lease is renewed after this node has asked the members for their claims, but before it
+    /// ends the lease.
     public final class Observer {
         private final Set<Digest> unrenewed = new HashSet<>();
 
         private Observer() {}
 
-        /// Notes the renewals of these copies from now on, and of no others.
+        /// Starts to watch these copies for renewals, and stops watching all other copies.
         ///
-        /// @return those that were noted before, and have not been renewed
+        /// @return the copies that were watched before this call and have not been renewed
         public Set<Digest> observe(Collection<Digest> copies) {
             synchronized (observers) {
                 Set<Digest> before = new HashSet<>(unrenewed);
@@ -70,7 +73,7 @@ public final class CopyLeases {
             }
         }
 
-        /// Runs the ending, unless the lease was renewed since [#observe].
+        /// Runs the action that ends the lease, unless the lease was renewed since [#observe].
         public void end(Digest content, Ending ending) throws IOException {
             synchronized (observers) {
                 if (unrenewed.remove(content)) {

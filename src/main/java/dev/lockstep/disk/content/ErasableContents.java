@@ -9,9 +9,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// Finds and removes every form in which a [ContentStore] has a content outside the folder. Thread-safe.
+/// Finds and removes the copies of a content that a [ContentStore] has in memory, staged or in the history, for
+/// an erasure. Thread-safe.
 public final class ErasableContents {
-    /// Each kind of file has the digests of its possible contents in its name. [StagedName] marks symlinks with an `s`.
+    /// Matches the digests in a file name. Every staged, partial or history file has the digests of its possible
+    /// contents in its name. The pattern skips digests of symlink targets, which [StagedName] prefixes with `s`.
     private static final Pattern DIGEST = Pattern.compile("(?<!s)01[0-9a-f]{64}");
 
     private final ContentStore store;
@@ -28,10 +30,11 @@ public final class ErasableContents {
         this.prefixes = prefixes;
     }
 
-    /// Passes each content at least once, including those that are being received or moved. The places are read in the
-    /// order in which a content moves through them.
+    /// Passes each content to the action at least once, including contents that are being received or moved. The
+    /// locations are listed in the order in which a content moves through them.
     ///
-    /// @return false if some may be missing, because a deleted directory is still being moved to the history
+    /// @return false if the listing may be incomplete, because a deleted directory is still being moved to the
+    ///     history
     public boolean forEach(Consumer<Digest> action) throws IOException {
         store.inline().between(Long.MIN_VALUE, Long.MAX_VALUE).keySet().forEach(action);
         for (RelativePath directory : folder.disks().stagingDirectories()) {
@@ -53,12 +56,13 @@ public final class ErasableContents {
         return isComplete.get();
     }
 
-    /// Whether a proposer may have counted this node's copy towards its majority.
+    /// Returns whether a proposer may have counted this node's copy towards its write quorum.
     public boolean mayBeLeased(Digest digest) throws IOException {
         return staged.root().stat(store.files().stagedPath(digest)) != null || prefixes.has(digest);
     }
 
-    /// Files that are being received or moved stay, and [#forEach] still finds them. Durable after the next sync point.
+    /// Removes all copies of a content, except files that are being received or moved. [#forEach] still finds
+    /// those files. The removal is durable after the next sync point.
     public void erase(Digest digest) throws IOException {
         store.inline().erase(digest);
         store.partialDownloads().drop(digest);
@@ -67,7 +71,8 @@ public final class ErasableContents {
         prefixes.unlink(digest);
     }
 
-    /// The versions of a growing file share one file. This removes the bytes that only erased versions had.
+    /// Truncates the files that the revisions of a growing file share, to remove bytes that belonged only to
+    /// erased revisions.
     public void trimSharedFiles() throws IOException {
         store.growing().trim();
     }

@@ -11,20 +11,21 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Erases copies of [UndoneFiles]. They outlive their records in the catalog, so they are chosen by their paths.
-/// Thread-safe.
+/// Erases the copies of reverted files (see [UndoneFiles]). A copy can outlive its record in the catalog, so
+/// copies are selected by their paths. Thread-safe.
 public final class ErasableCopies {
     private final FolderRoot state;
     private final UndoneIndex index;
     private final UnsentLines unsent;
     private final UndoneUse use;
 
-    /// Says which copies to erase.
+    /// Decides which copies to erase.
     public interface Choice {
-        /// Whether the catalog still names the content, as of this call.
+        /// Returns whether the catalog still refers to the content at the time of this call.
         boolean isRecorded(Digest content);
 
-        /// Whether an erasure covers a copy that was made from this path at this time, in nanoseconds since 1970.
+        /// Returns whether an erasure covers a copy that was made from the path `origin` at the given time, in
+        /// nanoseconds since 1970.
         boolean covers(RelativePath origin, long writtenNanos);
     }
 
@@ -35,9 +36,11 @@ public final class ErasableCopies {
         this.use = use;
     }
 
-    /// Removes the covered copies that the catalog does not name. No file is undone meanwhile.
+    /// Removes the copies that an erasure covers and that the catalog does not refer to. No new copy can be made
+    /// while this method runs.
     ///
-    /// @return false if nothing was removed, because the catalog has yet to learn of some copies
+    /// @return false if the call has to be repeated, because the records of some copies have not reached the
+    ///     catalog yet, or because the thread was interrupted
     public boolean erase(Choice choice, Workspace.Scope scope) throws IOException {
         synchronized (index) {
             if (unsent.count() > 0) {
@@ -58,7 +61,8 @@ public final class ErasableCopies {
         }
     }
 
-    /// Passes the contents with which the remaining copies begin. Without them these would be unreadable.
+    /// Passes the base of each remaining copy that stores only appended bytes. Such a copy is unreadable without
+    /// its base.
     public void forEachBase(Consumer<Content.File> action) throws IOException {
         forEach(copy -> Optional.ofNullable(copy.base()).ifPresent(action));
     }

@@ -23,7 +23,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Finds contents in the files of the folder: by the index, or among the files that are being proposed. Thread-safe.
+/// Finds contents in the files of the folder, either through the folder index or among the files whose changes
+/// are being proposed. Thread-safe.
 public final class FolderContents {
     private static final int CANDIDATES_MAX = 8;
 
@@ -40,7 +41,8 @@ public final class FolderContents {
         this.inline = inline;
     }
 
-    /// @return null if no unchanged file has the content
+    /// Opens a file that holds the content. Returns null if there is no such file, or if all such files have
+    /// changed.
     @Nullable
     OpenContent open(Digest digest) throws IOException {
         OpenContent pending = openProposed(digest);
@@ -56,14 +58,15 @@ public final class FolderContents {
         return null;
     }
 
-    /// @return null if no unchanged file is proposed with the content
+    /// Opens the file that is being proposed with this content. Returns null if there is no such file, or if the
+    /// file has changed.
     @Nullable
     OpenContent openProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
         return own == null ? null : openAt(own.path(), own.stamp());
     }
 
-    /// Opens a proposed file that may have grown since.
+    /// Opens the file that is being proposed with this content, even if the file has grown since it was scanned.
     @Nullable
     OpenContent openGrown(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
@@ -79,7 +82,8 @@ public final class FolderContents {
         return null;
     }
 
-    /// Opens the file at a path by [OpenFile#toSend] if it begins with a content, as a log that has grown does.
+    /// Opens the file at a path for sending (see [OpenFile#toSend]) if the file begins with the content, as a log
+    /// file does after it has grown. Returns null otherwise.
     @Nullable
     OpenContent openBeginning(RelativePath path, Content.File content) throws IOException {
         Stamp stamp = folder.stat(path);
@@ -88,10 +92,12 @@ public final class FolderContents {
                 : new OpenFile(folder.openRead(path), content.sizeBytes(), stamp).toSend(content, true);
     }
 
-    /// Registers the file with the content of a change that is not in the index yet.
+    /// Registers a file whose change is being proposed, so that its content can be found before it is in the
+    /// folder index.
     ///
-    /// @param stamp the file holds this content only while it has this stamp
-    /// @param grownAt the path of the revision that it continues, if any: the file may have been renamed since
+    /// @param stamp the stat data of the file; the file holds this content only while they are unchanged
+    /// @param grownAt if the file has grown, the path of its previous revision; this differs from `path` after a
+    ///     rename
     public void propose(Digest digest, RelativePath path, Stamp stamp, Optional<RelativePath> grownAt) {
         proposed.put(digest, new ProposedFile(path, stamp, grownAt));
     }
@@ -104,13 +110,14 @@ public final class FolderContents {
         return folder.stay();
     }
 
-    /// Whether the content is proposed for a file that has grown: peers need only its end.
+    /// Returns whether the content is being proposed for a file that has grown. Peers then need only the appended
+    /// bytes.
     public boolean isGrown(Digest digest) {
         ProposedFile own = proposed.get(digest);
         return own != null && own.grownAt().isPresent();
     }
 
-    /// Makes the file durable that is proposed with a content, if there is one.
+    /// Flushes the file that is being proposed with this content to disk, if there is such a file.
     public void syncProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
         if (own == null) {
@@ -126,13 +133,13 @@ public final class FolderContents {
         }
     }
 
-    /// @return 0 if no file is proposed with that content
+    /// Returns the size of the file that is being proposed with this content, or 0 if there is no such file.
     long proposedBytes(Digest digest) {
         ProposedFile own = proposed.get(digest);
         return own == null ? 0 : own.stamp().sizeBytes();
     }
 
-    /// Whether a change with this content is being copied or proposed.
+    /// Returns whether a change with this content is being copied to peers or proposed.
     public boolean isProposed(Digest digest) {
         return proposed.containsKey(digest);
     }
@@ -141,29 +148,30 @@ public final class FolderContents {
         proposed.remove(digest);
     }
 
-    /// Where peers have the last revision of a proposed file, or will have this one.
+    /// Returns the path at which peers have the previous revision of a proposed file that has grown. For any
+    /// other proposed file, returns its own path.
     public Optional<RelativePath> proposedPath(Digest digest) {
         return Optional.ofNullable(proposed.get(digest))
                 .map(own -> own.grownAt().orElse(own.path()));
     }
 
-    /// Mode and time of a proposed file.
+    /// Returns the mode and mtime of the file that is being proposed with this content.
     public Optional<Attributes> proposedAttributes(Digest digest) {
         return Optional.ofNullable(proposed.get(digest)).map(own -> own.stamp().attributes());
     }
 
-    /// Whether the folder index has a content at a path.
+    /// Returns whether the folder index records this content for the file at this path.
     public boolean isAt(RelativePath path, Digest digest) {
         return index.byContent(digest, CANDIDATES_MAX).stream().anyMatch(held -> path.equals(index.path(held)));
     }
 
-    /// Whether the folder index has a content for an entry.
+    /// Returns whether the folder index records this content for this entry.
     public boolean isRecorded(EntryId entry, Content content) {
         IndexRecord record = index.main(entry);
         return record != null && record.content().equals(content);
     }
 
-    /// Those of the entries that are files whose content the folder index does not have for them.
+    /// Returns the file entries for which the folder index records a different content, or no content at all.
     public List<Entry> unrecorded(List<Entry> entries) {
         Map<EntryId, IndexRecord> records =
                 index.mains(entries.stream().map(Entry::id).toList());
@@ -176,7 +184,7 @@ public final class FolderContents {
                 .toList();
     }
 
-    /// Whether the entry's own file has its content, and is unchanged on disk.
+    /// Returns whether the file of this entry holds the entry's content and is unchanged on disk.
     public boolean holds(Entry entry) {
         IndexRecord record = index.main(entry.id());
         try {
@@ -186,9 +194,9 @@ public final class FolderContents {
         }
     }
 
-    /// Opens the file at a path of the folder.
+    /// Opens the file at a path in the folder.
     ///
-    /// @return null if there is no file
+    /// @return null if there is no regular file at that path
     public @Nullable OpenContent openAt(RelativePath path) throws IOException {
         Stamp stamp = folder.stat(path);
         return stamp == null || stamp.kind() != Kind.FILE ? null : openAt(path, stamp);

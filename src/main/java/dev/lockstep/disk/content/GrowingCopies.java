@@ -28,16 +28,19 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Private copies of files that grow beyond the size that travels in the log, such as logs. The next revision is staged
-/// by appending its new bytes to
-/// the copy, and verified by continuing the digest of the last one. All revisions are [Prefixes] of the copy, so no
-/// program can take them away. A node that starts makes new copies. Thread-safe.
+/// Keeps private copies of files that grow by appending, such as log files, once they are too large to be sent in
+/// the Raft log. The next revision is staged by appending its new bytes to the copy, and is verified by
+/// continuing the hash of the previous revision. Every revision is a prefix of the copy (see [Prefixes]), so an
+/// application that changes the file in the folder cannot destroy a revision. After a restart, the node makes new
+/// copies. Thread-safe.
 public final class GrowingCopies {
-    /// A file in the folder grows by at most so much in one step.
+    /// The maximum number of bytes that are appended to a file in the folder in one step.
     private static final int STEP_BYTES = 4 << 20;
-    /// Of one copy; limits memory while the file in the folder does not follow.
+    /// The maximum number of saved hash states per copy. This limits memory use when the file in the folder lags
+    /// behind its copy.
     private static final int STOPS_MAX = 4096;
-    /// The one that has not grown for the longest time is left to the history.
+    /// The maximum number of copies that can be extended. Beyond this number, the least recently used copy is no
+    /// longer extended, and remains in the history.
     private static final int COPIES_MAX = 1024;
     private static final int SAMPLE_BYTES = 4096;
     private static final ByteBuffer HOLE =
@@ -51,7 +54,7 @@ public final class GrowingCopies {
     private final Supplier<RelativePath> partNames;
     private final SequencedMap<EntryId, Growing> growing = new LinkedHashMap<>(16, 0.75f, true);
 
-    /// Shared while a copy grows, and exclusive while copies are truncated.
+    /// The read lock is held while a copy grows, and the write lock is held while copies are truncated.
     private final ReadWriteLock resizing = new ReentrantReadWriteLock();
 
     /// Reads ranges of the content that is to be staged.
@@ -60,10 +63,15 @@ public final class GrowingCopies {
         void read(long from, long to, OpenContent.Sink sink) throws IOException;
     }
 
-    /// @param reached the content of a file after `bytes` were appended
+    /// A range of bytes to append to a file in the folder.
+    ///
+    /// @param reached the content that the file has after `bytes` were appended
     public record Tail(ByteBuffer bytes, Content.File reached) {}
 
-    /// @param stops the state of the digest at each size that the file in the folder may have next; never changed
+    /// The private copy of one growing file.
+    ///
+    /// @param stops the saved hash state for each size that the file in the folder may have next; the map is not
+    ///     modified once the copy is visible to readers
     private record Copy(RelativePath file, NavigableMap<Long, MessageDigest> stops) {
         boolean has(Content.File content) {
             MessageDigest stop = stops.get(content.sizeBytes());
@@ -71,7 +79,8 @@ public final class GrowingCopies {
         }
     }
 
-    /// Its monitor lets one thread stage at a time; readers do not wait.
+    /// Holds the current copy of one entry. Its monitor lets only one thread stage at a time. Readers do not
+    /// lock.
     private static final class Growing {
         private volatile @Nullable Copy copy;
     }
@@ -93,16 +102,18 @@ public final class GrowingCopies {
 
     // --- staging ---
 
-    /// Whether a content was staged in the copy of the file at a path.
+    /// Returns whether the content was staged in the growing copy of the file at this path.
     public boolean has(Content.File content, RelativePath path) throws IOException {
         IndexRecord record = index.at(path);
         Copy copy = record == null ? null : copy(record.id());
         return copy != null && copy.has(content) && prefixes.has(content.digest());
     }
 
-    /// Makes a content durable if it continues the revision at a path of the folder. May take long.
+    /// Stores a content durably if it consists of the revision at this path of the folder plus appended bytes.
+    /// This can take a long time.
     ///
-    /// @return false if it does not, or anything fails: then it has to be staged whole
+    /// @return false if the content is not such an extension, or if any step fails; the caller then has to stage
+    ///     the whole content
     public boolean stage(Content.File content, RelativePath path, Source source) {
         IndexRecord record = content.sizeBytes() > Limits.INLINE_BYTES_MAX ? index.at(path) : null;
         if (record == null
@@ -115,7 +126,7 @@ public final class GrowingCopies {
         synchronized (one) {
             resizing.readLock().lock();
 
-            // The new bytes are written to the copy, and then to the file in the folder.
+            // Twice the space is reserved, because the new bytes are written to the copy and later to the folder.
             try (var _ = reservations.pruning().add(2 * (content.sizeBytes() - base.sizeBytes()))) {
                 Copy copy = one.copy;
                 Copy longer = copy != null && copy.has(base) ? extend(copy, base, content, source) : null;
@@ -130,7 +141,7 @@ public final class GrowingCopies {
         }
     }
 
-    /// Removes the bytes that belong to no content any more. Waits for the copies that are growing.
+    /// Removes the bytes that no longer belong to any content. Waits until no copy is being extended.
     void trim() throws IOException {
         resizing.writeLock().lock();
         try {
@@ -140,7 +151,7 @@ public final class GrowingCopies {
         }
     }
 
-    /// @return null if the content does not continue the copy
+    /// Appends the new bytes to an existing copy. Returns null if the content does not begin with that copy.
     private @Nullable Copy extend(Copy copy, Content.File base, Content.File content, Source source)
             throws IOException {
         Copy longer = new Copy(copy.file(), new TreeMap<>(copy.stops().tailMap(base.sizeBytes(), true)));
@@ -159,7 +170,8 @@ public final class GrowingCopies {
         return longer;
     }
 
-    /// @return null if the content does not continue the file in the folder
+    /// Makes a new copy from the file in the folder, and appends the new bytes. Returns null if the content does
+    /// not begin with the bytes of that file.
     private @Nullable Copy begin(RelativePath path, Content.File base, Content.File content, Source source)
             throws IOException {
         RelativePath part = partNames.get();
@@ -184,7 +196,8 @@ public final class GrowingCopies {
         }
     }
 
-    /// Compares a few bytes at both ends, which most other edits change.
+    /// Checks cheaply whether the source begins with the file, by comparing samples at the start and at the end
+    /// of the file. Most edits other than appends change one of these samples.
     private static boolean seemsContinued(FileHandle file, long sizeBytes, Source source) throws IOException {
         int length = (int) Math.min(SAMPLE_BYTES, sizeBytes);
         for (long from : new long[] {sizeBytes - length, 0}) {
@@ -199,11 +212,12 @@ public final class GrowingCopies {
         return true;
     }
 
-    /// Adds the stops up to the end of the content. The file is durable on return, and as before after an error.
+    /// Appends the rest of the content to the file, and saves the hash states in `copy`. The file is durable when
+    /// this method returns. After an error, the file is truncated to its previous size.
     private static void append(FileHandle file, Copy copy, Content.File content, Source source) throws IOException {
         long end = copy.stops().lastKey();
         if (copy.stops().size() + (content.sizeBytes() - end) / STEP_BYTES > STOPS_MAX) {
-            throw new IOException("too far ahead of the folder: " + content.digest());
+            throw new IOException("the file in the folder lags too far behind the content " + content.digest());
         }
         MessageDigest digester = Digest.continuing(copy.stops().lastEntry().getValue());
         long[] size = {end};
@@ -213,7 +227,8 @@ public final class GrowingCopies {
                     int length = (int) Math.min(bytes.remaining(), HOLE.capacity() - size[0] % HOLE.capacity());
                     ByteBuffer block = bytes.slice(bytes.position(), length);
                     if (block.equals(HOLE)) {
-                        throw new IOException("appending would fill the holes of " + content.digest());
+                        throw new IOException(
+                                "appending would fill the holes of the sparse content " + content.digest());
                     }
                     digester.update(block.duplicate());
                     file.write(block, size[0]);
@@ -225,7 +240,7 @@ public final class GrowingCopies {
                 }
             });
             if (!copy.has(content)) {
-                throw new IOException("more than its end has changed: " + content.digest());
+                throw new IOException("the file was modified, not only appended to: content " + content.digest());
             }
             file.datasync();
         } catch (IOException failed) {
@@ -236,9 +251,10 @@ public final class GrowingCopies {
 
     // --- placing ---
 
-    /// The next bytes on the way from one content of an entry to a longer one, verified.
+    /// Returns the next verified bytes that have to be appended to a file to get from the content `from` to the
+    /// longer content `to`.
     ///
-    /// @return null unless the entry's copy has both
+    /// @return null unless the growing copy of the entry has both contents
     public @Nullable Tail next(EntryId entry, Content.File from, Content.File to) throws IOException {
         Copy copy = copy(entry);
         if (copy == null || !copy.has(from) || !copy.has(to)) {

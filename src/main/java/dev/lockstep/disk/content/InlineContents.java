@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Map.Entry;
 import org.jspecify.annotations.Nullable;
 
-/// Small contents from the log since the last sync point, oldest first. Until that sync, only the log makes them
-/// durable. Thread-safe.
+/// An in-memory cache of the small contents that have arrived since the last sync point, oldest first. Until the
+/// next sync point, a content from the log is durable only in the log. Thread-safe.
 public final class InlineContents {
     private static final long BYTES_MAX = 12L << 20;
-    /// Estimated memory for each content besides its bytes.
+    /// The estimated memory overhead of each cached content, in bytes.
     private static final int BYTES_EACH = 256;
 
     private final Map<Digest, InlineContent> waiting = new LinkedHashMap<>();
@@ -22,11 +22,15 @@ public final class InlineContents {
 
     private long bytes;
 
-    /// @param file the file that the content was placed in; null before
+    /// One cached content.
+    ///
+    /// @param file the file that the content was placed in, or null if it has not been placed yet
     private record InlineContent(
             Bytes content, long logIndex, @Nullable Inode file) {}
 
-    /// @param logIndex of the commit that carried it
+    /// Adds a content to the cache.
+    ///
+    /// @param logIndex the log index of the commit that carried the content
     public synchronized void add(Digest digest, Bytes content, long logIndex) {
         remove(digest);
         waiting.put(digest, new InlineContent(content, logIndex, null));
@@ -52,15 +56,18 @@ public final class InlineContents {
         }
     }
 
-    /// The file that a content was placed in; null if it was not.
+    /// Returns the file that a content was placed in, or null if the content has not been placed or is not
+    /// cached.
     public synchronized @Nullable Inode placedIn(Digest digest) {
         InlineContent carried = placed.get(digest);
         return carried == null ? null : carried.file();
     }
 
-    /// Removes contents until the rest fits into memory: first placed ones, then the oldest others.
+    /// Evicts contents until the cache is within its memory limit. Contents that were placed are evicted first,
+    /// and then the oldest of the other contents.
     ///
-    /// @return the first removed content that was not placed; null once the rest fits
+    /// @return the next evicted content that was not placed, which the caller has to save; null once the cache is
+    ///     within its limit
     public synchronized @Nullable Entry<Digest, Bytes> takeSurplus() {
         while (bytes > BYTES_MAX) {
             boolean isWaiting = placed.isEmpty();
@@ -78,7 +85,7 @@ public final class InlineContents {
         return carried == null ? null : carried.content();
     }
 
-    /// The contents of commits after `after`, up to `last`.
+    /// Returns the contents of the commits whose log index is greater than `after` and at most `last`.
     public synchronized Map<Digest, Bytes> between(long after, long last) {
         Map<Digest, Bytes> found = new LinkedHashMap<>();
         for (Map<Digest, InlineContent> some : List.of(placed, waiting)) {
@@ -91,7 +98,7 @@ public final class InlineContents {
         return found;
     }
 
-    /// Removes the contents of commits up to `logIndex`. Call it when all of them are on disk.
+    /// Removes the contents of all commits up to `logIndex`. Call this only when all those contents are on disk.
     public synchronized void forgetUpTo(long logIndex) {
         for (Map<Digest, InlineContent> some : List.of(placed, waiting)) {
             some.values().removeIf(carried -> {

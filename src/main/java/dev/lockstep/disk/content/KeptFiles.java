@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The files in the directories of staged and historic contents: their names, and which of them are known to match
-/// their digests. Thread-safe.
+/// Names the files in the directories `staged` and `history`, verifies them against their digests, and caches the
+/// results. Thread-safe.
 public final class KeptFiles {
     private static final int SET_ID = 06000;
     private static final String PART = ".part-";
@@ -38,11 +38,12 @@ public final class KeptFiles {
     private final RelativePath history;
     private final PartialDownloads partialDownloads;
     private final AtomicLong parts = new AtomicLong();
-    /// Stamps of the files that are known to match their digest.
+    /// The stat data of the files that are known to match their digests.
     private final VerifiedStamps checked = new VerifiedStamps();
-    /// Large files that a thread is reading. Others wait for its result: peers repeat a question that takes long.
+    /// The large contents that a thread is currently verifying. Other threads wait for that result instead of
+    /// reading the file too, because peers repeat a request that takes long.
     private final Map<Digest, CompletableFuture<Void>> reading = new ConcurrentHashMap<>();
-    /// History contents found damaged since the last [#takeLost].
+    /// The contents in the history that were found to be damaged since the last call of [#takeLost].
     private final Set<Digest> lost = ConcurrentHashMap.newKeySet();
 
     KeptFiles(FolderRoot state, RelativePath staged, RelativePath history, PartialDownloads partialDownloads) {
@@ -52,19 +53,20 @@ public final class KeptFiles {
         this.partialDownloads = partialDownloads;
     }
 
-    /// The next check of the content reads it again.
+    /// Forgets that a content was verified, so that the next check reads its file again.
     void doubt(Digest digest) {
         checked.remove(digest);
     }
 
-    /// Whether a staged content was verified since its last change, so that [StagedContents#take] need not read it.
+    /// Returns whether a staged content was verified since its file last changed. If so, [StagedContents#take]
+    /// does not have to read the file.
     boolean isStagedAndRead(Digest digest) throws IOException {
         Stamp stamp = state.stat(stagedPath(digest));
         return stamp != null && checked.contains(digest, stamp);
     }
 
-    /// Whether a staged or history file exists and matches its digest. Reads the file unless it was verified
-    /// since its last change. Removes a damaged file, so that it is fetched again.
+    /// Returns whether a staged or history file exists and matches its digest. Reads the file unless it was
+    /// verified since its last change. Removes a damaged file, so that the content is fetched again.
     boolean verifyOrRemove(RelativePath path, Digest digest) throws IOException {
         Stamp stamp = state.stat(path);
         if (stamp == null || checked.contains(digest, stamp)) {
@@ -78,9 +80,10 @@ public final class KeptFiles {
                 });
     }
 
-    /// Reads a file that was taken out of the folder, and that may have a second name in the history.
+    /// Verifies a file that was moved out of the folder. If the history has a hard link to the file, that link is
+    /// marked as verified too.
     ///
-    /// @return whether it has the content
+    /// @return whether the file holds the content
     public boolean verifyDisplaced(FileHandle file, Stamp stamp, Content.File content) throws IOException {
         Reading read = () -> {
             boolean isRight =
@@ -99,7 +102,7 @@ public final class KeptFiles {
         boolean isRight() throws IOException;
     }
 
-    /// Runs one reading of a content at a time (single flight).
+    /// Runs a verification after all other verifications of the same content have finished (single flight).
     private boolean alone(Digest digest, Reading read) throws IOException {
         CompletableFuture<Void> own = new CompletableFuture<>();
         for (var other = reading.putIfAbsent(digest, own); other != null; other = reading.putIfAbsent(digest, own)) {
@@ -134,12 +137,12 @@ public final class KeptFiles {
         }
     }
 
-    /// Some of the contents that are staged or in history.
+    /// Returns up to `limit` contents that are staged or in the history.
     public List<Digest> some(int limit) throws IOException {
         return contents(List.of(staged, history), limit);
     }
 
-    /// Some of the staged contents.
+    /// Returns up to `limit` staged contents.
     public List<Digest> someStaged(int limit) throws IOException {
         return contents(List.of(staged), limit);
     }
@@ -158,7 +161,7 @@ public final class KeptFiles {
         return found;
     }
 
-    /// The history contents found damaged since the last call.
+    /// Returns the contents in the history that were found to be damaged since the last call.
     public Set<Digest> takeLost() {
         Set<Digest> taken = Set.copyOf(lost);
         lost.removeAll(taken);
@@ -169,18 +172,19 @@ public final class KeptFiles {
         return !lost.isEmpty();
     }
 
-    // --- files that were taken out of the folder ---
+    // --- files that were moved out of the folder ---
 
-    /// Moves a file of the state directory to the history.
+    /// Moves a file that was displaced from the folder to the history.
     ///
-    /// @param displaced a file with this content and no other name, which no process has open for writing
-    /// @param stamp     has proved the content
+    /// @param displaced a file with this content that has no other hard link, and that no process has open for
+    ///     writing
+    /// @param stamp the stat data that prove that the file holds the content
     public void keepDisplaced(Digest digest, RelativePath displaced, Stamp stamp) throws IOException {
         removeSetIdBits(displaced, stamp);
         RelativePath path = historyPath(digest);
         try {
             Renames.toFree(new Location(state, displaced, false), new Location(state, path, false));
-            // Whoever asks for it next would have it read once more.
+            // Mark the file as verified, so that the next lookup does not have to read it again.
             remember(digest, state.stat(path));
         } catch (FolderException refused) {
             if (refused.errno() != Errno.EXISTS) {
@@ -190,10 +194,10 @@ public final class KeptFiles {
         }
     }
 
-    /// Gives a file a second name in the history, before it is known to hold the content. Whoever opens it there
-    /// verifies it.
+    /// Creates a hard link in the history to a file that has not been verified yet. The file is verified when it
+    /// is first looked up in the history.
     ///
-    /// @return false if the file system refuses the link
+    /// @return false if the file system refuses to create the link
     public boolean linkUnverified(Digest digest, RelativePath displaced, Stamp stamp) throws IOException {
         removeSetIdBits(displaced, stamp);
         try {
@@ -204,7 +208,8 @@ public final class KeptFiles {
         }
     }
 
-    /// After [#linkUnverified]: the file holds the content and has lost its other name, so nobody need read it again.
+    /// Marks a link from [#linkUnverified] as verified, so that the file is not read again. Call this once the
+    /// file is known to hold the content and its other hard link has been removed.
     public void markVerified(Digest digest, Stamp displaced) throws IOException {
         Stamp linked = state.stat(historyPath(digest));
         if (linked != null && linked.isSameInode(displaced)) {
@@ -212,8 +217,8 @@ public final class KeptFiles {
         }
     }
 
-    /// Undoes [#linkUnverified] for a file that holds another content. The content is reported as lost, because peers
-    /// may have counted this copy.
+    /// Removes the link from [#linkUnverified] if the file turns out to hold a different content. The content is
+    /// reported as lost, because peers may have counted this copy.
     public void unlinkUnverified(Digest digest, Stamp displaced) throws IOException {
         Stamp linked = state.stat(historyPath(digest));
         if (linked != null && linked.isSameInode(displaced)) {
@@ -222,7 +227,8 @@ public final class KeptFiles {
         }
     }
 
-    /// Nobody may run an outdated program with its owner's rights.
+    /// Clears the set-user-ID and set-group-ID bits, so that nobody can run an outdated program with the
+    /// privileges of its owner.
     private void removeSetIdBits(RelativePath displaced, Stamp stamp) throws FolderException {
         if ((stamp.mode() & SET_ID) != 0) {
             state.chmod(displaced, stamp.mode() & ~SET_ID);
@@ -231,7 +237,8 @@ public final class KeptFiles {
 
     // --- leftovers ---
 
-    /// Removes partial files that a killed process left behind. [PartialDownloads] keeps those of large contents.
+    /// Removes partial files that a killed process left behind. Large partial files are passed to
+    /// [PartialDownloads], so that their transfers can be resumed.
     public void removeParts() throws IOException {
         state.forEachItem(staged, item -> {
             String name = item.name().bytes().toUtf8();
@@ -245,10 +252,10 @@ public final class KeptFiles {
         });
     }
 
-    /// Removes staged and history files that do not match their digest: a power loss may leave them incomplete.
-    /// Reads only files that changed since the given time.
+    /// Removes staged and history files that do not match their digests, because a power loss can leave files
+    /// incomplete. Reads only the files that have changed since the given time.
     ///
-    /// @param sinceNanos since 1970
+    /// @param sinceNanos the time in nanoseconds since 1970
     /// @return the number of removed files
     public int removeTorn(long sinceNanos) throws IOException {
         int[] removed = {0};

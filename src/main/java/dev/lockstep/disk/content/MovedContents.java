@@ -13,14 +13,15 @@ import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Moves staged or historic files to a directory that no rename leads to, such as one in another btrfs subvolume.
-/// Can be repeated after a kill.
+/// Moves staged or history files by copying them, for a target that rename(2) cannot reach, such as a directory
+/// in another btrfs subvolume. The move is idempotent, so it can be repeated after a crash.
 public final class MovedContents {
     private static final int PERMISSIONS = 0777;
 
     private MovedContents() {}
 
-    /// Durable on return. Does nothing if the source is missing.
+    /// Moves all files and symlinks from the directory `source` to the directory `target`. The copies are durable
+    /// when this method returns. Does nothing if `source` does not exist.
     public static void move(FolderRoot from, RelativePath source, FolderRoot to, RelativePath target)
             throws IOException {
         if (from.stat(source) == null) {
@@ -52,7 +53,7 @@ public final class MovedContents {
         }
     }
 
-    /// @return null unless the item is a file or a symlink
+    /// Returns the stat data of a regular file or symlink, or null for any other item.
     private static @Nullable Stamp movable(FolderRoot from, RelativePath source, DirectoryItem item)
             throws FolderException {
         Stamp stamp = item.isNameable() ? from.stat(source.child(item.name())) : null;

@@ -13,12 +13,14 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Opens the contents of one request. A node that catches up asks for them in the order of their entries, so after one
-/// search by digest the next ones are read ahead from the folder index. In a large index that is several times faster
-/// than a search for each. For one thread.
+/// Opens the contents of one request, with read-ahead in the folder index. A node that is catching up asks for
+/// contents in the order of their entries. So after one lookup by digest, this class loads the records of the
+/// following entries. In a large index, that is several times faster than one lookup per content. Not
+/// thread-safe.
 public final class NeighbouringFiles {
     private static final int READ_AHEAD = 320;
-    /// The contents of some requests are not neighbours.
+    /// The maximum number of read-aheads per request. Read-ahead is wasted on requests whose contents do not
+    /// belong to consecutive entries.
     private static final int READS_MAX = 3;
 
     private final ContentStore store;
@@ -31,7 +33,7 @@ public final class NeighbouringFiles {
         this.index = index;
     }
 
-    /// Like [ContentStore#open].
+    /// Opens a content like [ContentStore#open], but tries the records that were read ahead first.
     public @Nullable OpenContent open(Digest digest) throws IOException {
         if (!ahead.containsKey(digest) && reads < READS_MAX) {
             reads++;

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The contents in this node's history. Thread-safe.
+/// Lists, opens and removes the contents in this node's history. Thread-safe.
 public final class OldContents {
     private static final long REMEMBERED_NANOS = Duration.ofMinutes(2).toNanos();
 
@@ -30,8 +30,8 @@ public final class OldContents {
     private final RelativePath history;
     private final Prefixes prefixes;
     private final long openedNanos;
-    /// Contents that recently became history without having been in the folder, with the [System#nanoTime], oldest
-    /// first. Guarded by this object.
+    /// The contents that recently entered the history without having been in the folder, oldest first. Each value
+    /// is the [System#nanoTime] of the move. Guarded by this object.
     private final Map<Digest, Long> unplaced = new LinkedHashMap<>();
 
     OldContents(FolderRoot state, RelativePath history, Prefixes prefixes, InstantSource clock) {
@@ -41,7 +41,7 @@ public final class OldContents {
         this.history = history;
     }
 
-    /// Call before a staged content becomes history.
+    /// Records that a content was never in the folder. Call this before a staged content is moved to the history.
     synchronized void markUnplaced(Digest digest) {
         forgetExpired();
         unplaced.remove(digest);
@@ -55,7 +55,8 @@ public final class OldContents {
         }
     }
 
-    /// Passes each old content once, in no order. One that is added or removed meanwhile may be left out.
+    /// Passes each content in the history to the action once, in no particular order. A content that is added or
+    /// removed during the call may be left out.
     public void forEach(Consumer<OldContent> action) throws IOException {
         forgetExpired();
         prefixes.forEach(action);
@@ -76,9 +77,9 @@ public final class OldContents {
         return new OldContent(digest, OldContent.diskBytes(stamp.sizeBytes()), stamp.ctimeNanos(), wasPlaced);
     }
 
-    /// The next old contents, in the order of their digests. Reads the whole directory.
+    /// Returns the next page of contents in the history, sorted by digest. Each call reads the whole directory.
     ///
-    /// @param after the last one that the caller has read; null for the first ones
+    /// @param after the last digest of the previous page, or null for the first page
     public List<OldContent> after(@Nullable Digest after, int limit) throws IOException {
         FirstInOrder<OldContent> first = new FirstInOrder<>(Comparator.comparing(OldContent::digest), limit);
         forEach(one -> {
@@ -89,9 +90,9 @@ public final class OldContents {
         return first.toList();
     }
 
-    /// Opens an old content without verifying it.
+    /// Opens a content in the history without verifying it.
     ///
-    /// @return null if it is gone, or only the beginning of another one
+    /// @return null if the content was removed, or if it is stored only as a prefix of a longer file
     public @Nullable FileHandle open(Digest digest) throws IOException {
         try {
             return state.openRead(path(digest));
@@ -103,7 +104,8 @@ public final class OldContents {
         }
     }
 
-    /// The file that has the content and nothing else, if there is one.
+    /// Returns the path of the file that holds exactly this content. If there is no such file, the returned path
+    /// does not exist.
     RelativePath path(Digest digest) throws IOException {
         RelativePath own = history.child(Name.of(digest.toString()));
         return state.stat(own) != null ? own : Objects.requireNonNullElse(prefixes.whole(digest), own);

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/// The first bytes of large contents whose transfer broke off. The next transfer continues after them.
-/// Thread-safe.
+/// Keeps the received part of a large content whose transfer was interrupted, so that the next transfer can
+/// resume it. Thread-safe.
 public final class PartialDownloads {
     static final long BYTES_MIN = 1 << 20;
     private static final Duration KEPT_MAX = Duration.ofDays(7);
@@ -28,18 +28,18 @@ public final class PartialDownloads {
         this.staged = staged;
     }
 
-    /// The number of first bytes of a content that were received; they may be damaged.
+    /// Returns how many bytes of the content have been received so far. These bytes have not been verified.
     long bytes(Content.File content) throws IOException {
         Stamp stamp = content.sizeBytes() < BYTES_MIN ? null : state.stat(path(content.digest()));
         return stamp == null ? 0 : Math.min(stamp.sizeBytes(), content.sizeBytes());
     }
 
-    /// Gives the kept bytes to a transfer.
+    /// Renames the partial download to `part`, so that a new transfer can continue writing to it.
     void take(Digest digest, RelativePath part) throws IOException {
         state.rename(path(digest), state, part, RenameMode.REPLACE);
     }
 
-    /// The contents with kept bytes.
+    /// Returns the digests of all contents that have a partial download.
     public List<Digest> list() throws IOException {
         List<Digest> begun = new ArrayList<>();
         state.forEachItem(staged, item -> {
@@ -50,13 +50,13 @@ public final class PartialDownloads {
         return begun;
     }
 
-    /// Removes the kept bytes, once the content is complete or they are found to be wrong.
+    /// Removes a partial download, for example because the content is complete or no longer needed.
     public void drop(Digest digest) throws IOException {
         state.unlinkIfThere(path(digest));
     }
 
-    /// Keeps a partial file if it has at least [#BYTES_MIN] bytes and is no shorter than the kept one; removes it
-    /// otherwise.
+    /// Keeps the file `part` as the partial download of a content if it has at least [#BYTES_MIN] bytes and is
+    /// not shorter than an existing partial download. Otherwise removes the file.
     void keep(Digest digest, RelativePath part) throws IOException {
         Stamp stamp = state.stat(part);
         Stamp before = state.stat(path(digest));
@@ -68,9 +68,9 @@ public final class PartialDownloads {
         }
     }
 
-    /// Removes files that were last written more than seven days ago.
+    /// Removes the partial downloads that were last written more than seven days ago.
     ///
-    /// @param age how long ago a time of the file system was, in nanoseconds since 1970
+    /// @param age converts a file timestamp (nanoseconds since 1970) to the time that has passed since then
     public void dropOld(LongFunction<Duration> age) throws IOException {
         for (Digest digest : list()) {
             Stamp stamp = state.stat(path(digest));

@@ -24,8 +24,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Contents in the history that share one file: the revisions of a file that grew. Each is a symlink,
-/// `DIGEST.prefix`, that names the shared file and the number of its first bytes. Thread-safe.
+/// Stores the revisions of a growing file in one shared file in the history, where each revision is a prefix of
+/// that file. A revision is recorded as a symlink named `DIGEST.prefix`, whose target text consists of the name
+/// of the shared file and the length of the prefix. Thread-safe.
 final class Prefixes {
     private static final String SHARED = "grown-";
     private static final String SUFFIX = ".prefix";
@@ -33,7 +34,7 @@ final class Prefixes {
 
     private final FolderRoot state;
     private final RelativePath history;
-    /// From the last [#forEach]: the longest content of each shared file, with the stamp of that file.
+    /// Maps the longest content of each shared file to the stat data of that file, as of the last [#forEach].
     private final Map<Digest, Stamp> longest = new HashMap<>();
 
     private record Prefix(Digest digest, RelativePath file, long sizeBytes) {}
@@ -43,10 +44,11 @@ final class Prefixes {
         this.history = history;
     }
 
-    /// Records the first bytes of a durable file as contents; durable on return.
+    /// Records the given contents as prefixes of a file that is already durable. The records are durable when
+    /// this method returns.
     ///
-    /// @param file is moved into the history, unless it is there
-    /// @return its path in the history
+    /// @param file the shared file; it is moved into the history if it is not there yet
+    /// @return the path of the shared file in the history
     RelativePath add(RelativePath file, Stamp stamp, List<Content.File> contents) throws IOException {
         RelativePath shared = file;
         synchronized (this) {
@@ -67,14 +69,14 @@ final class Prefixes {
         return find(digest) != null;
     }
 
-    /// @return null if it is no prefix; not verified
+    /// Opens a content without verifying it. Returns null if the content is not stored as a prefix.
     @Nullable
     OpenContent open(Digest digest) throws IOException {
         Prefix prefix = find(digest);
         return prefix == null ? null : new OpenFile(state.openRead(prefix.file()), prefix.sizeBytes(), null);
     }
 
-    /// @return the shared file if the content is all of it, else null
+    /// Returns the shared file if the content is that whole file, and null otherwise.
     @Nullable
     RelativePath whole(Digest digest) throws IOException {
         Prefix prefix = find(digest);
@@ -96,8 +98,9 @@ final class Prefixes {
         return file != null && file.sizeBytes() >= prefix.sizeBytes() ? prefix : null;
     }
 
-    /// Passes each content once. The space of a shared file counts for its longest content. Removes links without a
-    /// file, and files without a link. Needs memory for each shared file, but not for each content.
+    /// Passes each content to the action once. The disk space of a shared file is attributed to its longest
+    /// content. Also removes dangling symlinks, and shared files that no symlink refers to. Memory use grows with
+    /// the number of shared files, not with the number of contents.
     synchronized void forEach(Consumer<OldContent> action) throws IOException {
         Set<RelativePath> files = new HashSet<>();
         Map<RelativePath, Prefix> longestOfFile = new HashMap<>();
@@ -124,7 +127,8 @@ final class Prefixes {
         }
     }
 
-    /// Passes the shorter one of this content and the longest so far of the same file, and keeps the other.
+    /// Compares this content with the longest content seen so far in the same shared file. Passes the shorter of
+    /// the two to the action, and keeps the longer in `longestOfFile`.
     private void visit(Digest digest, Map<RelativePath, Prefix> longestOfFile, Consumer<OldContent> action)
             throws IOException {
         Prefix prefix = find(digest);
@@ -142,7 +146,8 @@ final class Prefixes {
         }
     }
 
-    /// Removing the longest content removes the shared file, unless that has grown since [#forEach].
+    /// Removes a content. If it is the longest content of its shared file, the shared file is removed too, unless
+    /// the file has grown since [#forEach].
     synchronized void remove(Digest digest) throws IOException {
         Prefix prefix = find(digest);
         Stamp listed = longest.remove(digest);
@@ -152,12 +157,13 @@ final class Prefixes {
         state.unlinkIfThere(link(digest));
     }
 
-    /// Removes one content. Its bytes stay in the shared file until [#trim].
+    /// Removes only the symlink of a content. Its bytes remain in the shared file until [#trim] is called.
     synchronized void unlink(Digest digest) throws IOException {
         state.unlinkIfThere(link(digest));
     }
 
-    /// Truncates each shared file after its longest content, and removes those without any. No file may grow meanwhile.
+    /// Truncates each shared file to its longest content, and removes the shared files that have no content left.
+    /// The caller must ensure that no shared file grows during this call.
     synchronized void trim() throws IOException {
         forEach(_ -> {});
         for (Map.Entry<Digest, Stamp> one : new TreeMap<>(longest).entrySet()) {

@@ -24,12 +24,12 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Receives a content in order, verifies it and stores it under its digest. Digest and size may be unknown until
-/// the end. Not thread-safe.
+/// Receives the bytes of a content sequentially, verifies them, and stores them under their digest. The digest
+/// and the size may be unknown until the last byte has arrived. Not thread-safe.
 public final class Receiver implements AutoCloseable {
     private static final int OWNER_READS_AND_WRITES = 0600;
     private static final int HOLE_BYTES = 64 << 10;
-    /// Each time so many bytes were received, the disk starts to write them.
+    /// Writeback to the disk is started each time this number of bytes has been received.
     private static final long SYNC_EVERY_BYTES = 32L << 20;
     private static final ByteBuffer ZEROS = ByteBuffer.allocate(HOLE_BYTES).asReadOnlyBuffer();
 
@@ -41,33 +41,33 @@ public final class Receiver implements AutoCloseable {
     private final PartialDownloads partialDownloads;
     private final RefusedContents refusals;
     private final Finished finished;
-    private final Reservations.Reservation room;
+    private final Reservations.Reservation reservation;
     private final MessageDigest digester = Digest.digester();
     private @Nullable Digest verified;
     private long received;
     private long copiedBytes;
     private boolean isHoleAtEnd;
     private boolean isFinished;
-    /// Whether the bytes so far are of no use to a later attempt.
+    /// Whether the bytes received so far must be discarded instead of being kept for a later attempt.
     private boolean isWorthless;
     private boolean isHandedOver;
 
-    /// All bytes were received, but they are not the expected content.
+    /// Thrown if all bytes were received, but their digest or size differs from the expected content.
     public static final class OtherContent extends IOException {
         private static final long serialVersionUID = 1;
 
         private OtherContent(Content.File expected) {
-            super("received bytes are not the content " + expected.digest());
+            super("the received bytes do not match the expected content " + expected.digest());
         }
     }
 
-    /// Called when the content has its final name.
+    /// A callback that runs after the received file has been renamed to its final name.
     @FunctionalInterface
     interface Finished {
         void as(Digest digest) throws IOException;
     }
 
-    /// Where a failed attempt leaves its bytes and its error for the next one.
+    /// The stores in which a failed transfer leaves its partial file and its write error for the next attempt.
     record Remains(PartialDownloads partialDownloads, RefusedContents refusals) {}
 
     @FunctionalInterface
@@ -75,7 +75,9 @@ public final class Receiver implements AutoCloseable {
         void run() throws IOException;
     }
 
-    /// @param part the file's name until it is finished
+    /// Creates a receiver that writes to `file`.
+    ///
+    /// @param part the temporary name that the file has until it is finished
     Receiver(
             FileHandle file,
             Location part,
@@ -83,11 +85,11 @@ public final class Receiver implements AutoCloseable {
             Content.@Nullable File expected,
             Remains remains,
             Finished finished,
-            Reservations.Reservation room) {
+            Reservations.Reservation reservation) {
         this.partialDownloads = remains.partialDownloads();
         this.refusals = remains.refusals();
         this.finished = finished;
-        this.room = room;
+        this.reservation = reservation;
         this.state = part.root();
         this.file = file;
         this.part = part.path();
@@ -95,26 +97,27 @@ public final class Receiver implements AutoCloseable {
         this.expected = expected;
     }
 
-    /// Starts with a copy of an earlier revision, which shares its blocks where the file system can. To be called
-    /// before the first [#write].
+    /// Fills the file with a copy of an earlier revision, as a reflink if the file system supports that. Call
+    /// this before the first [#write].
     ///
-    /// @return the copy, until this receiver is closed
+    /// @return the copied revision, which can be read until this receiver is closed
     public OpenContent beginWith(OpenContent earlier) throws IOException {
         long dataBytes = earlier.dataBytes();
-        room.cover(dataBytes);
+        reservation.cover(dataBytes);
         copiedBytes = earlier.sizeBytes();
         onDisk(() -> earlier.copyTo(file));
-        room.written(dataBytes);
+        reservation.written(dataBytes);
         return new OpenFile(file, copiedBytes, null);
     }
 
-    /// Counts the bytes that the file has already as received. To be called before the first [#write].
+    /// Treats the first `bytes` bytes of the file as already received. Call this before the first [#write].
     void resume(long bytes) throws IOException {
         copiedBytes = file.stamp().sizeBytes();
         new OpenFile(file, bytes, null).read(0, bytes, this::keep);
     }
 
-    /// Like [#write], for bytes that were read from that copy at the same offset.
+    /// Like [#write], for bytes that the file already has at this offset, for example from [#beginWith]. The
+    /// bytes are hashed but not written.
     public void keep(ByteBuffer bytes) throws IOException {
         long before = received;
         received += bytes.remaining();
@@ -148,7 +151,7 @@ public final class Receiver implements AutoCloseable {
         }
     }
 
-    /// The number of bytes so far.
+    /// Returns the number of bytes that have been received so far.
     public long received() {
         return received;
     }
@@ -161,43 +164,43 @@ public final class Receiver implements AutoCloseable {
     private void put(ByteBuffer block) throws IOException {
         long newBytes = Math.clamp(received + block.remaining() - copiedBytes, 0, block.remaining());
         try {
-            room.cover(newBytes);
-            onDisk(() -> putMakingRoom(block));
-            room.written(newBytes);
+            reservation.cover(newBytes);
+            onDisk(() -> putReclaimingSpace(block));
+            reservation.written(newBytes);
         } catch (IOException refused) {
             isWorthless = refused instanceof LackOfRoom
                     || (refused.getCause() instanceof FolderException error && error.errno() == Errno.NO_SPACE);
             if (isWorthless && expected != null) {
-                room.markTooSmall(expected.digest());
+                reservation.markTooSmall(expected.digest());
             }
             throw refused;
         }
     }
 
-    private void putMakingRoom(ByteBuffer block) throws IOException {
+    private void putReclaimingSpace(ByteBuffer block) throws IOException {
         try {
             file.write(block.duplicate(), received);
         } catch (FolderException refused) {
             long missingBytes = expected == null ? block.remaining() : expected.sizeBytes() - received;
-            if (refused.errno() != Errno.NO_SPACE || !room.makeRoom(missingBytes)) {
+            if (refused.errno() != Errno.NO_SPACE || !reservation.makeRoom(missingBytes)) {
                 throw refused;
             }
             file.write(block, received);
         }
     }
 
-    /// Makes the content durable and gives it its final name.
+    /// Verifies the content, makes it durable, and renames the file to its final name.
     ///
-    /// @throws IOException if it is not the expected content
+    /// @throws IOException if the received bytes are not the expected content
     public Content.File finish() throws IOException {
         Content.File content = verify();
         finishTogether(List.of(this));
         return content;
     }
 
-    /// Does the same as [#finish] for several contents, with one write to the journal of the file system.
+    /// Like [#finish] for several contents, but needs only one write to the journal of the file system.
     ///
-    /// @param all from one store and for one directory, each after [#verify]
+    /// @param all receivers of the same store and the same target directory, on which [#verify] has been called
     public static void finishTogether(List<Receiver> all) throws IOException {
         if (all.isEmpty()) {
             return;
@@ -208,7 +211,8 @@ public final class Receiver implements AutoCloseable {
             }
         }
         for (Receiver one : all) {
-            // After a failed sync the cache may have bytes that the disk lacks.
+            // After a failed sync, the page cache may have bytes that are not on the disk, so the file must not
+            // be resumed.
             one.isWorthless = true;
             one.onDisk(one.file::datasync);
             one.isWorthless = false;
@@ -237,31 +241,33 @@ public final class Receiver implements AutoCloseable {
     }
 
     private Digest verified() {
-        return Objects.requireNonNull(verified, "not verified");
+        return Objects.requireNonNull(verified, "verify() has not been called");
     }
 
     private RelativePath named() {
         return target.apply(verified());
     }
 
-    /// Gives the file the mode and time that it will probably have in the folder, which saves calls when it is placed.
-    /// To be called after [#verify].
+    /// Sets the mode and mtime that the file will probably have in the folder. This saves system calls when the
+    /// file is placed. Call this after [#verify].
     public void prepare(Attributes attributes) throws IOException {
-        // This node has yet to read the file, and to announce it.
+        // The owner must keep read and write permission: this node still has to read the file, and to open it for
+        // writing so that file watchers are notified.
         if ((attributes.mode() & OWNER_READS_AND_WRITES) == OWNER_READS_AND_WRITES) {
             file.setMode(attributes.mode());
         }
         file.setMtime(attributes.mtimeNanos());
     }
 
-    /// Starts to write the received bytes to the disk.
+    /// Starts writeback of the received bytes, without waiting for it to finish.
     public void beginToSync() throws IOException {
         onDisk(file::beginToSync);
     }
 
-    /// Removes the file's name and opens the content. Closing it frees the disk space.
+    /// Verifies the content, unlinks its file, and returns the file still open. Closing the result frees the disk
+    /// space.
     ///
-    /// @throws IOException if it is not the expected content
+    /// @throws IOException if the received bytes are not the expected content
     public OpenContent finishUnnamed() throws IOException {
         verify();
         state.unlink(part);
@@ -270,9 +276,9 @@ public final class Receiver implements AutoCloseable {
         return new OpenFile(file, received, null);
     }
 
-    /// Compares the received bytes with the expected content. To be called once, after the last byte.
+    /// Compares the received bytes with the expected content. Call this once, after the last byte.
     ///
-    /// @throws IOException if they differ
+    /// @throws IOException if the digest or the size differs
     public Content.File verify() throws IOException {
         if (isHoleAtEnd || copiedBytes > received) {
             onDisk(() -> file.truncate(received));
@@ -283,13 +289,13 @@ public final class Receiver implements AutoCloseable {
             throw new OtherContent(expected);
         }
         verified = got.digest();
-        room.close();
+        reservation.close();
         return got;
     }
 
     @Override
     public void close() throws IOException {
-        room.close();
+        reservation.close();
         if (!isHandedOver) {
             file.close();
         }

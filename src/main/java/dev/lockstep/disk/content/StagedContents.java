@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The contents in the directory `staged`: they were received completely, and have not been written to the folder yet.
-/// Thread-safe.
+/// The contents in the directory `staged`. They were received completely, but have not been written to the folder
+/// yet. Thread-safe.
 public final class StagedContents {
     private final FolderRoot state;
     private final RelativePath staged;
@@ -41,8 +41,8 @@ public final class StagedContents {
         return files.verifyOrRemove(files.stagedPath(digest), digest);
     }
 
-    /// Whether a content is staged and durable. It may have got its name just now, from a thread that has yet to
-    /// sync the directory.
+    /// Returns whether a content is staged, and if so makes it durable. The sync is necessary because another
+    /// thread may just have renamed the file and not yet synced the directory.
     public boolean syncIfPresent(Digest digest) throws IOException {
         leases.renew(digest);
         if (!has(digest)) {
@@ -60,7 +60,7 @@ public final class StagedContents {
         }
     }
 
-    /// Moves a staged content to a free name in the state directory.
+    /// Moves a staged content to the unused path `target` in the state directory.
     ///
     /// @return false if the content is not staged
     public boolean take(Digest digest, RelativePath target) throws IOException {
@@ -78,19 +78,20 @@ public final class StagedContents {
         }
     }
 
-    /// Moves a file of the state directory, which must hold this content, to the staged contents.
+    /// Moves a file in the state directory back to the staged contents. The file must hold this content.
     public void restage(Digest digest, RelativePath source) throws IOException {
         state.chmod(source, 0600);
         state.rename(source, state, files.stagedPath(digest), RenameMode.REPLACE);
     }
 
-    /// Records that a staged content was copied to another disk. The staged file must stay until the copy is
-    /// durable, because the cluster counts on it.
+    /// Records that a staged content was copied to the folder rather than renamed, for example to another disk.
+    /// The staged file must be kept until the copy is durable, because the cluster relies on this node having the
+    /// content.
     public void markCopied(Digest digest) {
         copied.add(digest);
     }
 
-    /// The contents passed to [#markCopied] since the last call.
+    /// Returns the contents that were passed to [#markCopied] since the last call.
     public Set<Digest> takeCopied() {
         Set<Digest> taken = Set.copyOf(copied);
         copied.removeAll(taken);
@@ -101,7 +102,7 @@ public final class StagedContents {
         state.unlinkIfThere(files.stagedPath(digest));
     }
 
-    /// Removes a staged copy if the folder holds the content; otherwise moves it to history.
+    /// Removes a staged copy if the folder holds the same content. Otherwise moves the copy to the history.
     public void settle(Digest digest) throws IOException {
         if (state.stat(files.stagedPath(digest)) == null) {
             return;
@@ -113,7 +114,8 @@ public final class StagedContents {
         }
     }
 
-    /// Moves a content that was never placed from staging to history. Does nothing if it is not staged.
+    /// Moves a content that was never placed from the directory `staged` to the history. Does nothing if the
+    /// content is not staged.
     public void moveToHistory(Digest digest) throws IOException {
         if (state.stat(files.stagedPath(digest)) == null) {
             return;

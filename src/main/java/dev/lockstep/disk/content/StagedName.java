@@ -10,15 +10,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The name of a file that moves between the folder and the state directory. It lists the contents that the file
-/// may hold. After a kill, this node thus recognizes the revision to be placed, the displaced revision or a local
-/// edit.
+/// The temporary name of a file that is being moved between the folder and the state directory. The name lists
+/// the contents that the file may hold. After a crash, the node can therefore tell whether the file is the new
+/// revision, the displaced revision or a local edit.
 ///
-/// @param base the revision in the folder; [Revision#NONE] if none
-/// @param expected the [#print] of that revision's content; [#NOTHING] if there is none or any is accepted
-/// @param revision the revision to be placed; [Revision#NONE] if none
-/// @param placed the [#print] of its content; [#NOTHING] if none
-/// @param unique makes the name differ from all earlier ones
+/// @param base the revision that is in the folder, or [Revision#NONE] if there is none
+/// @param expected the [#print] of the content of `base`, or [#NOTHING] if there is no content or any content is
+///     accepted
+/// @param revision the revision to be placed, or [Revision#NONE] if there is none
+/// @param placed the [#print] of the content of `revision`, or [#NOTHING] if there is none
+/// @param unique makes this name different from all earlier names
 public record StagedName(
         Use use, EntryId entry, Revision base, String expected, Revision revision, String placed, Unique unique) {
     public static final String NOTHING = "n";
@@ -28,16 +29,19 @@ public record StagedName(
     private static final int LENGTH_MAX = 225;
 
     public enum Use {
-        /// A revision to be placed. After the exchange, the displaced content.
+        /// The file holds a revision to be placed. After it is exchanged with the file in the folder, it holds
+        /// the displaced content.
         PLACE,
-        /// The content of a deleted entry.
+        /// The file holds the content of a deleted entry.
         GONE,
-        /// The only copy of a local edit, until the cluster has decided about it.
+        /// The file is the only copy of a local edit that the cluster has not yet accepted or refused.
         EDIT
     }
 
-    /// @param incarnation counts the starts of the node
-    /// @param count rises with every name of an incarnation
+    /// The part of a name that makes it unique.
+    ///
+    /// @param incarnation a counter that increases with every start of the node
+    /// @param count a counter that increases with every name within one incarnation
     public record Unique(long incarnation, long count) {}
 
     public static StagedName place(
@@ -49,14 +53,15 @@ public record StagedName(
         return new StagedName(Use.GONE, entry, base, expected, Revision.NONE, NOTHING, unique);
     }
 
-    /// Whether the name is that of a revision for a free name. Much faster than [#parse].
+    /// Returns whether the name belongs to a revision that does not replace an existing file. This is much faster
+    /// than [#parse].
     public static boolean isOfNewEntry(Name name) {
         String text = new String(name.bytes().unsafeArray(), StandardCharsets.ISO_8859_1);
         return text.startsWith("place-")
                 && text.startsWith("-0.0-" + NOTHING + "-", text.indexOf('-', "place-".length()));
     }
 
-    /// Whether the name is that of a deleted entry. Much faster than [#parse].
+    /// Returns whether the name belongs to the file of a deleted entry. This is much faster than [#parse].
     public static boolean isOfDeletedEntry(Name name) {
         return new String(name.bytes().unsafeArray(), StandardCharsets.ISO_8859_1).startsWith("gone-");
     }
@@ -65,7 +70,8 @@ public record StagedName(
         return new StagedName(use, entry, base, expected, revision, placed, other);
     }
 
-    /// The kind of a content and the digest of its bytes.
+    /// Returns a fingerprint of a content: one letter for its kind, followed by its digest unless it is a
+    /// directory.
     public static String print(Content content) {
         return switch (content) {
             case Content.File(Digest digest, long _) -> "f" + digest;
@@ -96,7 +102,7 @@ public record StagedName(
         return Long.toString(number, RADIX);
     }
 
-    /// @return empty if the name has another format
+    /// Parses a file name. Returns an empty result if the name does not have the format of [#toName].
     public static Optional<StagedName> parse(Name name) {
         String[] parts = name.bytes().toUtf8().split("-", -1);
         if (parts.length != PARTS) {

@@ -25,15 +25,16 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the next revision of an entry, complete and with its attributes, on the disk of its target, so that
-/// placing it takes one rename. Owned by the control loop.
+/// Prepares the next revision of an entry as a complete file with its attributes, on the same disk as its target.
+/// Placing the revision then takes a single rename. Only the control loop uses this class.
 public final class Staging {
     /// Prefix for the names of files that are being written.
     public static final String PART = "place.part-";
 
     /// Prefix for the names of deleted directories that are being emptied.
     public static final String TREE = "tree-";
-    /// Larger contents are copied to another disk outside the control loop.
+    /// The maximum size of a content that the control loop copies or verifies itself. Larger contents are left to
+    /// other threads.
     public static final long PROMPT_BYTES_MAX = 1 << 20;
 
     private static final int EXECUTABLE = 0111;
@@ -46,19 +47,22 @@ public final class Staging {
     private final Map<EntryId, Content.File> copied = new HashMap<>();
     private @Nullable Copy wanted;
     private long count;
-    /// A file that this node created here. All other new files have the same owner, group and access control
-    /// lists.
+    /// The stat data of the first file that this object created. All later new files start with the same owner,
+    /// group and ACLs, so these are read only once.
     private @Nullable Stamp made;
 
-    /// The directory of the last new file, which need not be asked for its label again.
+    /// The stat data of the directory of the last new file. The SELinux label of that directory is cached in
+    /// `label`.
     private @Nullable Stamp labelling;
 
     private KeptAttributes label = KeptAttributes.NONE;
-    /// Of the file that is staged now.
+    /// The extended attributes to set on the file that is currently being staged.
     private KeptAttributes kept = KeptAttributes.NONE;
 
-    /// @param beside the staging directory on the folder's own disk
-    /// @param incarnation counts the starts of this node, so that names never repeat after a kill
+    /// Creates the staging area for one run of the node.
+    ///
+    /// @param beside the staging directory on the same disk as the root of the folder
+    /// @param incarnation a counter of this node's starts, which keeps file names unique across restarts
     public Staging(Location beside, ContentStore contents, FolderIndex index, long incarnation, Owners owners) {
         this.beside = beside;
         this.contents = contents;
@@ -67,10 +71,12 @@ public final class Staging {
         this.owners = owners;
     }
 
-    /// @param stamp has the size and mtime that the placed file must still have
-    /// @param isTaken whether the file is a received content, of which this node has no other copy
-    /// @param open the file, if it is still open for writing. Closing it under its final name gives watchers
-    ///     the event of a saved file
+    /// A file that is ready to be renamed into the folder.
+    ///
+    /// @param stamp the stat data, whose size and mtime the file must still have after it is placed
+    /// @param isTaken whether the file is the received content itself, so that this node has no other copy
+    /// @param open the handle of the file if it is still open for writing, or null. Closing the file under its
+    ///     final name sends file watchers the same event as saving a file
     public record Staged(
             Location at,
             Stamp stamp,
@@ -81,10 +87,12 @@ public final class Staging {
         }
     }
 
-    /// @param to the target
-    /// @param replaced the content to exchange it with; null if the target is free
-    /// @param like provides the owner if the agreed one cannot be set
-    /// @return null if the content must be fetched or copied first, see [#takeWanted]
+    /// Prepares the file or symlink for the current revision of an entry.
+    ///
+    /// @param to the target location in the folder
+    /// @param replaced the content that is at the target, or null if the target does not exist
+    /// @param like the stat data whose owner is used if the committed owner cannot be set
+    /// @return null if the content must be fetched or copied first; see [#takeWanted]
     public @Nullable Staged stage(Entry entry, Location to, @Nullable Content replaced, Revision base, Stamp like)
             throws IOException {
         kept = replaced == null ? label(to, like) : to.root().keptAttributes(to.path(), false);
@@ -92,7 +100,8 @@ public final class Staging {
         if (staged == null || staged.isTaken() || !isNumberKnown(staged.stamp())) {
             return staged;
         }
-        // The next file gets another inode number, because this one still exists.
+        // The file has reused the inode of a deleted file. A second file gets a different inode number, because
+        // the first file still exists.
         Staged other = stageOnce(entry, to, replaced, base, like);
         giveBack(entry.content(), staged);
         return other;
@@ -106,7 +115,8 @@ public final class Staging {
         return label;
     }
 
-    /// Whether a new file has the inode number and birth time of a deleted file that the index still contains.
+    /// Returns whether a new file has the inode number and birth time of a deleted file that is still in the
+    /// folder index.
     private boolean isNumberKnown(Stamp made) {
         return index.record(new Inode(made.device(), made.inode(), made.birthNanos(), 0)) != null;
     }
@@ -123,14 +133,16 @@ public final class Staging {
                 at.root().symlink(link.target(), at.path());
                 yield new Staged(at, give(entry, at, like), false);
             }
-            case Content.Directory _ -> throw new IllegalArgumentException("directories are not staged");
+            case Content.Directory _ -> throw new IllegalArgumentException("a directory cannot be staged");
         };
     }
 
-    /// Notes that a directory is about to be made, in a link that the caller removes once the directory has its record.
-    /// It is not staged like a file: it inherits set-group-ID, quota, encryption and other flags where it is made.
+    /// Creates a marker symlink which records that a directory is about to be created. The caller removes the
+    /// marker once the directory is in the folder index. A directory is not staged like a file, because it
+    /// inherits the set-group-ID bit, quota, encryption and other flags from the parent in which it is created.
     ///
-    /// @return null if the link cannot be made: then a kill may give the directory an entry of its own
+    /// @return null if the marker cannot be created; after a crash, the directory may then be mistaken for a new
+    ///     local directory
     public @Nullable Location announce(Entry directory, RelativePath path) {
         if (path.toBytes().size() > Limits.PATH_BYTES_MAX) {
             return null;
@@ -151,7 +163,7 @@ public final class Staging {
         }
     }
 
-    /// A free name for a file that is taken out of the folder.
+    /// Returns an unused location for a file that is about to be moved out of the folder.
     public Location removed(Content content, IndexRecord old, Location from) throws IOException {
         String print = StagedName.print(content);
         return directory(from, old.inode().device())
@@ -159,12 +171,13 @@ public final class Staging {
                         .toName());
     }
 
-    /// A free name for a directory of the folder's own disk that is taken out with its files.
+    /// Returns an unused location for a directory that is about to be moved out of the folder with all its files.
+    /// The directory must be on the same disk as the root of the folder.
     public Location removedTree(IndexRecord directory) {
         return beside.child(Name.of(TREE + directory.id().value() + "-" + incarnation + "." + ++count));
     }
 
-    /// The staging directory on the disk of a location.
+    /// Returns the staging directory that is on the same disk as the given location.
     private Location directory(Location of, long device) throws IOException {
         return device == Inode.ROOT.device() || !of.isInFolder()
                 ? beside
@@ -174,7 +187,7 @@ public final class Staging {
                         false);
     }
 
-    /// Another free name for a staged file, or for the one that it replaces.
+    /// Returns another unused location for a staged file, or for the file that it replaces.
     public Location another(Location staged) {
         StagedName name = StagedName.parse(staged.path().name()).orElseThrow();
         return staged.directory().child(name.with(nextUnique()).toName());
@@ -197,7 +210,8 @@ public final class Staging {
         }
         boolean isOutsideLog = inline == null && file.sizeBytes() > Limits.INLINE_BYTES_MAX;
         if (isBeside && (isLarge || (isOutsideLog && !contents.fits(file.sizeBytes())))) {
-            // If this node has the content elsewhere, fetching finds it and makes room, outside the control loop.
+            // The caller fetches the content outside the control loop. The fetch also finds a copy elsewhere on
+            // this node, and frees disk space if necessary.
             return null;
         }
         if (isLarge) {
@@ -217,7 +231,8 @@ public final class Staging {
         if (inline != null && staysOpen(entry, isExchanged)) {
             return writeOpen(entry, inline, at, like);
         }
-        // The final name may later hold a user's bytes, so this node's file gets it only when complete.
+        // After the exchange, the name `at` may hold a user's edit. An incomplete file could be mistaken for such
+        // an edit, so the file is written under another name first.
         Location part = isExchanged ? at.directory().child(Name.of(PART + incarnation + "." + count)) : at;
         Stamp stamp = write(entry, file, inline, part, like);
         if (stamp != null && isExchanged) {
@@ -230,7 +245,7 @@ public final class Staging {
         return stamp == null ? null : new Staged(at, stamp, false);
     }
 
-    /// A content of this node that must be copied to another disk.
+    /// A task that copies a content of this node to another disk.
     public final class Copy {
         private final EntryId entry;
         private final Content.File content;
@@ -242,26 +257,26 @@ public final class Staging {
             this.to = to;
         }
 
-        /// May take long. Any thread.
+        /// Copies the content. This can take a long time, and any thread may call it.
         public void make() throws IOException {
             if (to.root().stat(to.path()) != null) {
                 to.root().unlink(to.path());
             }
             try (FileHandle target = to.root().createExclusive(to.path(), 0600)) {
                 if (!contents.copyTo(content, target)) {
-                    throw new IOException("the content is not on this node any more: " + content.digest());
+                    throw new IOException("this node no longer has the content " + content.digest());
                 }
             }
         }
 
-        /// Call after [#make]; then the entry can be staged.
+        /// Records that [#make] has succeeded, so that the entry can be staged.
         public void made() {
             copied.put(entry, content);
         }
     }
 
-    /// The copy that the last call of [#stage] needs first; null if it needs none, or this node lacks the
-    /// content.
+    /// Returns the copy that has to be made before the last call of [#stage] can succeed. Returns null if no copy
+    /// is needed, or if this node does not have the content.
     public @Nullable Copy takeWanted() {
         Copy taken = wanted;
         wanted = null;
@@ -287,7 +302,8 @@ public final class Staging {
         }
     }
 
-    /// Nobody can start a program while it is open for writing.
+    /// Returns whether the file is kept open until it is placed. An executable file is never kept open, because
+    /// it cannot be run while it is open for writing.
     private static boolean staysOpen(Entry entry, boolean isExchanged) {
         return !isExchanged && (entry.attributes().mode() & EXECUTABLE) == 0;
     }
@@ -304,7 +320,7 @@ public final class Staging {
         }
     }
 
-    /// Gives a received file the attributes that have not come with it.
+    /// Sets the attributes of the entry on a received file, unless the file already has them.
     private Staged adopt(Entry entry, Location at, boolean isExchanged, Stamp like) throws IOException {
         FileHandle file = staysOpen(entry, isExchanged) ? openOrNull(at) : null;
         if (file == null) {
@@ -330,13 +346,15 @@ public final class Staging {
         }
     }
 
-    /// Gives a file that this node has just written its attributes.
+    /// Sets the attributes of the entry on a file that this node has just written.
     private Stamp finish(Entry entry, FileHandle target, Stamp like) throws IOException {
         made = made == null ? target.stampWithLists() : made;
         return finish(entry, target, made, like);
     }
 
-    /// @param now owner, group and access control lists of the file
+    /// Sets the attributes of the entry on an open file, and returns its new stat data.
+    ///
+    /// @param now the current owner, group and ACLs of the file
     private Stamp finish(Entry entry, FileHandle target, Stamp now, Stamp like) throws IOException {
         if (!kept.isEmpty()) {
             target.setKept(kept);
@@ -349,11 +367,11 @@ public final class Staging {
 
     private Stamp give(Entry entry, Location at, Stamp like) throws IOException {
         Stamp now = stamp(at);
-        Rights rights = at.root().rights(at.path(), now);
+        Rights permissions = at.root().rights(at.path(), now);
         if (!kept.isEmpty()) {
-            rights.setKept(kept);
+            permissions.setKept(kept);
         }
-        owners.give(entry.attributes(), now, like, rights);
+        owners.give(entry.attributes(), now, like, permissions);
         at.root().setMtime(at.path(), entry.attributes().mtimeNanos());
         return stamp(at);
     }
@@ -361,12 +379,13 @@ public final class Staging {
     private static Stamp stamp(Location at) throws IOException {
         Stamp stamp = at.root().statWithLists(at.path());
         if (stamp == null) {
-            throw new IOException("staged file vanished: " + at.root().location() + "/" + at.path());
+            throw new IOException("the staged file has disappeared: " + at.root().location() + "/" + at.path());
         }
         return stamp;
     }
 
-    /// Undoes [#stage] for a file that was not placed: a received content stays staged, a copy is removed.
+    /// Reverts [#stage] for a file that was not placed. A received content is moved back to the staged contents,
+    /// and a copy is removed.
     public void giveBack(Content content, Staged staged) throws IOException {
         if (staged.open() != null) {
             staged.open().close();

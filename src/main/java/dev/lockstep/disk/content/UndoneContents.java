@@ -9,7 +9,8 @@ import dev.lockstep.disk.folder.FolderRoot;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// The versions that this node has undone, as contents of its [ContentStore]. Thread-safe.
+/// Makes the copies of reverted files (see [UndoneFiles]) readable by digest through the [ContentStore].
+/// Thread-safe.
 public final class UndoneContents {
     private final ContentStore store;
     private volatile @Nullable Source source;
@@ -20,15 +21,16 @@ public final class UndoneContents {
         this.store = store;
     }
 
-    /// Until this call there are none.
+    /// Connects this object to the index of the copies. Before this call, no copy is found.
     void readFrom(FolderRoot state, UndoneIndex index) {
         source = new Source(state, index);
     }
 
-    /// The beginning of a displaced file that the history has to keep: all of it if it was not undone, and the base if
-    /// only its added bytes were copied and no other file here has the base.
+    /// Returns the part of a displaced file that the history has to keep. That is the whole content if there is
+    /// no copy of it among the reverted files. If the copy has only the appended bytes, it is the base of the
+    /// copy, unless another file on this node has that base.
     ///
-    /// @return null if this node has all bytes elsewhere
+    /// @return null if this node already has all the bytes elsewhere
     public Content.@Nullable File toKeep(Content.File displaced) throws IOException {
         Source from = source;
         UndoneIndex.Copy copy = from == null ? null : from.index().find(displaced.digest());
@@ -39,7 +41,7 @@ public final class UndoneContents {
         return base == null || store.isOnDisk(base.digest()) ? null : base;
     }
 
-    /// @return null if the copy or its base is missing; not verified
+    /// Opens a reverted content without verifying it. Returns null if the copy or its base is missing.
     @Nullable
     OpenContent open(Digest digest) throws IOException {
         Source from = source;

@@ -26,18 +26,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Copies of files whose changes are undone, by their paths: `undone/TIME/PATH` in the state directory. A new directory
-/// is begun when a path is kept a second time. Only an administrator removes them, by hand, by a setting or by
-/// an erasure.
+/// Saves a copy of a file before its local change is reverted ("undone"). The copy is stored as
+/// `undone/TIME/PATH` in the state directory, and a new `TIME` directory is started when the same path is saved a
+/// second time. Copies are only removed at an administrator's request: by hand, through the setting `undone-age`,
+/// or by an erasure.
 ///
-/// Of a large file that begins with its base revision, only the added bytes are copied, to `PATH.added-after-N`, where
-/// N is the size of the base. A large file that grows on before it is undone continues its copy. Thread-safe.
+/// If a large file begins with its base revision, only the appended bytes are copied. They are stored as
+/// `PATH.added-after-N`, where N is the size of the base. If a large file grows further before it is reverted,
+/// its existing copy is extended. Thread-safe.
 public final class UndoneFiles {
     public static final RelativePath DIRECTORY = RelativePath.of("undone");
 
     private static final String ADDED = ".added-after-";
 
-    /// Left free for the log and the stores.
+    /// The disk space that copies must leave free for the log and the databases.
     private static final long RESERVE_BYTES = 128L << 20;
 
     private static final DateTimeFormatter TIME =
@@ -51,12 +53,13 @@ public final class UndoneFiles {
     private final UndoneUse use;
     private @Nullable RelativePath current;
 
-    /// A file or symlink that a program has written.
+    /// A file or symlink that an application has written.
     ///
-    /// @param path        where it is in the folder
-    /// @param historyPath the path of its line in the history, and of its copy
-    /// @param base        the committed revision that it was made from; null if there is none
-    /// @param earlier     the version of the same file that was kept last, if that is not undone yet; else null
+    /// @param path its current path in the folder
+    /// @param historyPath the path under which it is recorded in the history, and under which its copy is stored
+    /// @param base the committed revision that it was derived from, or null if there is none
+    /// @param earlier the most recently copied version of the same file if that version has not been reverted
+    ///     yet, or null
     public record Written(
             RelativePath path,
             RelativePath historyPath,
@@ -64,8 +67,10 @@ public final class UndoneFiles {
             @Nullable Content base,
             @Nullable Content earlier) {}
 
-    /// @param contents serves the copies from now on
-    /// @param clock    names the directories
+    /// Opens the copies in the state directory.
+    ///
+    /// @param contents the store through which the copies become readable by digest
+    /// @param clock provides the time for the directory names
     public UndoneFiles(FolderRoot folder, FolderRoot state, ContentStore contents, InstantSource clock)
             throws IOException {
         this.folder = folder;
@@ -85,7 +90,8 @@ public final class UndoneFiles {
         return use;
     }
 
-    /// Like [#keep(Written)], and queues the line for the history. An erasure sees both or neither.
+    /// Like [#keep(Written)], and also queues the history record for the copy. An erasure sees either both the
+    /// copy and the record, or neither.
     public boolean keep(Written written, Bytes line) throws IOException {
         synchronized (index) {
             boolean isKept = keep(written);
@@ -100,7 +106,8 @@ public final class UndoneFiles {
         return new ErasableCopies(state, index, unsent, use);
     }
 
-    /// The path in the folder from which a copy was made, and the one that it is if the copy has only added bytes.
+    /// Returns the paths in the folder from which a copy may have been made. There are two candidates if the name
+    /// contains `.added-after-`: the path with that suffix and the path without it.
     static Stream<RelativePath> origins(RelativePath copy) {
         RelativePath path = new RelativePath(copy.names().subList(Math.min(2, copy.depth()), copy.depth()));
         Bytes name = copy.name().bytes();
@@ -110,9 +117,10 @@ public final class UndoneFiles {
         return hasSuffix ? Stream.of(path, path.parent().child(new Name(name.slice(0, added)))) : Stream.of(path);
     }
 
-    /// Copies a file or symlink of the folder. Durable on return; may take long.
+    /// Copies a file or symlink from the folder. This can take a long time. The copy is durable when this method
+    /// returns.
     ///
-    /// @return false if it is no longer as it was observed
+    /// @return false if the file has changed since it was observed
     public boolean keep(Written written) throws IOException {
         synchronized (index) {
             try {
@@ -145,7 +153,7 @@ public final class UndoneFiles {
                 use.added(1, target.size());
                 return true;
             }
-            case Content.Directory() -> throw new IllegalArgumentException("directories are not kept");
+            case Content.Directory() -> throw new IllegalArgumentException("a directory cannot be copied");
         }
     }
 
@@ -185,7 +193,8 @@ public final class UndoneFiles {
                 && FileDigests.of(to, content.sizeBytes()).equals(content.digest());
     }
 
-    /// The copy of the earlier version, if that is large, has the same path, and may be written to.
+    /// Returns the copy of the earlier version if new bytes can be appended to it, and null otherwise. The copy
+    /// must be large, must belong to the same path, and must be writable.
     private UndoneIndex.@Nullable Copy continuable(Written written) throws IOException {
         UndoneIndex.Copy copy = written.earlier() instanceof Content.File earlier && earlier.inlineBytes() == 0
                 ? index.find(earlier.digest())
@@ -212,7 +221,7 @@ public final class UndoneFiles {
     }
 
     private boolean append(Written written, UndoneIndex.Copy earlier, Rest rest) throws IOException {
-        requireRoom(rest.sizeBytes());
+        requireFreeSpace(rest.sizeBytes());
         try (FileHandle to = state.openAppend(earlier.path())) {
             if (!rest.copyTo(to, earlier.ownBytes())) {
                 to.truncate(earlier.ownBytes());
@@ -231,11 +240,12 @@ public final class UndoneFiles {
         index.add(copy);
     }
 
-    /// The bytes of a file after a beginning that is another content.
+    /// The bytes that were appended to a file after an earlier content, `beginning`.
     ///
-    /// @param digester has read the beginning
+    /// @param digester the hash state after the bytes of `beginning`
     private record Rest(Content.File beginning, Content.File content, OpenContent source, MessageDigest digester) {
-        /// @return null if the file has another beginning, or nothing after it
+        /// Returns the appended bytes, or null if the file does not start with `beginning` or is not longer than
+        /// it.
         static @Nullable Rest after(Content.File beginning, Content.File content, FileHandle file) throws IOException {
             if (beginning.sizeBytes() == 0 || beginning.sizeBytes() >= content.sizeBytes()) {
                 return null;
@@ -252,7 +262,8 @@ public final class UndoneFiles {
             return content.sizeBytes() - beginning.sizeBytes();
         }
 
-        /// @return whether the beginning and the copied bytes are the content
+        /// Copies the appended bytes, and returns whether `beginning` followed by these bytes matches the digest
+        /// of `content`.
         boolean copyTo(FileHandle target, long offset) throws IOException {
             AtomicLong at = new AtomicLong(offset);
             source.read(beginning.sizeBytes(), content.sizeBytes(), bytes -> {
@@ -278,15 +289,16 @@ public final class UndoneFiles {
                 .array());
     }
 
-    private void requireRoom(long bytes) throws IOException {
+    private void requireFreeSpace(long bytes) throws IOException {
         if (state.freeSpace().availableBytes() - bytes < RESERVE_BYTES) {
-            throw new IOException("no room for a copy in " + state.location().resolve(DIRECTORY.toString()));
+            throw new IOException("not enough free space to save a copy of a reverted file in "
+                    + state.location().resolve(DIRECTORY.toString()));
         }
     }
 
-    /// A free name for a copy, in a directory that exists.
+    /// Returns an unused path for a copy, and creates its parent directories.
     private RelativePath free(RelativePath path, long bytes) throws IOException {
-        requireRoom(bytes);
+        requireFreeSpace(bytes);
         RelativePath top = current;
         if (top == null || state.stat(top) == null || isTaken(top, path)) {
             String time = TIME.format(clock.instant());
@@ -301,7 +313,8 @@ public final class UndoneFiles {
         return copy;
     }
 
-    /// Whether the name is taken, or a file has the name of a directory above it.
+    /// Returns whether the path already exists below `top`, or whether a file is in the way of one of its parent
+    /// directories.
     private boolean isTaken(RelativePath top, RelativePath path) throws IOException {
         for (RelativePath at = path; !at.isRoot(); at = at.parent()) {
             Stamp there = state.stat(below(top, at));
@@ -317,7 +330,7 @@ public final class UndoneFiles {
                 Stream.concat(top.names().stream(), path.names().stream()).toList());
     }
 
-    /// Durable on return.
+    /// Creates a directory and its missing parents. They are durable when this method returns.
     static void makeDirectory(FolderRoot state, RelativePath directory) throws IOException {
         if (!directory.isRoot() && state.stat(directory) == null) {
             makeDirectory(state, directory.parent());

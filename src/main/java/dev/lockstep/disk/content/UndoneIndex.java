@@ -17,9 +17,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the copies of [UndoneFiles] by digest: `undone-index/XX/DIGEST` in the state directory names the copy and its
-/// base. People may delete or change a copy at any time, so readers compare the digest. Any thread reads; [UndoneFiles]
-/// writes, under its lock.
+/// Finds the copies of reverted files (see [UndoneFiles]) by digest. The record `undone-index/XX/DIGEST` in the
+/// state directory contains the path of the copy and its base. Users may delete or modify a copy at any time, so
+/// callers have to verify the digest of the bytes that they read. Any thread may read the index. Writers
+/// synchronize on this object.
 final class UndoneIndex {
     static final RelativePath DIRECTORY = RelativePath.of("undone-index");
 
@@ -28,11 +29,13 @@ final class UndoneIndex {
     private static final int DIGEST_BYTES = Digest.of(Bytes.EMPTY).bytes().size();
 
     private final FolderRoot state;
-    /// Spares a node that has never undone a file all lookups.
+    /// Whether the index directory exists. A node that has never reverted a file can skip all lookups.
     private volatile boolean isUsed;
 
-    /// @param path in the state directory; the file may be longer than this version needs
-    /// @param base the beginning of the content, which the copy lacks; null for a whole copy
+    /// The copy of one reverted version.
+    ///
+    /// @param path the path of the copy in the state directory; the file may be longer than this version
+    /// @param base the beginning of the content, which is not stored in the copy; null if the copy is complete
     record Copy(Content.File content, RelativePath path, Content.@Nullable File base) {
         long ownBytes() {
             return content.sizeBytes() - (base == null ? 0 : base.sizeBytes());
@@ -44,7 +47,7 @@ final class UndoneIndex {
         this.isUsed = state.stat(DIRECTORY) != null;
     }
 
-    /// Durable on return.
+    /// Writes the record for a copy. The record is durable when this method returns.
     void add(Copy copy) throws IOException {
         isUsed = true;
         RelativePath record = recordPath(copy.content().digest());
@@ -58,7 +61,7 @@ final class UndoneIndex {
         state.fsyncDirectory(record.parent());
     }
 
-    /// @return null if the content was never undone, or its copy is gone
+    /// Returns the copy of a content, or null if the content was never reverted or its copy was deleted.
     @Nullable
     Copy find(Digest digest) throws IOException {
         if (!isUsed || state.stat(recordPath(digest)) == null) {
@@ -75,14 +78,14 @@ final class UndoneIndex {
                 : null;
     }
 
-    /// Removes the record of a copy that is gone.
+    /// Removes the record for a digest if its copy was deleted.
     void removeIfStale(Digest digest) throws IOException {
         if (find(digest) == null) {
             state.unlinkIfThere(recordPath(digest));
         }
     }
 
-    /// The directories of the records, up to 256.
+    /// Returns the directories that contain the records. There are at most 256.
     List<RelativePath> shards() throws IOException {
         return !isUsed || state.stat(DIRECTORY) == null
                 ? List.of()
@@ -105,7 +108,8 @@ final class UndoneIndex {
         return DIRECTORY.child(Name.of(name.substring(name.length() - 2))).child(Name.of(name));
     }
 
-    /// The size, the size of the base or 0, its digest if there is one, and the path.
+    /// Encodes a record: the size of the content, the size of the base (0 without a base), the digest of the base
+    /// if there is a base, and the path of the copy.
     private static ByteBuffer encode(Copy copy) {
         Bytes path = copy.path().toBytes();
         Content.File base = copy.base();
@@ -117,7 +121,7 @@ final class UndoneIndex {
                 .flip();
     }
 
-    /// @return null if the record is damaged
+    /// Decodes a record. Returns null if the record is damaged.
     private static @Nullable Copy decode(Digest digest, Bytes record) {
         ByteBuffer in = record.buffer();
         try {

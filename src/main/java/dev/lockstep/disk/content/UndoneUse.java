@@ -20,10 +20,11 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the changes that this node has undone and the copies of [UndoneFiles], and prunes copies on request.
-/// Thread-safe; it removes files under the lock of the index, which [UndoneFiles] holds while it writes.
+/// Counts the changes that this node has reverted, measures the disk usage of their copies (see [UndoneFiles]),
+/// and prunes copies on request. Thread-safe. Files are removed under the lock of the index, which [UndoneFiles]
+/// also holds while it writes.
 public final class UndoneUse {
-    /// Of the bases that one pass reports.
+    /// The maximum number of missing bases that one call of [#review] reports.
     private static final int BASES_MAX = 256;
 
     private final FolderRoot state;
@@ -32,18 +33,19 @@ public final class UndoneUse {
     private final AtomicReference<Size> size = new AtomicReference<>(new Size(0, 0));
     private final AtomicReference<UndoneChanges> changes = new AtomicReference<>(new UndoneChanges(0, null));
 
-    /// Of all copies.
+    /// The number and the total size of all copies.
     ///
-    /// @param bytes the sum of their lengths
+    /// @param bytes the sum of their file sizes
     public record Size(long files, long bytes) {
         Size with(long moreFiles, long moreBytes) {
             return new Size(files + moreFiles, bytes + moreBytes);
         }
     }
 
-    /// The changes that were undone since the start, also those without a copy, such as deletions.
+    /// The changes that were reverted since the node started. This includes changes that have no copy, such as
+    /// deletions.
     ///
-    /// @param lastWritten the path of the last file among them that was written; null if there is none
+    /// @param lastWritten the path of the most recent reverted change that wrote a file, or null if there is none
     public record UndoneChanges(long count, @Nullable RelativePath lastWritten) {}
 
     UndoneUse(FolderRoot state, UndoneIndex index, ContentStore store) {
@@ -52,7 +54,7 @@ public final class UndoneUse {
         this.store = store;
     }
 
-    /// As of the last [#measure], with the copies that were made since.
+    /// Returns the size found by the last [#measure], plus the copies that were made since then.
     public Size size() {
         return size.get();
     }
@@ -61,9 +63,9 @@ public final class UndoneUse {
         return changes.get();
     }
 
-    /// Counts one change.
+    /// Counts one reverted change.
     ///
-    /// @param written null unless it has written a file or symlink
+    /// @param written the path of the file or symlink that the change wrote, or null for any other change
     public void undid(@Nullable RelativePath written) {
         changes.updateAndGet(
                 before -> new UndoneChanges(before.count() + 1, written == null ? before.lastWritten() : written));
@@ -73,15 +75,17 @@ public final class UndoneUse {
         size.updateAndGet(before -> before.with(files, bytes));
     }
 
-    /// Counts the copies again, because people delete them.
+    /// Removes expired copies and recounts the remaining ones. The recount is necessary because users delete
+    /// copies by hand.
     ///
-    /// @param isExpired whether to remove a copy that was last written at this time, in nanoseconds since 1970
+    /// @param isExpired decides from the ctime of a copy (nanoseconds since 1970) whether to remove the copy
     /// @return the number of removed copies
     public long measure(LongPredicate isExpired) throws IOException {
         return removeIf((_, stamp) -> isExpired.test(stamp.ctimeNanos()));
     }
 
-    /// Like [#measure], for copies that are chosen by their path in the state directory.
+    /// Like [#measure], but selects the copies to remove by their path in the state directory and their stat
+    /// data.
     long removeIf(BiPredicate<RelativePath, Stamp> isChosen) throws IOException {
         Size[] found = {new Size(0, 0)};
         long[] removed = {0};
@@ -115,7 +119,8 @@ public final class UndoneUse {
         }
     }
 
-    /// Removes a copy unless it was continued meanwhile, and the directories that are empty then.
+    /// Removes a copy unless it has changed since it was selected. Also removes the parent directories that
+    /// become empty.
     private boolean remove(RelativePath copy, Stamp seen) throws IOException {
         synchronized (index) {
             if (!seen.equals(state.stat(copy))) {
@@ -142,10 +147,11 @@ public final class UndoneUse {
         }
     }
 
-    /// Removes the index records of copies that are gone.
+    /// Removes the index records of deleted copies, and finds the bases that the remaining copies need but this
+    /// node does not have.
     ///
-    /// @param isWanted selects among the bases that copies need
-    /// @return some of the selected bases that this node lacks
+    /// @param isWanted selects the bases that may be reported
+    /// @return a limited number of the selected bases that are missing on this node
     public Set<Content.File> review(Predicate<Content.File> isWanted) throws IOException {
         Set<Content.File> lacking = new HashSet<>();
         for (RelativePath shard : index.shards()) {

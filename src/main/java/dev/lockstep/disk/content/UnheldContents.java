@@ -5,7 +5,8 @@ import dev.lockstep.base.model.Digest;
 import java.util.Collection;
 import java.util.Set;
 
-/// The contents of current entries that no server holds, by the last count. Thread-safe.
+/// The contents of current entries that no server has, according to the most recent count of holders.
+/// Thread-safe.
 public final class UnheldContents {
     private volatile Set<Digest> lost = Set.of();
 

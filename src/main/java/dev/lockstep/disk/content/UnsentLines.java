@@ -14,12 +14,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// A durable queue (outbox) of the history lines that the log has yet to get for undone versions: `undone-index/unsent`
-/// in the state directory. Only the lines that are being sent are in memory.
+/// A durable queue (outbox) for the history records of reverted versions that have not been committed to the log
+/// yet. The code calls such a history record a "line". The queue is the file `undone-index/unsent` in the state
+/// directory, and only the batch that is being sent is held in memory.
 ///
-/// The file only grows, and is deleted when all lines are sent. Each record has its length, a checksum, the offset of
-/// the first unsent line at that time, and a line; a record without a line only advances that offset. Thread-safe;
-/// its lock is held over I/O, so the control loop calls only [#count].
+/// The file is append-only, and is deleted once the queue is empty. Each frame in the file consists of a length,
+/// a checksum, the offset of the first unsent frame at the time of writing, and one history record. A frame
+/// without a history record only advances that offset.
+///
+/// Thread-safe. The lock is held during I/O, so the control loop may only call [#count].
 public final class UnsentLines {
     private static final RelativePath FILE = UndoneIndex.DIRECTORY.child(Name.of("unsent"));
     private static final int HEAD_BYTES = 2 * Integer.BYTES + Long.BYTES;
@@ -27,14 +30,14 @@ public final class UnsentLines {
 
     private final FolderRoot state;
     private long firstOffset;
-    /// After the last whole record.
+    /// The file offset just after the last complete frame.
     private long endOffset;
 
     private final AtomicLong count = new AtomicLong();
 
-    /// The oldest unsent lines.
+    /// The oldest history records that have not been sent.
     ///
-    /// @param endOffset after the last of them
+    /// @param endOffset the file offset just after the last of these records
     public record Batch(List<Bytes> lines, long endOffset) {}
 
     private record Stored(long firstOffset, Bytes line) {
@@ -43,7 +46,7 @@ public final class UnsentLines {
         }
     }
 
-    /// Reads the queue of the last run.
+    /// Loads the queue that the previous run of the node has left.
     UnsentLines(FolderRoot state) throws IOException {
         this.state = state;
         if (state.stat(FILE) == null) {
@@ -66,15 +69,17 @@ public final class UnsentLines {
         return count.get();
     }
 
-    /// Durable on return.
+    /// Appends a history record to the queue. The record is durable when this method returns.
     ///
-    /// @param line not empty
+    /// @param line the encoded history record, which must not be empty
     public synchronized void add(Bytes line) throws IOException {
         append(new Stored(firstOffset, line));
         count.incrementAndGet();
     }
 
-    /// @param bytesMax ends the batch once it is reached
+    /// Returns the oldest unsent history records without removing them.
+    ///
+    /// @param bytesMax no further record is added once the batch has reached this size
     public synchronized Batch oldest(int linesMax, int bytesMax) throws IOException {
         List<Bytes> lines = new ArrayList<>();
         long at = firstOffset;
@@ -94,12 +99,13 @@ public final class UnsentLines {
         }
         if (lines.isEmpty() && count.get() > 0) {
             clear();
-            throw new IOException("lines are lost from " + state.location().resolve(FILE.toString()));
+            throw new IOException("unsent history records were lost, because their file is missing or damaged: "
+                    + state.location().resolve(FILE.toString()));
         }
         return new Batch(lines, at);
     }
 
-    /// Removes the lines that [#oldest] has returned last.
+    /// Removes a batch from the queue. The batch must be the most recent result of [#oldest].
     public synchronized void sent(Batch batch) throws IOException {
         if (count.get() <= batch.lines().size() || state.stat(FILE) == null) {
             clear();
@@ -125,7 +131,7 @@ public final class UnsentLines {
         }
         try (FileHandle file = isNew ? state.createExclusive(FILE, 0600) : state.openAppend(FILE)) {
             if (file.stamp().sizeBytes() != endOffset) {
-                // A kill or a full disk has left a part of a record.
+                // A crash or a full disk has left an incomplete frame at the end of the file.
                 file.truncate(endOffset);
             }
             Stored stored = isNew ? new Stored(0, record.line()) : record;
@@ -147,7 +153,8 @@ public final class UnsentLines {
                 .flip();
     }
 
-    /// @return null at the end of the file, and for a torn record
+    /// Reads the frame at an offset. Returns null at the end of the file, or if the frame is incomplete or
+    /// corrupt.
     private static @Nullable Stored read(FileHandle file, long offset) throws IOException {
         OpenFile all = new OpenFile(file, file.stamp().sizeBytes(), null);
         ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);

@@ -4,14 +4,16 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import java.nio.ByteBuffer;
 
-/// The stamps with which files were found to match their digests, as fingerprints of 64 bits. It is a set-associative
-/// cache of at most 262,144 files in 4 MB. A full set forgets one file, which is then read again. Thread-safe.
+/// Remembers the stat data that files had when they were verified against their digests, as 64-bit fingerprints.
+/// This is a set-associative cache for at most 262,144 files in 4 MB. When a set is full, one file is evicted and
+/// has to be verified again on its next use. Thread-safe.
 final class VerifiedStamps {
     private static final int WAYS = 8;
     private static final int SETS_MIN = 1 << 7;
     private static final int SETS_MAX = 1 << 15;
 
-    /// Pairs of the beginning of a digest and a fingerprint, in sets of [#WAYS] pairs; 0 where there is none.
+    /// The cache slots, in sets of [#WAYS] slots. Each slot is a pair of a key (the beginning of a digest) and a
+    /// fingerprint. An empty slot has the key 0.
     private long[] pairs = new long[2 * WAYS * SETS_MIN];
 
     synchronized boolean contains(Digest digest, Stamp stamp) {
@@ -70,12 +72,13 @@ final class VerifiedStamps {
         return (int) (key >>> 1) * 2 * WAYS & (pairs.length - 1);
     }
 
-    /// Never 0.
+    /// Returns the cache key for a digest. The key is never 0, because 0 marks an empty slot.
     private static long key(Digest digest) {
         return ByteBuffer.wrap(digest.bytes().unsafeArray()).getLong(1) | 1;
     }
 
-    /// A change of mode, owner or lists changes the ctime.
+    /// Hashes a digest together with the stat data. Mode, owner and ACLs are left out, because changing any of
+    /// them also changes the ctime.
     private static long fingerprint(Digest digest, Stamp stamp) {
         long print = ByteBuffer.wrap(digest.bytes().unsafeArray()).getLong(1 + Long.BYTES);
         print = mix(mix(mix(print, stamp.device()), stamp.inode()), stamp.birthNanos());

@@ -15,14 +15,14 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Contents that came with the log, before they stand in the folder.
+/// Tests the cache of contents that have arrived in the log but have not been placed in the folder yet.
 final class InlineContentsTest {
     private static final Bytes BYTES = Bytes.utf8("just committed");
     private static final Content.File CONTENT = new Content.File(Digest.of(BYTES), BYTES.size());
 
-    /// Somebody who has just written a file through the API reads it again.
+    /// A client that has just written a file through the API must be able to read it back immediately.
     @Test
-    void contentCanBeReadBeforeItIsPlaced(@TempDir Path directory) throws IOException {
+    void contentCanBeReadBeforeItIsWrittenToTheFolder(@TempDir Path directory) throws IOException {
         try (StoreScene scene = new StoreScene(directory, UnaryOperator.identity())) {
             scene.store.inline().add(CONTENT.digest(), BYTES, 5);
 
@@ -40,7 +40,7 @@ final class InlineContentsTest {
     }
 
     @Test
-    void oldestIsTakenOutOnceThereIsTooMuch() {
+    void oldestContentIsEvictedWhenTheMemoryLimitIsExceeded() {
         InlineContents contents = new InlineContents();
         Bytes large = Bytes.wrap(new byte[10 << 20]);
         contents.add(CONTENT.digest(), BYTES, 1);
@@ -54,9 +54,10 @@ final class InlineContentsTest {
         assertThat(contents.takeSurplus()).isNull();
     }
 
-    /// It would have to be written, and read again when its turn comes.
+    /// An evicted content that is not placed yet would have to be written to disk, and read again when it is
+    /// placed.
     @Test
-    void whatIsNotPlacedYetStaysLonger() {
+    void placedContentIsEvictedBeforeOlderUnplacedContent() {
         InlineContents contents = new InlineContents();
         Bytes large = Bytes.wrap(new byte[10 << 20]);
         Bytes larger = Bytes.wrap(new byte[11 << 20]);

@@ -21,7 +21,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A kept file is read once, until it changes.
+/// Tests that a staged or history file is verified only once, unless it changes.
 final class KeptFilesTest {
     @TempDir
     Path directory;
@@ -29,7 +29,7 @@ final class KeptFilesTest {
     private final AtomicInteger opened = new AtomicInteger();
     private final CompletableFuture<Boolean> mayRead = new CompletableFuture<>();
 
-    /// Counts the files that are opened for reading, and holds each until [#mayRead] completes.
+    /// Counts how often a file is opened for reading, and blocks each such call until [#mayRead] completes.
     private FolderRoot counting(FolderRoot real) {
         return (FolderRoot) Proxy.newProxyInstance(
                 FolderRoot.class.getClassLoader(), new Class<?>[] {FolderRoot.class}, (_, method, arguments) -> {
@@ -48,7 +48,7 @@ final class KeptFilesTest {
     }
 
     @Test
-    void concurrentQuestionsWaitForOneReader() throws Exception {
+    void concurrentLookupsReadALargeFileOnlyOnce() throws Exception {
         try (StoreScene scene = new StoreScene(directory, this::counting)) {
             Digest large = keep(new byte[(int) Staging.PROMPT_BYTES_MAX + 1]);
             List<FutureTask<Boolean>> answers = new ArrayList<>();
@@ -69,7 +69,7 @@ final class KeptFilesTest {
     }
 
     @Test
-    void stampsOfAHistoryOfTheDefaultSizeAreRemembered() throws IOException {
+    void verificationCacheIsLargeEnoughForTheDefaultHistorySize() throws IOException {
         mayRead.complete(true);
         try (StoreScene scene = new StoreScene(directory, this::counting)) {
             List<Digest> first = new ArrayList<>();
@@ -89,7 +89,9 @@ final class KeptFilesTest {
             for (Digest digest : first) {
                 assertThat(scene.store.has(digest)).isTrue();
             }
-            assertThat(opened.get()).as("a few may have been displaced").isLessThan(5);
+            assertThat(opened.get())
+                    .as("files that were read again; a few may have been evicted from the cache")
+                    .isLessThan(5);
         }
     }
 

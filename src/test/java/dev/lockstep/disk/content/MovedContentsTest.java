@@ -16,9 +16,9 @@ class MovedContentsTest {
     @TempDir
     Path home;
 
-    /// The first attempt was killed after it had copied one of them.
+    /// The test simulates a first attempt that was killed after it had copied one of the two files.
     @Test
-    void allFilesAreMoved() throws Exception {
+    void interruptedMoveIsCompletedByTheNextAttempt() throws Exception {
         Path from = Files.createDirectories(home.resolve("state/history"));
         Path to = Files.createDirectories(home.resolve("folder/hidden/history"));
         Files.writeString(from.resolve("one"), "one");

@@ -53,7 +53,7 @@ final class OldContentsTest {
     }
 
     @Test
-    void aStagedContentBecomesHistory() throws IOException {
+    void stagedContentCanBeMovedToTheHistory() throws IOException {
         Digest digest = Digest.of(content(1));
         store.stage(digest, content(1));
         store.staged().moveToHistory(digest);
@@ -64,9 +64,10 @@ final class OldContentsTest {
         assertThat(store.has(digest)).isTrue();
     }
 
-    /// Every revision that is replaced is asked for among the staged ones, also if it was placed.
+    /// `moveToHistory` is called for every replaced revision, even if the revision was placed. Only a content
+    /// that really was staged may be marked as unplaced.
     @Test
-    void onlyWhatWasStagedMayBeCountedOn() throws IOException {
+    void moveToHistoryMarksOnlyStagedContentAsUnplaced() throws IOException {
         Digest placed = aPlacedContent();
         store.staged().moveToHistory(placed);
         assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && one.wasPlaced());
@@ -75,7 +76,8 @@ final class OldContentsTest {
         assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && !one.wasPlaced());
     }
 
-    /// What the clock of the file system dates before the store was opened may have been there before.
+    /// Adds contents to the history until one counts as placed. The clock of the file system can lag, and a file
+    /// that appears to be older than the store does not count as placed.
     private Digest aPlacedContent() throws IOException {
         for (int i = 0; ; i++) {
             keep(i);
@@ -88,7 +90,7 @@ final class OldContentsTest {
     }
 
     @Test
-    void aDamagedContentIsNotOpened() throws IOException {
+    void damagedContentCannotBeOpened() throws IOException {
         Content.File content =
                 new Content.File(Digest.of(content(0)), content(0).size());
         keep(1);
@@ -100,7 +102,7 @@ final class OldContentsTest {
     }
 
     @Test
-    void anUnnamedContentLeavesNothingBehind() throws IOException {
+    void contentReceivedAsUnlinkedFileLeavesNoStagedFile() throws IOException {
         Content.File content =
                 new Content.File(Digest.of(content(0)), content(0).size());
         try (Receiver receiver = store.receive(content)) {

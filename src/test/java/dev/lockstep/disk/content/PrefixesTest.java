@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three revisions of a log in one file of the history.
+/// Tests three revisions of a growing file that share one file in the history.
 final class PrefixesTest {
     private static final List<Content.File> REVISIONS = Stream.of("a", "ab", "abc")
             .map(text -> new Content.File(Digest.of(Bytes.utf8(text)), text.length()))
@@ -49,7 +49,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void spaceCountsOnceAndIsFreedWithTheLongest() throws IOException {
+    void sharedFileIsCountedOnceAndDeletedWithItsLongestRevision() throws IOException {
         assertThat(scene.store.old().after(null, 10_000))
                 .extracting(OldContent::diskBytes)
                 .containsExactlyInAnyOrder(4096L, 0L, 0L);
@@ -64,7 +64,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void fileThatGrowsWhileHistoryIsPrunedStays() throws IOException {
+    void sharedFileThatGrowsDuringPruningIsKept() throws IOException {
         assertThat(scene.store.old().after(null, 10_000)).hasSize(3);
         Files.writeString(shared, "d", StandardOpenOption.APPEND);
 
@@ -74,7 +74,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void damageIsFoundAndNotServed() throws IOException {
+    void damagedSharedFileIsDetectedAndNotServed() throws IOException {
         Files.writeString(shared, "Xbc");
 
         assertThat(Verified.isWhole(scene.store, REVISIONS.getFirst())).isFalse();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a peer counts on once a content was received.
+/// Tests the guarantees that a peer relies on after this node has received a content.
 final class ReceiverTest {
     private static final Bytes BYTES = Bytes.utf8("a content of some size");
     private static final Content.File CONTENT = new Content.File(Digest.of(BYTES), BYTES.size());
@@ -40,9 +40,10 @@ final class ReceiverTest {
         scene.close();
     }
 
-    /// Its bytes before its name, and its name before anybody is told: a power loss may come between any two.
+    /// A power loss can happen between any two steps. So the bytes must be synced before the rename, and the
+    /// rename must be synced before `finish` returns.
     @Test
-    void contentIsDurableBeforeItHasItsName() throws IOException {
+    void contentIsSyncedBeforeItIsRenamed() throws IOException {
         try (Receiver receiver = store.receive(CONTENT)) {
             receiver.write(BYTES.buffer());
             calls.clear();
@@ -52,9 +53,9 @@ final class ReceiverTest {
         assertThat(store.staged().has(CONTENT.digest())).isTrue();
     }
 
-    /// One write to the journal makes the names of all of them durable, and nobody is told before.
+    /// A single directory sync makes all renames durable before `finishTogether` returns.
     @Test
-    void contentsFinishedTogetherAreAllDurableBeforeTheirNames() throws IOException {
+    void contentsFinishedTogetherAreAllSyncedBeforeAnyIsRenamed() throws IOException {
         Bytes other = Bytes.utf8("another content");
         try (Receiver one = store.receive(CONTENT);
                 Receiver two = store.receive(new Content.File(Digest.of(other), other.size()))) {
@@ -70,9 +71,9 @@ final class ReceiverTest {
         assertThat(store.staged().has(Digest.of(other))).isTrue();
     }
 
-    /// The thread that gave a content its name may not have synced the directory yet.
+    /// The thread that renamed the file may not have synced the directory yet, so the lookup has to sync it.
     @Test
-    void stagedContentIsDurableOnlyAfterASync() throws IOException {
+    void syncIfPresentSyncsTheStagedFileAndItsDirectory() throws IOException {
         assertThat(store.staged().syncIfPresent(CONTENT.digest())).isFalse();
         store.stage(CONTENT.digest(), BYTES);
         calls.clear();
@@ -81,20 +82,21 @@ final class ReceiverTest {
     }
 
     @Test
-    void otherBytesAreRefusedAndLeaveNothing() throws IOException {
+    void contentWithWrongDigestIsRejectedAndLeavesNoFile() throws IOException {
         try (Receiver receiver = store.receive(CONTENT)) {
             receiver.write(Bytes.utf8("a content of same size").buffer());
             assertThatThrownBy(receiver::finish)
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("not the content");
+                    .hasMessageContaining("do not match the expected content");
         }
         assertThat(store.staged().has(CONTENT.digest())).isFalse();
         assertThat(directory.resolve("state/staged")).isEmptyDirectory();
     }
 
-    /// Zeros for long become holes, also at the end; the file reads the same.
+    /// Long runs of zeros become holes, even at the end of the file. Reading the file still returns the same
+    /// bytes.
     @Test
-    void zerosBecomeHoles() throws Exception {
+    void longRunsOfZerosAreStoredAsSparseHoles() throws Exception {
         byte[] whole = new byte[4 << 20];
         whole[1_000_000] = 1;
         whole[1_999_999] = 2;
@@ -114,7 +116,7 @@ final class ReceiverTest {
     }
 
     @Test
-    void missingBytesAreRefused() throws IOException {
+    void incompleteContentIsRejected() throws IOException {
         try (Receiver receiver = store.receive(CONTENT)) {
             receiver.write(BYTES.slice(0, 5).buffer());
             assertThatThrownBy(receiver::finish).isInstanceOf(IOException.class);

@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A real root that writes down what is asked of it and of the files it makes. Used by one thread.
+/// Wraps a real `FolderRoot`, and records the method calls on it and on the file handles that it returns. Not
+/// thread-safe.
 final class RecordedCalls implements InvocationHandler {
     private final Object real;
     private final List<String> calls;
@@ -20,7 +21,9 @@ final class RecordedCalls implements InvocationHandler {
         this.calls = calls;
     }
 
-    /// @param calls gets the names of the methods, in the order of the calls
+    /// Returns a recording wrapper for the root.
+    ///
+    /// @param calls receives the names of the called methods, in order
     static FolderRoot of(FolderRoot root, List<String> calls) {
         return proxy(FolderRoot.class, root, calls);
     }

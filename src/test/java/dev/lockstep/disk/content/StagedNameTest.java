@@ -15,7 +15,7 @@ final class StagedNameTest {
     private static final String LINK = StagedName.print(new Content.Symlink(Bytes.utf8("a")));
 
     @Test
-    void everyNameIsReadAsItWasWritten() {
+    void everyKindOfNameSurvivesFormattingAndParsing() {
         StagedName.Unique unique = new StagedName.Unique(3, 17);
         assertReadBack(
                 StagedName.place(new EntryId(7), new Revision(12, 3), FILE, new Revision(400, 63), LINK, unique));
@@ -37,7 +37,7 @@ final class StagedNameTest {
     }
 
     @Test
-    void largestNameIsStillOneThatLinuxTakes() {
+    void longestNameFitsTheLinuxFileNameLimit() {
         Revision last = new Revision(Long.MAX_VALUE, Integer.MAX_VALUE);
         StagedName longest = StagedName.place(
                 new EntryId(Long.MAX_VALUE),
@@ -51,12 +51,12 @@ final class StagedNameTest {
     }
 
     @Test
-    void fileAndLinkOfTheSameBytesAreTwoContents() {
+    void fileAndSymlinkWithTheSameBytesHaveDifferentFingerprints() {
         assertThat(FILE).isNotEqualTo(LINK);
     }
 
     @Test
-    void foreignNamesAreNone() {
+    void namesInOtherFormatsAreNotParsed() {
         Digest digest = Digest.of(Bytes.utf8("a"));
         for (String foreign : new String[] {
             digest.toString(),

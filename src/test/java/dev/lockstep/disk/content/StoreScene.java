@@ -9,14 +9,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 
-/// A content store over an empty folder and an empty state directory.
+/// A test fixture: a content store with an empty folder and an empty state directory.
 public final class StoreScene implements AutoCloseable {
     private final NativeFolderRoot state;
     private final NativeFolderRoot folder;
     private final RocksIndexStore index;
     public final ContentStore store;
 
-    /// @param seen the state directory as the store sees it
+    /// Creates the directories and the store.
+    ///
+    /// @param seen wraps the state directory before the store gets it, so that a test can intercept calls
     public StoreScene(Path directory, UnaryOperator<FolderRoot> seen) throws IOException {
         Files.createDirectories(directory.resolve("state/staged"));
         Files.createDirectories(directory.resolve("state/history"));

@@ -17,7 +17,7 @@ final class UnsentLinesTest {
     Path home;
 
     @Test
-    void nextRunContinuesAfterTheSentLinesAndBeforeATornRecord() throws IOException {
+    void reopenedQueueSkipsSentRecordsAndDiscardsATornWrite() throws IOException {
         Path file = home.resolve("undone-index/unsent");
         try (NativeFolderRoot state = NativeFolderRoot.open(home)) {
             UnsentLines first = new UnsentLines(state);

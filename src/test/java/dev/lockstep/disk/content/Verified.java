@@ -4,11 +4,11 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.disk.content.read.OpenContent;
 import java.io.IOException;
 
-/// For assertions about a store.
+/// Checks contents of a store for test assertions.
 public final class Verified {
     private Verified() {}
 
-    /// Whether the store has the content undamaged. Reads all of it.
+    /// Returns whether the store has an undamaged copy of the content. Reads the whole content.
     public static boolean isWhole(ContentStore store, Content.File content) throws IOException {
         try (OpenContent open = store.open(content.digest(), ContentCheck.ALL_BYTES)) {
             return open != null;

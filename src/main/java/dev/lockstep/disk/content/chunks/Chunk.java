@@ -5,16 +5,17 @@ import dev.lockstep.disk.content.read.OpenContent;
 import java.io.IOException;
 import java.util.List;
 
-/// A piece of a content, by content-defined chunking. Only the bytes just before a cut decide its offset, so two
-/// revisions are cut alike where their bytes are equal, even after an insertion.
+/// A piece of a content, produced by content-defined chunking. A chunk boundary depends only on the bytes just
+/// before it. Two revisions therefore have the same boundaries where their bytes are equal, even after an
+/// insertion.
 ///
-/// @param sum a checksum to compare chunks; the digest verifies the whole content
+/// @param sum a checksum that is only used to compare chunks; the whole content is verified by its digest
 public record Chunk(int length, long sum) {
     public static final int LENGTH_MAX = 1 << 20;
-    /// Cuts a content into chunks.
+    /// Splits a range of a content into chunks.
     ///
     /// @param from the offset of the first chunk
-    /// @param limit the approximate number of bytes to cut
+    /// @param limit the approximate number of bytes to split
     public static List<Chunk> cut(OpenContent content, long from, long limit) throws IOException {
         Chunker chunker = new Chunker();
         long to = Math.min(content.sizeBytes(), from + limit + LENGTH_MAX);

@@ -8,15 +8,15 @@ import java.util.SplittableRandom;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
-/// Cuts the bytes of a content into [Chunk]s as they pass, by a gear hash (Xia et al., "FastCDC", 2016). For one thread
-/// at a time.
+/// Splits a stream of bytes into [Chunk]s with a gear hash (Xia et al., "FastCDC", 2016). Not thread-safe.
 final class Chunker {
     private static final int LENGTH_MIN = 1 << 17;
-    /// Beyond the minimum length, a chunk ends where these 17 bits of the hash are zero: at one offset in 2^17.
+    /// Once a chunk has the minimum length, it ends where these 17 bits of the hash are zero. On average, that
+    /// happens at one in 2^17 offsets.
     private static final long ENDS = -1L << (Long.SIZE - 17);
-    /// The number of bytes before an offset that the hash depends on.
+    /// The size of the rolling window: the hash at an offset depends on this number of preceding bytes.
     private static final int WINDOW_BYTES = Long.SIZE;
-    /// A random number for each byte value, equal on all nodes.
+    /// A pseudo-random number for each byte value. The seed is fixed, so that all nodes have the same table.
     private static final long[] GEAR = new SplittableRandom(1).longs(256).toArray();
 
     private final List<Chunk> chunks = new ArrayList<>();
@@ -45,7 +45,7 @@ final class Chunker {
         }
     }
 
-    /// @return the offset of the first byte of the next chunk; `to` if there is none before
+    /// Returns the offset at which the next chunk begins, or `to` if there is no boundary before `to`.
     private int end(byte[] bytes, int from, int to) {
         int earliest = from + LENGTH_MIN - length;
         long rolling = hash;
@@ -73,7 +73,9 @@ final class Chunker {
         hash = 0;
     }
 
-    /// @param isAtEnd whether the content ends here; otherwise the chunk that has begun is left out
+    /// Returns the chunks found so far.
+    ///
+    /// @param isAtEnd whether the content ends here; if not, the unfinished last chunk is left out
     List<Chunk> chunks(boolean isAtEnd) {
         if (isAtEnd && length > 0) {
             endChunk();
@@ -81,7 +83,7 @@ final class Chunker {
         return chunks;
     }
 
-    /// See [Chunk#sum].
+    /// Computes the checksum [Chunk#sum] for the bytes of one chunk.
     static long sum(Bytes chunk) {
         Chunker whole = new Chunker();
         whole.add(chunk.unsafeArray(), 0, chunk.size());

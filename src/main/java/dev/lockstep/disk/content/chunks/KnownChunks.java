@@ -9,10 +9,11 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 
-/// The chunks of the last large files that were edited here. They are cut while the file is read for its digest, so
-/// that it is read once although peers ask for the list. Thread-safe.
+/// Caches the chunk lists of the large files that were most recently edited on this node. A file is split while
+/// it is being hashed, so it does not have to be read again when peers ask for its chunk list. Thread-safe.
 public final class KnownChunks {
-    /// Smaller files are still in the kernel's cache when a peer asks; the list of a larger one takes too much memory.
+    /// The range of file sizes whose chunk lists are cached. A smaller file is still in the page cache when a
+    /// peer asks, and the list of a larger file would take too much memory.
     private static final long BYTES_MIN = 16L << 20;
 
     private static final long BYTES_MAX = 32L << 30;
@@ -21,7 +22,8 @@ public final class KnownChunks {
 
     private final SequencedMap<Digest, List<Chunk>> lists = new LinkedHashMap<>();
 
-    /// Takes the bytes of one file in order, and cuts them on another core. For one thread.
+    /// Accepts the bytes of one file sequentially, and splits them into chunks on another thread. Not
+    /// thread-safe.
     public final class Cutting {
         private final Chunker chunker = new Chunker();
         private ByteBuffer filling = ByteBuffer.allocate(BLOCK_BYTES);
@@ -29,7 +31,7 @@ public final class KnownChunks {
 
         private Cutting() {}
 
-        /// @param bytes at most 512 KiB
+        /// Accepts the next bytes of the file, at most 512 KiB per call.
         public void take(ByteBuffer bytes) {
             if (bytes.remaining() > filling.remaining()) {
                 handOver();
@@ -46,7 +48,9 @@ public final class KnownChunks {
             });
         }
 
-        /// @param digest of all the bytes
+        /// Finishes the chunk list and adds it to the cache.
+        ///
+        /// @param digest the digest of the whole file
         public void end(Digest digest) {
             handOver();
             var _ = cut.join();
@@ -54,7 +58,8 @@ public final class KnownChunks {
         }
     }
 
-    /// @return empty if a file of this size is cut on request
+    /// Starts to split a file. Returns an empty result if files of this size are not cached, and are only split
+    /// when a peer asks.
     public Optional<Cutting> begin(long sizeBytes) {
         return sizeBytes < BYTES_MIN || sizeBytes > BYTES_MAX ? Optional.empty() : Optional.of(new Cutting());
     }
@@ -66,9 +71,9 @@ public final class KnownChunks {
         }
     }
 
-    /// Like [Chunk#cut].
+    /// Like [Chunk#cut], but answers from the cache.
     ///
-    /// @return none if the content is unknown, or no chunk begins at `from`
+    /// @return an empty list if the content is not cached, or if no chunk begins at `from`
     public synchronized List<Chunk> of(Digest digest, long from, long limit) {
         List<Chunk> some = new ArrayList<>();
         long at = 0;

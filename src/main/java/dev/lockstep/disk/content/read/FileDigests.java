@@ -12,7 +12,7 @@ public final class FileDigests {
 
     private FileDigests() {}
 
-    /// The digest of a file's first `sizeBytes` bytes.
+    /// Returns the digest of the first `sizeBytes` bytes of a file.
     public static Digest of(FileHandle file, long sizeBytes) throws IOException {
         MessageDigest digester = Digest.digester();
         ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(sizeBytes, 1, BUFFER_BYTES));

@@ -9,7 +9,7 @@ import java.security.MessageDigest;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// A content that is another one, followed by the bytes that were added to it.
+/// A content that is stored in two parts: a base content, followed by the bytes that were appended to it.
 public record JoinedContent(OpenContent base, OpenContent added) implements OpenContent {
     @Override
     public long sizeBytes() {
@@ -38,7 +38,8 @@ public record JoinedContent(OpenContent base, OpenContent added) implements Open
         return Digest.finish(digester);
     }
 
-    /// @return null, with the files closed, if they do not hold the content
+    /// Returns this object if its bytes match the digest of the content. Otherwise closes both parts and returns
+    /// null.
     public @Nullable JoinedContent verified(Content.File content) throws IOException {
         boolean isRight = false;
         try {

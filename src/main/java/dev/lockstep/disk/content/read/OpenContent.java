@@ -8,29 +8,30 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 
-/// A content open for reading. Not thread-safe.
+/// A file content that is open for reading. Not thread-safe.
 public interface OpenContent extends AutoCloseable {
     int COMPARE_BYTES = 1 << 16;
 
     long sizeBytes();
 
-    /// The room that a copy needs: less than the size if the file has holes.
+    /// Returns the disk space that a copy needs. For a sparse file, this is less than the size.
     default long dataBytes() throws IOException {
         return sizeBytes();
     }
 
-    /// Reads from `offset` on, until `target` is full or the content ends.
+    /// Reads bytes starting at `offset`, until `target` is full or the content ends.
     ///
     /// @throws IOException if the file no longer holds this content
     void read(ByteBuffer target, long offset) throws IOException;
 
-    /// Receives bytes in order.
+    /// Receives the bytes of a content sequentially.
     @FunctionalInterface
     interface Sink {
         void write(ByteBuffer bytes) throws IOException;
     }
 
-    /// Passes on the bytes from `from` to before `to`, which is within the content.
+    /// Passes the bytes from `from` (inclusive) to `to` (exclusive) to the sink. The range must be within the
+    /// content.
     default void read(long from, long to, Sink sink) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(to - from, 1, COMPARE_BYTES));
         for (long at = from; at < to; at += buffer.capacity()) {
@@ -39,7 +40,7 @@ public interface OpenContent extends AutoCloseable {
         }
     }
 
-    /// Whether the first bytes are another content. Hashes them.
+    /// Returns whether this content begins with the content `other`. Reads and hashes that many bytes.
     default boolean beginsWith(Content.File other) throws IOException {
         if (other.sizeBytes() > sizeBytes()) {
             return false;
@@ -49,7 +50,7 @@ public interface OpenContent extends AutoCloseable {
         return Digest.finish(digester).equals(other.digest());
     }
 
-    /// The first bytes, which must fit into memory.
+    /// Returns the given number of bytes from the start of the content. They must fit into memory.
     default Bytes first(long bytes) throws IOException {
         ByteBuffer first = ByteBuffer.allocate(Math.toIntExact(bytes));
         read(first, 0);
@@ -64,8 +65,8 @@ public interface OpenContent extends AutoCloseable {
     /// @throws IOException if the file no longer holds this content
     Digest digest() throws IOException;
 
-    /// Whether a power loss may have turned this content into the file: the file is no longer than the content,
-    /// and each of its bytes is that of the content or zero.
+    /// Returns whether the file could be a copy of this content that a power loss has left incomplete (a torn
+    /// write). In that case the file is not longer than the content, and each byte is either correct or zero.
     default boolean isTornIn(FileHandle file) throws IOException {
         long sizeBytes = file.stamp().sizeBytes();
         if (sizeBytes > sizeBytes()) {

@@ -8,20 +8,23 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// A content in a file.
+/// An open content whose bytes are in a file.
 public final class OpenFile implements OpenContent {
-    /// Small, because a slow client keeps it in memory.
+    /// The buffer size for sending. It is small, because the buffer stays in memory while a slow client reads.
     private static final int SEND_BYTES = 32 << 10;
 
     private final FileHandle file;
     private final @Nullable Stamp mustStay;
     private final long sizeBytes;
     private boolean mayGrow;
-    /// Set by [#toSend].
+    /// The expected digest if [#toSend] was called, and null otherwise.
     private @Nullable Digest sent;
     private boolean isVerified;
 
-    /// @param mustStay the stamp that the file must keep while it is read; null if no user can write to the file
+    /// Wraps the first `sizeBytes` bytes of an open file.
+    ///
+    /// @param mustStay the stat data that must not change while the file is read, or null if no user can write to
+    ///     the file
     public OpenFile(FileHandle file, long sizeBytes, @Nullable Stamp mustStay) {
         this.file = file;
         this.sizeBytes = sizeBytes;
@@ -46,7 +49,7 @@ public final class OpenFile implements OpenContent {
             int length = (int) Math.min(target.remaining(), sizeBytes - at);
             int got = file.read(target.slice(target.position(), length), at);
             if (got < 0) {
-                throw new IOException("shorter than its content: " + file.path());
+                throw new IOException("the file is shorter than expected: " + file.path());
             }
             at += got;
             target.position(target.position() + got);
@@ -65,17 +68,18 @@ public final class OpenFile implements OpenContent {
             read(buffer.clear().limit((int) Math.min(buffer.capacity(), to - at)), at);
             boolean isLast = at + buffer.limit() == to;
             if (isLast && (hasChanged() || (to - from == sizeBytes && !isVerified)) && !digest().equals(sent)) {
-                throw new IOException("changed while it was read: " + file.path());
+                throw new IOException("the file changed while it was being read: " + file.path());
             }
             sink.write(buffer.flip());
         }
     }
 
-    /// From now on the file may grow or be renamed while it is read. [#read(long, long, Sink)] then compares the
-    /// digest before it passes on the last bytes, as it does for a whole content that was not verified.
+    /// Prepares this content for sending, during which the file may grow or be renamed. If the file changes,
+    /// [#read(long, long, Sink)] verifies the digest before it passes on the last bytes. It also does so when the
+    /// whole content is read and has not been verified yet.
     ///
-    /// @param verifies whether to compare the digest now as well
-    /// @return null, with the file closed, if the file does not hold the content
+    /// @param verifies whether to verify the digest immediately as well
+    /// @return this object, or null if the file does not hold the content; in that case the file is closed
     public @Nullable OpenFile toSend(Content.File content, boolean verifies) throws IOException {
         sent = content.digest();
         isVerified = verifies;
@@ -93,7 +97,7 @@ public final class OpenFile implements OpenContent {
     @Override
     public void copyTo(FileHandle target) throws IOException {
         if (file.copyTo(target, sizeBytes) != sizeBytes) {
-            throw new IOException("shorter than its content: " + file.path());
+            throw new IOException("the file is shorter than expected: " + file.path());
         }
         requireUnchanged();
     }
@@ -105,7 +109,7 @@ public final class OpenFile implements OpenContent {
         return digest;
     }
 
-    /// From now on it is no error if the file becomes longer.
+    /// Allows the file to grow while it is read, and returns this object.
     public OpenFile growing() {
         mayGrow = true;
         return this;
@@ -120,7 +124,7 @@ public final class OpenFile implements OpenContent {
                 && sent == null
                 && hasChanged()
                 && !(mayGrow && file.stamp().isLongerThan(mustStay))) {
-            throw new IOException("changed while it was read: " + file.path());
+            throw new IOException("the file changed while it was being read: " + file.path());
         }
     }
 

@@ -2,7 +2,8 @@ package dev.lockstep.disk.content.space;
 
 import dev.lockstep.disk.linux.Errno;
 
-/// A content does not fit on the disk. The message says whether bytes or inodes are lacking.
+/// Thrown if a content does not fit on the disk. The message says whether the disk has too few free bytes or too
+/// few free inodes.
 public final class LackOfRoom extends WriteRefused {
     private static final long serialVersionUID = 1;
     private static final long MEGABYTE = 1_000_000;
@@ -19,7 +20,7 @@ public final class LackOfRoom extends WriteRefused {
         return new LackOfRoom("the disk has too few free inodes");
     }
 
-    /// Whether the reason of a failed write is a lack of bytes or of inodes.
+    /// Returns whether the error text of a failed write says that the disk is out of space or out of inodes.
     public static boolean isNamedBy(String reason) {
         return reason.contains(Errno.NO_SPACE.text());
     }

@@ -12,13 +12,13 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Exponential backoff for contents that the disk has refused to write, so that they do not cross the network again and
-/// again. Thread-safe.
+/// Applies exponential backoff to contents that could not be written to the disk, so that they are not
+/// transferred over the network again and again. Thread-safe.
 public final class RefusedContents {
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(2);
     private static final int GROWTH = 4;
-    /// Beyond it, the oldest refusal is forgotten.
+    /// The maximum number of remembered failures. Beyond this number, the oldest failure is forgotten.
     private static final int CONTENTS_MAX = 16_384;
 
     private final InstantSource clock;
@@ -35,7 +35,10 @@ public final class RefusedContents {
         this.clock = clock;
     }
 
-    /// @throws WriteRefused if the pause after the last refusal has not ended. A clock that is set back ends it, too
+    /// Checks that the backoff delay after the last failed write of this content has passed. The delay also ends
+    /// if the clock is set back.
+    ///
+    /// @throws WriteRefused if the delay has not passed yet
     public synchronized void requireDue(Digest content) throws WriteRefused {
         Refusal last = refusals.get(content);
         Duration since = last == null ? null : Duration.between(last.at(), clock.instant());
@@ -44,14 +47,14 @@ public final class RefusedContents {
         }
     }
 
-    /// Runs a write for a content, and notes it if the disk refuses.
+    /// Runs a write operation for a content, and starts or extends the backoff if the operation fails.
     ///
-    /// @param content null if its digest is not known yet
+    /// @param content the content that is written, or null if its digest is not known yet
     public <T> T write(Content.@Nullable File content, Writing<T> writing) throws IOException {
         try {
             return writing.run();
         } catch (FolderException error) {
-            // Another thread has taken the file.
+            // Another thread has moved the file away. That is not a disk failure, so no backoff is needed.
             if (error.errno() == Errno.NOT_FOUND) {
                 throw error;
             }

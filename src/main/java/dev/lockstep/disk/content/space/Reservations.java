@@ -10,31 +10,33 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Reserves room for a content before its first byte is written, so that contents never take the spare that the log
-/// and the stores need on the same disk. Thread-safe.
+/// Reserves disk space for a content before its first byte is written. This keeps contents from using the spare
+/// space, a safety margin that the log and the databases need on the same disk. Thread-safe.
 public final class Reservations {
     private static final long SPARE_BYTES_MAX = 64L << 20;
-    /// The spare of a small disk is this part of it.
+    /// On a small disk, the spare space is the size of the disk divided by this number.
     private static final long SPARE_PART = 16;
 
     private static final long SPARE_FILES = 64;
-    /// A reservation that is used up grows by at least so much.
+    /// The minimum number of bytes by which an exhausted reservation is extended.
     private static final long STEP_BYTES = 1 << 20;
 
     private static final int UNDERRATED_MAX = 1024;
-    private static final Room.Maker NOTHING_GIVES_WAY = _ -> false;
+    private static final Room.Maker NO_PRUNING = _ -> false;
 
     private final FolderRoot state;
-    private volatile Room.Maker maker = NOTHING_GIVES_WAY;
-    /// Reserved and not written yet.
+    private volatile Room.Maker maker = NO_PRUNING;
+    /// The number of bytes that are reserved but not written yet.
     private final AtomicLong promisedBytes = new AtomicLong();
-    /// Sparse contents that needed more than their sender said, with the room to reserve next time.
+    /// The sparse contents that needed more disk space than their sender had reported, with the number of bytes
+    /// to reserve on the next attempt.
     private final Map<Digest, Long> underrated = new ConcurrentHashMap<>();
 
-    /// Asked only for a content that does not fit with its whole size.
+    /// Provides the disk space that a sparse content needs. It is only called if the full size of the content
+    /// does not fit on the disk.
     @FunctionalInterface
     public interface DataSize {
-        /// See `OpenContent.dataBytes`.
+        /// Returns the size of the content without its holes. See `OpenContent.dataBytes`.
         long bytes() throws IOException;
     }
 
@@ -53,48 +55,50 @@ public final class Reservations {
     }
 
     public boolean hasRoom(long bytes) throws IOException {
-        Room room = room();
+        Room space = room();
         long wanted = bytes + promisedBytes.get();
-        return (room.bytes() >= wanted && room.files() > 0) || maker.makeRoom(wanted);
+        return (space.bytes() >= wanted && space.files() > 0) || maker.makeRoom(wanted);
     }
 
     public boolean isSpareTaken() throws IOException {
-        Room room = room();
-        return room.bytes() < spareBytes(room) / 2 || room.files() < SPARE_FILES / 2;
+        Room space = room();
+        return space.bytes() < spareBytes(space) / 2 || space.files() < SPARE_FILES / 2;
     }
 
-    /// An empty reservation, for which old contents are pruned. It may wait for that, so not for the control loop.
+    /// Returns an empty reservation that prunes the history if it needs more space. Pruning blocks, so the
+    /// control loop must not use such a reservation.
     public Reservation pruning() {
         return new Reservation(maker, true);
     }
 
-    /// An empty reservation that takes free room only.
+    /// Returns an empty reservation that uses only free space and never prunes the history.
     public Reservation free() {
-        return new Reservation(NOTHING_GIVES_WAY, true);
+        return new Reservation(NO_PRUNING, true);
     }
 
-    /// For bytes that would be lost otherwise: they may take the spare.
+    /// Returns an empty reservation that may use the spare space. It is meant for data that would otherwise be
+    /// lost.
     public Reservation unchecked() {
-        return new Reservation(NOTHING_GIVES_WAY, false);
+        return new Reservation(NO_PRUNING, false);
     }
 
-    /// The room of one content. For one thread at a time.
+    /// The disk space that is reserved for one content. Not thread-safe.
     public final class Reservation implements AutoCloseable {
-        private final Room.Maker giver;
+        private final Room.Maker reclaimer;
         private final boolean isChecked;
         private long leftBytes;
         private long usedBytes;
 
-        private Reservation(Room.Maker giver, boolean isChecked) {
+        private Reservation(Room.Maker reclaimer, boolean isChecked) {
             this.isChecked = isChecked;
-            this.giver = giver;
+            this.reclaimer = reclaimer;
         }
 
-        /// Reserves the room of a content, of which `presentBytes` are on the disk already.
+        /// Reserves the disk space for a content, of which `presentBytes` are already on the disk.
         ///
-        /// @throws LackOfRoom if it does not fit
+        /// @throws LackOfRoom if the content does not fit
         public Reservation of(Content.File content, long presentBytes, DataSize data) throws IOException {
-            giver.admit(content.sizeBytes());
+            reclaimer.admit(content.sizeBytes());
             if (lack(content.sizeBytes() - presentBytes) == null) {
                 return this;
             }
@@ -102,10 +106,12 @@ public final class Reservations {
             return add(Math.max(0, Math.min(content.sizeBytes(), least) - presentBytes));
         }
 
-        /// @throws LackOfRoom if so many more bytes do not fit
+        /// Extends this reservation by a number of bytes.
+        ///
+        /// @throws LackOfRoom if the additional bytes do not fit
         public Reservation add(long bytes) throws IOException {
             LackOfRoom lack = lack(bytes);
-            if (lack != null && giver.makeRoom(bytes + promisedBytes.get() + spareBytes(room()))) {
+            if (lack != null && reclaimer.makeRoom(bytes + promisedBytes.get() + spareBytes(room()))) {
                 lack = lack(bytes);
             }
             if (lack != null) {
@@ -114,17 +120,17 @@ public final class Reservations {
             return this;
         }
 
-        /// Reserves the bytes if they fit. They are promised before the disk is asked, so that two threads never
-        /// count on the same room.
+        /// Reserves the bytes if they fit. They are added to `promisedBytes` before the free space is read, so
+        /// that two threads never rely on the same free space.
         ///
-        /// @return null if they are reserved
+        /// @return null if the bytes were reserved, or else the exception to throw
         private @Nullable LackOfRoom lack(long bytes) throws IOException {
             long promised = promisedBytes.addAndGet(bytes);
             boolean fits = false;
             try {
-                Room room = room();
-                long lacking = promised + spareBytes(room) - room.bytes();
-                fits = !isChecked || (lacking <= 0 && room.files() > SPARE_FILES);
+                Room space = room();
+                long lacking = promised + spareBytes(space) - space.bytes();
+                fits = !isChecked || (lacking <= 0 && space.files() > SPARE_FILES);
                 return fits ? null : lacking > 0 ? LackOfRoom.forBytes(lacking) : LackOfRoom.forInodes();
             } finally {
                 promisedBytes.addAndGet(fits ? 0 : -bytes);
@@ -132,28 +138,30 @@ public final class Reservations {
             }
         }
 
-        /// Call before bytes are written. Reserves more if necessary.
+        /// Extends the reservation if it is too small for the next write. Call this before each write.
         public void cover(long bytes) throws IOException {
             if (bytes > leftBytes) {
                 var _ = add(Math.max(STEP_BYTES, bytes - leftBytes));
             }
         }
 
-        /// Call after bytes that were covered have been written.
+        /// Releases the reservation for bytes that have been written. Call this after each write that [#cover]
+        /// has allowed.
         public void written(long bytes) {
             leftBytes -= bytes;
             usedBytes += bytes;
             promisedBytes.addAndGet(-bytes);
         }
 
-        /// Other programs have filled the disk meanwhile.
+        /// Tries to free disk space after a write has failed because other programs have filled the disk.
         ///
-        /// @return whether to try again to write so many bytes
+        /// @return whether the write should be retried
         public boolean makeRoom(long bytes) throws IOException {
-            return giver.makeRoom(bytes);
+            return reclaimer.makeRoom(bytes);
         }
 
-        /// The content did not fit after all: the next attempt needs twice the room to begin.
+        /// Records that the content needed more space than was reserved. The next attempt reserves twice as much
+        /// as this attempt has used.
         public void markTooSmall(Digest content) {
             if (underrated.size() >= UNDERRATED_MAX) {
                 underrated.clear();
@@ -168,7 +176,7 @@ public final class Reservations {
         }
     }
 
-    private static long spareBytes(Room room) {
-        return Math.min(SPARE_BYTES_MAX, room.diskBytes() / SPARE_PART);
+    private static long spareBytes(Room space) {
+        return Math.min(SPARE_BYTES_MAX, space.diskBytes() / SPARE_PART);
     }
 }

@@ -8,14 +8,17 @@ import java.io.IOException;
 /// @param files the number of files that can be created; [Long#MAX_VALUE] if the file system has no limit
 /// @param diskBytes the size of the disk
 public record Room(long bytes, long files, long diskBytes) {
-    /// Prunes old contents when the disk is full.
+    /// Frees disk space by pruning old contents when the disk is full.
     @FunctionalInterface
     public interface Maker {
-        /// Waits for the control loop, so do not call it there.
+        /// Tries to free enough disk space for this number of bytes. This waits for the control loop, so the
+        /// control loop must not call it.
         ///
-        /// @return whether to try again to write so many bytes
+        /// @return whether the write should be retried
         boolean makeRoom(long bytes) throws IOException;
 
+        /// Checks whether this node accepts a content of this size.
+        ///
         /// @throws IOException if a content of this size must not be received
         default void admit(long bytes) throws IOException {}
     }

@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A node's own disk does not take a content. Another source or another attempt does not help until a person has
-/// removed the cause, so the message is shown in the status.
+/// Thrown if a node cannot write a content to its own disk. Retrying or fetching from another peer does not help
+/// until an administrator has fixed the cause, so the message is shown in the status.
 public sealed class WriteRefused extends IOException permits LackOfRoom {
     private static final long serialVersionUID = 1;
 
-    /// @param reason completes the words "the node has"
+    /// Creates the exception.
+    ///
+    /// @param reason a phrase that completes the sentence "the node has ...", such as "no space left"
     public WriteRefused(String reason) {
         super(reason);
     }
@@ -23,7 +25,8 @@ public sealed class WriteRefused extends IOException permits LackOfRoom {
         return refused;
     }
 
-    /// The reason, if a disk of this node or of a peer has caused a failure.
+    /// Returns the reason if the failure was caused by a disk of this node or of a peer, and an empty result
+    /// otherwise.
     public static Optional<String> reason(@Nullable Throwable failure) {
         Optional<String> reason = Optional.empty();
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -31,7 +34,7 @@ public sealed class WriteRefused extends IOException permits LackOfRoom {
             if (cause instanceof WriteRefused) {
                 return Optional.of(message);
             }
-            // Peers of release 1.0.0 report only a full disk, in the text of an error.
+            // Peers that run release 1.0.0 report only a full disk, and only as part of the error text.
             int from = message.indexOf(Errno.NO_SPACE.text());
             reason = from < 0 ? reason : Optional.of(message.substring(from));
         }

@@ -23,12 +23,13 @@ import org.tomlj.TomlParseResult;
 
 /// The configuration file of a node, in TOML. Its keys are the long options of `lockstep node`.
 ///
-/// @param values as text, by key
+/// @param values the value of each key, as text
 public record ConfigFile(Path path, Map<String, String> values) {
     public static final Path OF_MACHINE = Path.of("/etc/lockstep/lockstep.toml");
 
     private static final String QUOTES = "[\"'`\u00b4\u00ab\u00bb\u2018-\u201f]*";
-    /// Lines of users who do not know TOML.
+    /// Matches a line that is meant as a setting even if it is not valid TOML, so that the error can suggest a
+    /// correction.
     private static final Pattern SETTING =
             Pattern.compile("(?U)\\s*(?<key>[a-z-]+)\\s*[=:]?\\s*" + QUOTES + "(?<value>.*?)" + QUOTES + "[\\s;,]*");
 
@@ -36,7 +37,8 @@ public record ConfigFile(Path path, Map<String, String> values) {
         values = new LinkedHashMap<>(values);
     }
 
-    /// The default file: `$LOCKSTEP_CONFIG`, or the machine's for root and the user's for others.
+    /// Returns the default configuration file. That is `$LOCKSTEP_CONFIG` if the variable is set. Otherwise it is
+    /// the system-wide file for root, and a file in the user's configuration directory for other users.
     public static Path usual() {
         String named = System.getenv("LOCKSTEP_CONFIG");
         if (named != null) {
@@ -56,9 +58,9 @@ public record ConfigFile(Path path, Map<String, String> values) {
         try {
             saved = TomlFile.read(path);
         } catch (IOException unreadable) {
-            throw new InvalidConfiguration("cannot read the configuration " + path
+            throw new InvalidConfiguration("cannot read the configuration file " + path
                     + (Files.exists(path) ? " as user " + System.getProperty("user.name") : "")
-                    + ": name it with --config, or make one by `lockstep init` or `lockstep join`");
+                    + ": specify the file with --config, or create it with `lockstep init` or `lockstep join`");
         }
         String text = saved.text();
         TomlParseResult parsed = Toml.parse(text);
@@ -73,10 +75,11 @@ public record ConfigFile(Path path, Map<String, String> values) {
         for (String key : parsed.dottedKeySet()) {
             if (!SettingsTable.KEYS.contains(key)) {
                 throw new InvalidConfiguration(path + ": no such key: " + key + "; did you mean " + closest(key)
-                        + "? Known are " + String.join(", ", SettingsTable.KEYS));
+                        + "? The valid keys are " + String.join(", ", SettingsTable.KEYS));
             }
             if (parsed.isArray(List.of(key))) {
-                throw new InvalidConfiguration(path + ": " + key + " is a list; write one text: " + key + " = \"...\"");
+                throw new InvalidConfiguration(
+                        path + ": " + key + " is a list, but must be a single string: " + key + " = \"...\"");
             }
             values.put(key, String.valueOf(parsed.get(List.of(key))));
         }
@@ -84,7 +87,7 @@ public record ConfigFile(Path path, Map<String, String> values) {
         return new ConfigFile(path, values);
     }
 
-    /// Suggests a correction for a line without quotes, with other quotes, or with a colon.
+    /// Suggests a correction for a line that has no quotes, the wrong kind of quotes, or a colon instead of `=`.
     private static Optional<String> withQuotes(String line) {
         Matcher setting = SETTING.matcher(line);
         if (!setting.matches()
@@ -92,7 +95,7 @@ public record ConfigFile(Path path, Map<String, String> values) {
                 || !Toml.parse(line).hasErrors()) {
             return Optional.empty();
         }
-        return Optional.of("not understood: " + line.strip() + "; write it like " + setting.group("key") + " = \""
+        return Optional.of("invalid syntax: " + line.strip() + "; write it like " + setting.group("key") + " = \""
                 + Toml.tomlEscape(setting.group("value")) + "\"");
     }
 
@@ -103,7 +106,8 @@ public record ConfigFile(Path path, Map<String, String> values) {
                 .orElseThrow();
     }
 
-    /// The number of letters to insert, delete or replace (Wagner and Fischer, 1974).
+    /// Returns the Levenshtein distance: the number of characters to insert, delete or replace (Wagner and
+    /// Fischer, 1974).
     private static int distance(String from, String to) {
         int[] above = IntStream.rangeClosed(0, to.length()).toArray();
         for (int i = 1; i <= from.length(); i++) {
@@ -122,7 +126,7 @@ public record ConfigFile(Path path, Map<String, String> values) {
         return values.get(setting.key());
     }
 
-    /// Writes the values into the existing file, or into a new one that explains every key.
+    /// Writes the values into the existing file. If there is no file, creates one with a comment for every key.
     ///
     /// @return whether the file has changed
     public boolean write() throws IOException {
@@ -142,8 +146,8 @@ public record ConfigFile(Path path, Map<String, String> values) {
         return true;
     }
 
-    /// Whole or not at all, unless the file can only be written in place, as one that is mounted into a
-    /// container.
+    /// Replaces the file atomically if possible. A file that cannot be replaced by a rename, such as a file that
+    /// is bind-mounted into a container, is overwritten in place.
     static void store(Path path, Bytes text) throws IOException {
         DurableFiles files = new DurableFiles();
         if (!files.tryRewrite(path, text)) {
@@ -151,7 +155,8 @@ public record ConfigFile(Path path, Map<String, String> values) {
         }
     }
 
-    /// Replaces the line with the key, or else a commented-out one, or else appends a line.
+    /// Sets a key in the text of a file. Replaces the line that sets the key, or else a commented-out line for
+    /// the key. If there is neither, appends a new line.
     private static String with(String text, String key, String value) {
         String line = key + " = \"" + Toml.tomlEscape(value) + "\"";
         for (String before : List.of("", "#")) {

@@ -11,8 +11,9 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// Whether the node of one folder is to run. A file beside the folder's configuration has the last setting, so it
-/// outlasts a reboot and a missing disk. `lockstep folders` writes it, and [NodeGroup] follows it.
+/// An on/off switch that says whether the node of one folder should run. The state is stored in a file next to
+/// the folder's configuration file, so it survives a reboot and does not depend on the folder's disk.
+/// `lockstep folders` sets the switch, and `NodeGroup` starts or stops the node accordingly.
 ///
 /// @param config the folder's configuration file
 public record FolderSwitch(Path config) {
@@ -26,7 +27,8 @@ public record FolderSwitch(Path config) {
         return config.resolveSibling(config.getFileName() + ".switch");
     }
 
-    /// The last setting; empty if there was none. No two settings to start are equal.
+    /// Returns the stored state, or an empty string if the switch was never set. Each "on" state includes a
+    /// timestamp, so that a repeated start request can be detected.
     public String setting() {
         try {
             return Files.readString(file()).strip();
@@ -47,7 +49,7 @@ public record FolderSwitch(Path config) {
         return isOff(setting());
     }
 
-    /// Whether the node was the only member of its cluster when it was stopped.
+    /// Returns whether the node was the only member of its cluster when it was stopped.
     public boolean wasAlone() {
         return setting().equals(OFF_ALONE);
     }
@@ -56,7 +58,7 @@ public record FolderSwitch(Path config) {
         write(ON + Instant.now());
     }
 
-    /// Lets a command that runs the node start a folder that was stopped.
+    /// Turns the switch on if it is off, so that a command that runs the node can start a stopped folder.
     public void release() throws IOException {
         if (isOff()) {
             turnOn();
@@ -67,7 +69,8 @@ public record FolderSwitch(Path config) {
         write(isAlone ? OFF_ALONE : OFF);
     }
 
-    /// For a node that runs without a [NodeGroup]: interrupts its thread once the switch is off. Not started yet.
+    /// Returns a periodic task that interrupts the node's thread once the switch is off. The caller has to start
+    /// the task. This is for a node that runs without a `NodeGroup`.
     public Periodic interrupting(Thread node, Consumer<Throwable> failed) {
         AtomicBoolean isDone = new AtomicBoolean();
         Periodic.Task read = () -> {
@@ -85,13 +88,13 @@ public record FolderSwitch(Path config) {
     private void write(String setting) throws IOException {
         Path staged = file().resolveSibling(file().getFileName() + ".new");
         DurableFiles files = new DurableFiles();
-        // The service has a user of its own.
+        // The file must be world-readable, because the service runs as a different user.
         files.stage(staged, Bytes.utf8(setting + "\n"), "rw-r--r--");
         files.place(staged, file());
     }
 
-    /// The remedy for a stopped folder, for messages.
+    /// Returns the part of an error message that tells the user how to start this stopped folder.
     public String wayOut() {
-        return "it was stopped; start it: lockstep folders start " + Folders.name(config);
+        return "the folder was stopped; to start it, run: lockstep folders start " + Folders.name(config);
     }
 }

@@ -13,20 +13,21 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The folders of one machine. The first has the usual configuration file, such as `lockstep.toml`; each further
-/// one has a file in the directory `lockstep.d` beside it.
+/// Finds the configuration files of all folders on one machine. The first folder uses the default configuration
+/// file, such as `lockstep.toml`. Each additional ("further") folder has a file in the directory `lockstep.d`
+/// next to it.
 public final class Folders {
     private static final String FURTHER = ".d";
     private static final String ENDING = ".toml";
 
     private Folders() {}
 
-    /// Whether a configuration file is that of a further folder.
+    /// Returns whether a configuration file belongs to an additional folder rather than to the first folder.
     public static boolean isFurther(Path config, Path first) {
         return directory(first).equals(config.getParent());
     }
 
-    /// Whether the machine of a configuration file has further folders.
+    /// Returns whether this configuration file is one of several on its machine.
     public static boolean isOneOfSeveral(Path config) {
         String directory = String.valueOf(config.getParent());
         return !further(config).isEmpty()
@@ -39,7 +40,7 @@ public final class Folders {
         return first.resolveSibling(String.valueOf(first.getFileName()).replaceFirst("\\.toml$", "") + FURTHER);
     }
 
-    /// The configuration files of the further folders, sorted.
+    /// Returns the configuration files of the additional folders, sorted by name.
     public static List<Path> further(Path first) {
         try (Stream<Path> files = Files.list(directory(first))) {
             return files.filter(file -> file.toString().endsWith(ENDING))
@@ -50,7 +51,8 @@ public final class Folders {
         }
     }
 
-    /// The configuration files of all folders, also those with a mistake, beginning with the first.
+    /// Returns the configuration files of all folders, including invalid files. The file of the first folder
+    /// comes first.
     public static List<Path> files(Path first) {
         List<Path> further = further(first);
         return isVacant(first)
@@ -58,7 +60,8 @@ public final class Folders {
                 : Stream.concat(Stream.of(first), further.stream()).toList();
     }
 
-    /// Whether the first folder was removed while others stay. Its file is empty then.
+    /// Returns whether the first folder was removed while other folders remain. In that case its configuration
+    /// file is empty.
     public static boolean isVacant(Path first) {
         try {
             return Files.size(first) == 0 && !further(first).isEmpty();
@@ -67,7 +70,7 @@ public final class Folders {
         }
     }
 
-    /// The folder that a file configures, or the file itself if that cannot be read.
+    /// Returns the folder that a file configures, or the path of the file itself if the file cannot be read.
     public static Path name(Path config) {
         try {
             return folder(ConfigFile.read(config)).orElse(config);
@@ -76,27 +79,29 @@ public final class Folders {
         }
     }
 
-    /// All files that can be read, beginning with the first.
+    /// Reads the configuration files of all folders, starting with the first folder. Skips files that are
+    /// unreadable or invalid.
     public static List<ConfigFile> all(Path first) {
         List<ConfigFile> all = new ArrayList<>();
         for (Path file : files(first)) {
             try {
                 all.add(ConfigFile.read(file));
             } catch (InvalidConfiguration unreadable) {
-                // Its node says so when it starts, and so does `lockstep config check`.
+                // The error is reported when that node starts, and by `lockstep config check`.
             }
         }
         return all;
     }
 
-    /// The configuration file of exactly this folder. One that cannot be read goes by its own path.
+    /// Returns the configuration file of exactly this folder. An unreadable configuration file can be selected by
+    /// passing its own path as `folder`.
     public static Optional<Path> of(Path folder, Path first) {
         return files(first).stream()
                 .filter(file -> Files.exists(file) && real(name(file)).equals(real(folder)))
                 .findFirst();
     }
 
-    /// The configuration file of the folder that contains a path.
+    /// Returns the configuration file of the folder that contains a path.
     public static Optional<Path> containing(Path path, Path first) {
         Path real = real(Places.ofMachine().inFolder(real(path)));
         return all(first).stream()
@@ -122,7 +127,8 @@ public final class Folders {
         }
     }
 
-    /// The configuration file for a folder that is being set up: the one that names it already, else a new one.
+    /// Returns the configuration file for a folder that is being set up. That is the file that already configures
+    /// the folder, or else an unused file.
     static Path fileFor(Path folder, Path first) {
         List<ConfigFile> all = all(first);
         Optional<Path> named = all.stream()
@@ -141,9 +147,10 @@ public final class Folders {
         return file;
     }
 
-    /// The usual address, with the next port that no other folder of this machine has.
+    /// Returns the default address with the lowest port, starting at the default port, that no other folder on
+    /// this machine uses for this setting.
     ///
-    /// @param key of the address in the configuration
+    /// @param own the configuration file of the folder that needs the address
     static Address free(Address usual, Setting<Address> setting, Path own, Path first) {
         List<String> taken = all(first).stream()
                 .filter(file -> !file.path().equals(own))

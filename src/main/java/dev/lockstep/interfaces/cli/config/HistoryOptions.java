@@ -7,7 +7,8 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// The options for the size of the history, for a command that passes them on to the nodes that it starts.
+/// The command-line options that limit the history, for a command that passes them on to the nodes that it
+/// starts.
 public final class HistoryOptions {
     private final SettingOptions options = new SettingOptions();
 

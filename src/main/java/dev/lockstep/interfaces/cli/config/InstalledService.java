@@ -18,21 +18,25 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The systemd service of the Debian package. It runs the node of this machine's configuration file.
+/// Controls the systemd service that the Debian package installs. The service runs the nodes that are configured
+/// in `/etc/lockstep`.
 public final class InstalledService {
     public static final String START = "systemctl start lockstep";
-    /// Begins the last line of a node that only an administrator can start again.
-    public static final String ENDED = "the service is not started again by itself";
+    /// The beginning of the last log line of a node that systemd will not restart, because an administrator has
+    /// to fix the cause first.
+    public static final String ENDED = "systemd will not restart the service automatically";
     private static final String UNIT = "lockstep.service";
     public static final String LIMITS =
-            "choose another folder, or allow it: systemctl edit lockstep, with the two lines [Service] and ReadWritePaths=FOLDER";
-    /// The settings that decide where the service can write.
+            "choose another folder, or allow access: run `systemctl edit lockstep`"
+                    + " and add the two lines [Service] and ReadWritePaths=FOLDER";
+    /// The properties of the systemd unit that determine where the service can write.
     private static final String SANDBOX = "User,Group,AmbientCapabilities,CapabilityBoundingSet,NoNewPrivileges,"
             + "SecureBits,ProtectSystem,ProtectHome,ReadWritePaths,ReadOnlyPaths,InaccessiblePaths,PrivateTmp";
     private static final int REFUSED = 77;
     private static final long ASK_AGAIN_MILLIS = 200;
 
-    /// With a small folder the service is active within this time after its node answers.
+    /// How long to wait for the service to become active after its node has answered. This is enough for a small
+    /// folder to catch up.
     private static final long CATCH_UP_SECONDS = 5;
 
     private static final Path SYSTEMD_RUNS = Path.of("/run/systemd/system");
@@ -40,7 +44,8 @@ public final class InstalledService {
 
     private InstalledService() {}
 
-    /// Whether the service is installed and this user may start it.
+    /// Returns whether the service is installed, is responsible for this configuration file, and may be started
+    /// by this user.
     public static boolean runs(Path config) {
         return isThere() && isOfMachine(config) && isRoot();
     }
@@ -57,27 +62,29 @@ public final class InstalledService {
         return System.getProperty("user.name").equals("root");
     }
 
-    /// The command that starts this machine's node; null if neither a node nor the service is set up.
+    /// Returns a hint that tells the user how to start this machine's node. Returns null if there is neither a
+    /// configuration file nor an installed service.
     public static @Nullable String howToStart() {
         if (!isThere()) {
             return Files.exists(ConfigFile.usual()) ? "lockstep node" : null;
         }
         return Files.exists(ConfigFile.OF_MACHINE)
-                ? (isRoot() ? "" : "sudo ") + "systemctl start lockstep (its log: journalctl -u lockstep)"
+                ? (isRoot() ? "" : "sudo ") + "systemctl start lockstep (to see the log: journalctl -u lockstep)"
                 : "lockstep init, or the command that `lockstep invite` prints on a member";
     }
 
-    /// How to stop the node of a configuration file, for messages.
+    /// Returns a hint that tells the user how to stop the node of a configuration file.
     public static String howToStop(Path config) {
-        return isThere() && isOfMachine(config) ? "systemctl stop lockstep" : "Ctrl-C where it runs";
+        return isThere() && isOfMachine(config) ? "systemctl stop lockstep" : "press Ctrl-C in its terminal";
     }
 
-    /// Whether systemd started this process.
+    /// Returns whether systemd started this process.
     public static boolean isThisProcess() {
         return Files.exists(SYSTEMD_RUNS) && ServiceNotifier.fromEnvironment().isListening();
     }
 
-    /// Requires that the service can write to the folder, or to the directory that is to contain it.
+    /// Checks that the service can write to the folder or, if the folder does not exist yet, to its parent
+    /// directory.
     static void requireWritable(NodeConfig config) throws InvalidConfiguration {
         String refusal = refusal(config.folder());
         if (refusal != null) {
@@ -86,9 +93,10 @@ public final class InstalledService {
         }
     }
 
-    /// Tries with a real file, as the user and with the limits of the service.
+    /// Tests whether the service can write to a folder. Creates a real file, as the user of the service and with
+    /// the same sandbox.
     ///
-    /// @return why it cannot write there; null if it can, or if this is unknown
+    /// @return the reason why the service cannot write there; null if it can, or if the test could not be run
     public static @Nullable String refusal(Path folder) {
         if (!isThere() || !isRoot()) {
             return null;
@@ -114,18 +122,18 @@ public final class InstalledService {
         }
     }
 
-    /// Starts the node now and at every boot. Returns when its API answers, without waiting until it has caught
-    /// up.
+    /// Starts the service and enables it at boot. Returns as soon as the node's API answers, without waiting for
+    /// the node to catch up.
     ///
-    /// @param answers asks the node's API once
-    /// @throws IOException if it cannot start; the message has the reason
+    /// @param answers checks once whether the node's API answers
+    /// @throws IOException if the service cannot start; the message gives the reason
     public static void start(NodeConfig config, Polling.Attempt<Boolean, IOException> answers)
             throws IOException, InterruptedException {
         own(config);
-        LogFormat.tell("starting the service; its log: journalctl -u lockstep");
+        LogFormat.tell("starting the service; to see its log, run: journalctl -u lockstep");
         try {
             run("systemctl", "enable", UNIT);
-            // It reads the configuration files when it starts.
+            // A running service is restarted, because it only reads the configuration files when it starts.
             if (!restartUntil(answers)
                     && !Folders.further(ConfigFile.OF_MACHINE).isEmpty()) {
                 awaitAnswer(config, answers);
@@ -136,10 +144,11 @@ public final class InstalledService {
         }
     }
 
-    /// Restarts the service, and waits until it has started or its new process has answered for some seconds. The
-    /// start includes catching up, which may take hours. systemd continues it when `systemctl` is ended.
+    /// Restarts the service, and waits until it is active or its new process has been answering for a few
+    /// seconds. The service only becomes active after the node has caught up, which can take hours. systemd
+    /// continues the start even if the `systemctl` process is terminated.
     ///
-    /// @return whether the node answers and is still starting
+    /// @return true if the node answers but the service is not active yet
     private static boolean restartUntil(Polling.Attempt<Boolean, IOException> answers)
             throws IOException, InterruptedException {
         String before = invocation();
@@ -161,12 +170,13 @@ public final class InstalledService {
         }
     }
 
-    /// Identifies the current or last run of the service.
+    /// Returns the systemd invocation ID of the current or most recent run of the service.
     private static String invocation() throws InterruptedException {
         return tryToRun("systemctl", "show", "--property=InvocationID", "--value", UNIT);
     }
 
-    /// The service counts as started even if one of several nodes has failed.
+    /// Waits until the API of this node answers. An active service is not enough, because systemd reports the
+    /// service as started even if one of several nodes has failed.
     private static void awaitAnswer(NodeConfig config, Polling.Attempt<Boolean, IOException> answers)
             throws IOException, InterruptedException {
         while (!answers.run()) {
@@ -179,7 +189,7 @@ public final class InstalledService {
         }
     }
 
-    /// The last line that the node has written for people in the last run of the service.
+    /// Returns the last message for the user that the node printed in the most recent run of the service.
     private static Optional<String> lastLine() throws InterruptedException {
         tryToRun("journalctl", "--sync");
         String id = invocation();
@@ -190,18 +200,18 @@ public final class InstalledService {
                 .map(line -> line.substring(LogFormat.PREFIX.length()));
     }
 
-    /// Takes back [#start], also if the service is to be started again.
+    /// Reverts [#start]: stops and disables the service, even if systemd is about to restart it.
     public static void remove() throws InterruptedException {
         tryToRun("systemctl", "disable", "--now", UNIT);
         tryToRun("systemctl", "reset-failed", UNIT);
     }
 
-    /// Lets the service forget a further folder whose configuration file was removed.
+    /// Restarts the service, so that it drops an additional folder whose configuration file was removed.
     public static void restart() throws InterruptedException {
         tryToRun("systemctl", "restart", UNIT);
     }
 
-    /// Changes the owner of files that this process has written as root to the service's user.
+    /// Makes the user of the service the owner of the files that this process has written as root.
     public static void own(NodeConfig config) throws IOException, InterruptedException {
         String user = run("systemctl", "show", "--property=User", "--value", UNIT);
         for (Path written : List.of(config.state(), config.folder().resolve(FolderMarker.NAME))) {
@@ -216,7 +226,7 @@ public final class InstalledService {
         }
     }
 
-    /// @return empty if the command failed
+    /// Runs a command and returns its output, or an empty string if the command fails.
     public static String tryToRun(String... command) throws InterruptedException {
         try {
             return run(command);

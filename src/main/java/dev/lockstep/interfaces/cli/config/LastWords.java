@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Optional;
 
-/// Why a node has ended or could not start, for example because it was removed from its cluster. The reason is in
-/// the state directory, so that commands can show it.
+/// Stores the reason why a node exited or could not start, for example because it was removed from its cluster.
+/// The reason is kept in the state directory, so that commands can show it later.
 public final class LastWords {
     private static final String FILE = "ended";
     private static final String DEFECT_FILE = "defect";
@@ -29,13 +29,15 @@ public final class LastWords {
         try {
             new DurableFiles().write(state.resolve(FILE), Bytes.utf8(String.valueOf(cause.getMessage())));
         } catch (IOException unwritable) {
-            // The log has the reason, too.
+            // This failure can be ignored, because the reason is also in the log.
         }
     }
 
-    /// Stores the stack trace of a programming error. It stays after the next start, for the report.
+    /// Stores the stack trace of a programming error. The file is kept after the next start, so that the user can
+    /// attach it to a bug report.
     ///
-    /// @return one line that names the error and the file; followed by the trace if that cannot be stored
+    /// @return a one-line message that names the error and the file; if the file cannot be written, the message
+    ///     includes the stack trace instead
     public static String keepDefect(Path state, Throwable defect) {
         StringWriter trace = new StringWriter().append("lockstep " + Build.TEXT + "\n");
         defect.printStackTrace(new PrintWriter(trace));
@@ -43,9 +45,9 @@ public final class LastWords {
                 .replace('\n', ' ');
         try {
             new DurableFiles().write(state.resolve(DEFECT_FILE), Bytes.utf8(trace.toString()));
-            return line + "; please report it, with the file " + state.resolve(DEFECT_FILE);
+            return line + "; please report this bug and attach the file " + state.resolve(DEFECT_FILE);
         } catch (IOException unwritable) {
-            return line + "; please report it, with these lines:\n" + trace;
+            return line + "; please report this bug and include these lines:\n" + trace;
         }
     }
 
@@ -53,14 +55,16 @@ public final class LastWords {
         Files.deleteIfExists(state.resolve(FILE));
     }
 
-    /// @throws StartRefused if the node has ended because its cluster removed it
+    /// Checks that the node was not removed from its cluster.
+    ///
+    /// @throws StartRefused if the node exited because it was removed
     public static void requireNotRemoved(Path state) throws StartRefused {
         if (isOfRemoval(state)) {
             throw new StartRefused(of(state).orElse("") + ": rm -r " + state);
         }
     }
 
-    /// @return empty if there is none, or this user may not read it
+    /// Returns the stored reason, or an empty result if there is no reason or this user may not read it.
     public static Optional<String> of(Path state) {
         try {
             return Optional.of(Files.readString(state.resolve(FILE)));
@@ -69,7 +73,7 @@ public final class LastWords {
         }
     }
 
-    /// When they were written; empty if there are none.
+    /// Returns the time at which the reason was stored, or an empty result if there is no reason.
     public static Optional<FileTime> time(Path state) {
         try {
             return Optional.of(Files.getLastModifiedTime(state.resolve(FILE)));
@@ -78,7 +82,7 @@ public final class LastWords {
         }
     }
 
-    /// Whether the node has ended because it is no member any more.
+    /// Returns whether the node exited because it was removed from its cluster.
     public static boolean isOfRemoval(Path state) {
         return of(state)
                 .filter(words -> words.contains(" was removed from the cluster"))

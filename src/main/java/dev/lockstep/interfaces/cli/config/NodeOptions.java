@@ -28,18 +28,19 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// The settings of a node. Options take precedence over the environment, and the environment over the
-/// configuration file.
+/// Collects the settings of a node and turns them into a [NodeConfig]. Command-line options take precedence over
+/// environment variables, and environment variables take precedence over the configuration file.
 public final class NodeOptions {
     @Option(
             names = "--config",
-            description = "Configuration file (default: /etc/lockstep/lockstep.toml for root, else the user's own).")
+            description = "The configuration file. Default: /etc/lockstep/lockstep.toml for root,"
+                    + " and ~/.config/lockstep/lockstep.toml for other users.")
     private @Nullable Path config;
 
     private final SettingOptions options = new SettingOptions();
     private Settings settings = new Settings();
     private boolean isFileAlone;
-    /// The configuration file before [#keep]; null if there was none.
+    /// The bytes of the configuration file before [#keep] changed it, or null if the file did not exist.
     private byte @Nullable [] before;
 
     @Spec
@@ -47,14 +48,15 @@ public final class NodeOptions {
         options.addTo(command, SettingsTable.ALL);
     }
 
-    /// Equivalent to the option `--config` alone.
+    /// Returns the options of a command line that has only `--config` with this file.
     public static NodeOptions of(Path config) {
         NodeOptions named = new NodeOptions();
         named.config = config;
         return named;
     }
 
-    /// For a further folder: the environment is that of the first one.
+    /// Returns the options for an additional folder. Environment variables are ignored, because they apply only
+    /// to the first folder.
     public static NodeOptions further(Path config) {
         NodeOptions options = of(config);
         options.isFileAlone = true;
@@ -65,7 +67,8 @@ public final class NodeOptions {
         return config == null ? ConfigFile.usual() : config;
     }
 
-    /// The configuration of an existing node. Only clusters on one machine need no configuration file.
+    /// Returns the configuration of an existing node. A configuration file is not needed if `peers` describes a
+    /// cluster on one machine, or if options and environment variables give the folder and the listen address.
     public NodeConfig configured(@Nullable String peers) throws InvalidConfiguration {
         if (peers == null
                 && config == null
@@ -88,8 +91,8 @@ public final class NodeOptions {
                     .tunedBy(new Tuning.Fixed(ReloadableSettings.values(settings)));
         }
         if (!settings.has(SettingsTable.LISTEN)) {
-            throw new InvalidConfiguration("no address is named at which the other servers reach this one: write listen"
-                    + " = \"" + OwnAddress.EXAMPLE + "\" into " + file() + ", or --listen " + OwnAddress.EXAMPLE);
+            throw new InvalidConfiguration("no listen address is configured for the other servers: add listen"
+                    + " = \"" + OwnAddress.EXAMPLE + "\" to " + file() + ", or pass --listen " + OwnAddress.EXAMPLE);
         }
         Address own = settings.get(SettingsTable.LISTEN);
         return member(home, own, http(), new ReloadableSettings(settings, file(), () -> readAgain(options.given())));
@@ -101,7 +104,9 @@ public final class NodeOptions {
                 .admittingBy(settings.get(SettingsTable.SECRET_FILE).map(Secret::new));
     }
 
-    /// @param fixed the options that stay whatever the file says later
+    /// Reads the configuration file and the environment again.
+    ///
+    /// @param fixed the command-line options, which continue to override the file
     private Settings readAgain(Map<Setting<?>, String> fixed) throws InvalidConfiguration {
         Settings now = new Settings();
         now.add(ConfigFile.read(file()));
@@ -112,8 +117,8 @@ public final class NodeOptions {
         return now;
     }
 
-    /// Adds the environment and the configuration file, which may be missing if the other settings are
-    /// sufficient.
+    /// Adds the settings from the configuration file and the environment. The file may be missing if the options
+    /// and the environment already give all required settings.
     private void addKept() throws InvalidConfiguration {
         boolean isWhole = isGivenWithoutFile(SettingsTable.FOLDER) && isGivenWithoutFile(SettingsTable.LISTEN);
         if (config != null || !isWhole || Files.exists(file())) {
@@ -137,7 +142,7 @@ public final class NodeOptions {
         return node.askingForOwnerNumbers(settings.get(SettingsTable.OWNERS));
     }
 
-    /// @return null if other machines may not use the API
+    /// Returns the HTTPS settings, or null if the API is not exposed to other machines.
     public @Nullable HttpsConfig https() throws InvalidConfiguration {
         return settings.has(SettingsTable.HTTPS)
                 ? HttpsConfig.of(
@@ -150,10 +155,11 @@ public final class NodeOptions {
     private Path tlsFile(Setting<Optional<Path>> setting) throws InvalidConfiguration {
         return settings.get(setting)
                 .orElseThrow(() -> new InvalidConfiguration(
-                        "https needs a certificate: set https-certificate and https-key, see docs/api.md"));
+                        "https needs a certificate: set https-certificate and https-key; see docs/api.md"));
     }
 
-    /// For a new witness, whose folder is a private directory that stays empty.
+    /// Chooses the folder for a new witness, unless the user has given one. The folder of a witness is a private
+    /// directory that stays empty.
     public void withoutFolder() throws IOException, InvalidConfiguration {
         if (!isGivenWithoutFile(SettingsTable.FOLDER)) {
             String state = options.given().get(SettingsTable.STATE);
@@ -166,16 +172,17 @@ public final class NodeOptions {
         }
     }
 
-    /// Finds an address.
+    /// Finds the address of this node if the user has not configured one.
     @FunctionalInterface
     public interface Finder {
         Address find() throws InvalidConfiguration;
     }
 
-    /// The configuration of a new node. On a machine that has a folder already, it is that of a further one. If
-    /// the folder's node is set up already, the settings that are not given stay as they are.
+    /// Returns the configuration of a new node. If the machine already has a folder, the new node is set up as an
+    /// additional folder. If the node of this folder is already set up, it keeps all settings that the user does
+    /// not override.
     ///
-    /// @param own finds the address for the other servers if none is given
+    /// @param own finds the address at which the other servers reach this node, if no address is given
     public NodeConfig fresh(Finder own) throws InvalidConfiguration, IOException {
         settings.addEnvironment();
         addOptions();
@@ -203,7 +210,8 @@ public final class NodeOptions {
         var _ = ReloadableSettings.limits(settings);
         config.check(Machine.real());
         Optional<Secret> secret = config.secret();
-        // Containers and Ansible run `up` at each start, and 1.0.0 has made members whose file has only comments.
+        // An existing member may have a secret file with only comments, because release 1.0.0 allowed that.
+        // Containers and Ansible run `up` at every start, so such a file must not stop the member.
         if (secret.isPresent()
                 && !(secret.get().hasOnlyComments()
                         && Identity.read(config.state()).isPresent())) {
@@ -212,12 +220,13 @@ public final class NodeOptions {
         return config;
     }
 
-    /// The configuration of a node that [#fresh] has set up. It follows the file, which has the options by now.
+    /// Returns a configuration from [#fresh] with reloadable settings. They are read from the configuration file,
+    /// to which the command-line options must already have been saved.
     public NodeConfig following(NodeConfig used) throws InvalidConfiguration {
         return used.tunedBy(new ReloadableSettings(readAgain(Map.of()), file(), () -> readAgain(Map.of())));
     }
 
-    /// Whether the configuration file is that of a member.
+    /// Returns whether the configuration file belongs to a node that is already a member of a cluster.
     private boolean isSetUp() throws InvalidConfiguration, IOException {
         if (!Files.exists(file()) || ConfigFile.read(file()).get(SettingsTable.FOLDER) == null) {
             return false;
@@ -240,8 +249,9 @@ public final class NodeOptions {
         return settings.has(SettingsTable.LISTEN) || settings.has(SettingsTable.ADVERTISE);
     }
 
-    /// @throws StartRefused if the node could not start: a port is in use, or the service may not write to a
-    ///     directory
+    /// Checks that the node will be able to start.
+    ///
+    /// @throws StartRefused if a port is in use, or if the service may not write to the folder
     public void requireStartable(NodeConfig config) throws StartRefused, IOException, InterruptedException {
         if (InstalledService.runs(file())) {
             InstalledService.requireWritable(config);
@@ -258,8 +268,8 @@ public final class NodeOptions {
     private void requireOwnFile(NodeHome home) throws InvalidConfiguration {
         String other = Files.exists(file()) ? ConfigFile.read(file()).get(SettingsTable.FOLDER) : null;
         if (other != null && !Path.of(other).equals(home.folder())) {
-            throw new InvalidConfiguration(file() + " is the configuration of the node with the folder " + other
-                    + ": name another file with --config, or remove that one");
+            throw new InvalidConfiguration(file() + " already configures the node of the folder " + other
+                    + ": choose another file with --config, or remove the existing file");
         }
     }
 
@@ -269,7 +279,7 @@ public final class NodeOptions {
         void run() throws StartRefused, IOException, InterruptedException;
     }
 
-    /// Writes the configuration file and sets the node up. If that fails, the file is restored.
+    /// Writes the configuration file and sets up the node. If either step fails, the previous file is restored.
     public void keep(NodeConfig used, SettingUp setUp) throws StartRefused, IOException, InterruptedException {
         before = Files.exists(file()) ? Files.readAllBytes(file()) : null;
         boolean isSetUp = false;
@@ -293,7 +303,7 @@ public final class NodeOptions {
         }
     }
 
-    /// Returns the configuration file for later starts.
+    /// Returns the configuration file that has to be saved so that later starts use the same settings.
     public ConfigFile toKeep(NodeConfig used) throws InvalidConfiguration {
         Map<Setting<?>, Optional<?>> resolved = resolved(used);
         Map<String, String> values = new LinkedHashMap<>();
@@ -304,8 +314,8 @@ public final class NodeOptions {
         return new ConfigFile(file(), values);
     }
 
-    /// Returns the settings that are saved as the node has resolved them, such as absolute paths, rather than as
-    /// the user wrote them. A setting with an empty value is not saved.
+    /// Returns the settings that are saved in resolved form, such as absolute paths, rather than as the user
+    /// wrote them. A setting with an empty value is not saved.
     private Map<Setting<?>, Optional<?>> resolved(NodeConfig used) throws InvalidConfiguration {
         boolean hasHttps = settings.has(SettingsTable.HTTPS);
         Map<Setting<?>, Optional<?>> resolved = new LinkedHashMap<>();
@@ -326,7 +336,7 @@ public final class NodeOptions {
         return resolved;
     }
 
-    /// The settings of a file alone, without options and environment.
+    /// Reads only the settings of a configuration file, and ignores options and environment variables.
     public static NodeOptions ofFile(Path config) throws InvalidConfiguration {
         NodeOptions options = new NodeOptions();
         options.settings.add(ConfigFile.read(config));
@@ -341,7 +351,7 @@ public final class NodeOptions {
         Path path = settings.get(SettingsTable.FOLDER).orElse(null);
         if (path == null) {
             throw new InvalidConfiguration(
-                    "no folder is named: --folder DIR, or folder = \"/srv/shared\" in " + file());
+                    "no folder is configured: pass --folder DIR, or set folder = \"/srv/shared\" in " + file());
         }
         Path beside = settings.get(SettingsTable.STATE).orElse(null);
         return new NodeHome(
@@ -350,12 +360,12 @@ public final class NodeOptions {
                 beside == null ? NodeConfig.defaultState(path) : beside);
     }
 
-    /// Reads the name from the kernel, so that it does not have to be resolvable.
+    /// Reads the host name from the kernel, so that the name does not have to be resolvable.
     private static String hostName() throws InvalidConfiguration {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
         } catch (IOException nameless) {
-            throw new InvalidConfiguration("this machine tells no name: name the node with --id");
+            throw new InvalidConfiguration("cannot read the host name of this machine: name the node with --id");
         }
     }
 }

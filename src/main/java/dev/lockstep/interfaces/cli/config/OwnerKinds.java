@@ -1,16 +1,18 @@
 package dev.lockstep.interfaces.cli.config;
 
-/// The two ways in which a cluster replicates owners, as people write them.
+/// Parses the two modes in which a cluster replicates file owners: `names` and `numbers`.
 public final class OwnerKinds {
     static final String NAMES = "names";
     private static final String NUMBERS = "numbers";
 
     private OwnerKinds() {}
 
-    /// @throws IllegalArgumentException if the text is neither of the two kinds
+    /// Returns whether the text selects the mode `numbers`.
+    ///
+    /// @throws IllegalArgumentException if the text is neither `names` nor `numbers`
     public static boolean isNumbers(String kind) {
         if (!kind.equals(NAMES) && !kind.equals(NUMBERS)) {
-            throw new IllegalArgumentException("owners are " + NAMES + " or " + NUMBERS + ", not " + kind);
+            throw new IllegalArgumentException("owners must be " + NAMES + " or " + NUMBERS + ", not " + kind);
         }
         return kind.equals(NUMBERS);
     }

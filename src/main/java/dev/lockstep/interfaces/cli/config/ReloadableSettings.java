@@ -10,22 +10,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/// The settings that a running node reads again: the rates whenever the configuration file is saved, the others
-/// only on a reload, because a half-edited limit could remove history.
+/// The settings that a running node can read again. The rate limits are applied whenever the configuration file
+/// is saved. The other settings are applied only on an explicit reload, because a half-edited history limit could
+/// cause old versions to be pruned.
 final class ReloadableSettings implements Tuning {
     private final Path file;
     private final Reading reading;
     private final Settings atStart;
 
-    // Changed under the lock of this object.
+    // The following three fields are only written under the lock of this object.
     private Settings loaded;
     private volatile Values values;
     private volatile RateLimits rates;
 
-    /// Only the thread that asks for the rates uses it.
+    /// The mtime that the configuration file had when the rate limits were last read. Only the thread that calls
+    /// [#rates] uses this field.
     private long savedMillis;
 
-    /// Reads the settings anew.
+    /// Reads the settings again from their sources.
     @FunctionalInterface
     interface Reading {
         Settings read() throws InvalidConfiguration;
@@ -49,7 +51,7 @@ final class ReloadableSettings implements Tuning {
         Duration age = settings.get(SettingsTable.HISTORY_AGE);
         long count = settings.get(SettingsTable.HISTORY_COUNT);
         OptionalLong bytes = settings.get(SettingsTable.HISTORY_BYTES);
-        // A file that only spells out the defaults must behave like a file without these settings.
+        // A file that explicitly sets the default values must behave like a file without these settings.
         boolean isCountAsFolder =
                 !settings.has(SettingsTable.HISTORY_COUNT) || (bytes.isEmpty() && count == Retention.COUNT_FLOOR);
         return new Retention(
@@ -65,7 +67,7 @@ final class ReloadableSettings implements Tuning {
     }
 
     private static String text(long rate) {
-        return rate == 0 ? "without a limit" : Table.rate(rate);
+        return rate == 0 ? "unlimited" : Table.rate(rate);
     }
 
     @Override
@@ -81,7 +83,7 @@ final class ReloadableSettings implements Tuning {
             try {
                 limit(limits(reading.read()));
             } catch (InvalidConfiguration mistake) {
-                LogFormat.tell(mistake.getMessage() + "; the rates stay as they were");
+                LogFormat.tell(mistake.getMessage() + "; the previous rate limits remain in effect");
             }
         }
         return rates;

@@ -3,22 +3,22 @@ package dev.lockstep.interfaces.cli.config;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import java.util.Locale;
 
-/// One row of the [SettingsTable].
+/// The definition of one setting in the [SettingsTable].
 ///
-/// @param key         the key in the configuration file; the option and the environment variable are derived from
-///     it
-/// @param usual       the default as a user would write it; empty if there is none, or if it depends on the
-///     machine
-/// @param example     the value that the commented-out line in a new configuration file shows
-/// @param description for `--help`, the manual and a new configuration file
+/// @param key the key in the configuration file; the names of the option and of the environment variable are
+///     derived from it
+/// @param usual the default value as a user would write it; empty if there is no default, or if the default
+///     depends on the machine
+/// @param example the value in the commented-out line of a new configuration file
+/// @param description the text for `--help`, for the manual and for the comment in a new configuration file
 public record Setting<T>(
         String key, TakesEffect takesEffect, String usual, String example, Parser<T> parser, String description) {
 
-    /// When a change in the configuration file takes effect on a running node.
+    /// Says when a change to the configuration file takes effect on a running node.
     public enum TakesEffect {
         ON_RESTART,
         ON_RELOAD,
-        /// Within a second after the file is saved, without any command.
+        /// The change takes effect within seconds after the file is saved, without any command.
         ON_SAVE
     }
 

@@ -8,8 +8,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.ISetter;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Adds a command-line option for each of some settings to a command, and collects the values that the user
-/// passes.
+/// Adds command-line options for a list of settings to a command, and collects the values that the user passes.
 final class SettingOptions {
     private final Map<Setting<?>, String> given = new LinkedHashMap<>();
 

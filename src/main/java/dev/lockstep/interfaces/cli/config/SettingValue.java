@@ -12,16 +12,18 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 
-/// The value of a setting as the user wrote it. Each error names where it was written, the mistake and a correct
-/// example.
+/// The value of a setting as the user wrote it. Each error message says where the value was written and what is
+/// wrong with it, and gives a correct example.
 ///
-/// @param origin  the file, environment variable or option that has the value; empty for a default
+/// @param origin the file, environment variable or option that the value comes from; empty for a default value
 /// @param isSaved whether later starts read the value again, possibly in another working directory
 record SettingValue(String text, String origin, boolean isSaved) {
     static SettingValue byDefault(String text) {
         return new SettingValue(text, "", false);
     }
 
+    /// Parses the value, and adds its origin to any error message.
+    ///
     /// @param parser throws an [IllegalArgumentException] that describes the mistake and gives an example
     <T> T parse(Function<String, T> parser) throws InvalidConfiguration {
         try {
@@ -31,7 +33,10 @@ record SettingValue(String text, String origin, boolean isSaved) {
         }
     }
 
-    /// @param example completes a lone host or port in the error message
+    /// Parses the value as `HOST:PORT`.
+    ///
+    /// @param example supplies the missing part for the suggestion in the error message if the user gave only a
+    ///     host or only a port
     Address address(Address example) throws InvalidConfiguration {
         return parse(typed -> Address.typed(typed, example));
     }
@@ -46,9 +51,11 @@ record SettingValue(String text, String origin, boolean isSaved) {
                 : SavedText.withOrdinarySpaces(text).strip();
     }
 
-    /// @return empty if the text is empty
-    /// @throws InvalidConfiguration if the path contains shell syntax, or depends on the current directory of
-    ///     later starts
+    /// Parses the value as a path and makes it absolute.
+    ///
+    /// @return an empty result if the text is empty
+    /// @throws InvalidConfiguration if the path does not exist and contains shell syntax or invisible characters,
+    ///     or would depend on the working directory of later starts
     Optional<Path> path() throws InvalidConfiguration {
         if (text.isEmpty()) {
             return Optional.empty();
@@ -60,7 +67,7 @@ record SettingValue(String text, String origin, boolean isSaved) {
         Optional<String> invisible = SavedText.invisibleCharacter(text);
 
         if (invisible.isPresent() && !isBelowExisting(path)) {
-            throw wrong("there is no " + text + ", which has " + invisible.get() + "; write it like "
+            throw wrong("the path " + text + " does not exist, and contains " + invisible.get() + "; write it like "
                     + withoutInvisible(text));
         }
         String meant = text.strip()
@@ -68,19 +75,19 @@ record SettingValue(String text, String origin, boolean isSaved) {
                 .replaceFirst("^\\$(HOME\\b|\\{HOME})", home())
                 .replaceFirst("^file://(?=/)", "");
         if (!meant.equals(text)) {
-            throw wrong("there is no " + text + ", and it is taken as it is written; write it like " + meant);
+            throw wrong("the path " + text + " does not exist (paths are used literally); write it like " + meant);
         }
         if (text.startsWith("~") || text.contains("$")) {
-            throw wrong("there is no " + text + ", and it is taken as it is written; write the whole path");
+            throw wrong("the path " + text + " does not exist (~ and $ are not expanded); write the absolute path");
         }
         if (isSaved && !path.isAbsolute()) {
-            throw wrong("there is no " + text + " in " + Path.of("").toAbsolutePath()
-                    + ", where lockstep was started; write the whole path, such as /srv/shared");
+            throw wrong("the relative path " + text + " does not exist in " + Path.of("").toAbsolutePath()
+                    + ", where lockstep was started; write the absolute path, such as /srv/shared");
         }
         return Optional.of(path.toAbsolutePath().normalize());
     }
 
-    /// Whether all components of a path that have an invisible character exist.
+    /// Returns whether all components of the path that contain an invisible character exist on disk.
     private static boolean isBelowExisting(Path path) {
         Path rest = path;
         while (rest != null
@@ -91,8 +98,8 @@ record SettingValue(String text, String origin, boolean isSaved) {
         return rest == null || Files.exists(rest);
     }
 
-    /// Like [#path], for a file that must be readable. Opens it, because `Files.isReadable` ignores the
-    /// capabilities by which the service reads files of other users.
+    /// Like [#path], for a file that must be readable. The check opens the file, because `Files.isReadable`
+    /// ignores the Linux capabilities that let the service read files of other users.
     Optional<Path> readableFile() throws InvalidConfiguration {
         Path file = path().orElse(null);
         if (file == null) {
@@ -102,7 +109,7 @@ record SettingValue(String text, String origin, boolean isSaved) {
             return Optional.of(file);
         } catch (NoSuchFileException missing) {
             throw wrong("there is no file " + file);
-        } catch (IOException closed) {
+        } catch (IOException unreadable) {
             throw wrong(file + " cannot be read by user " + System.getProperty("user.name"));
         }
     }

@@ -22,11 +22,17 @@ import java.util.OptionalLong;
 /// To add a setting:
 ///
 /// 1. Add a constant below, and add it to [#ALL].
-/// 2. Read the value with `settings.get(SETTING)`. A setting that needs a restart is read in [NodeOptions]. For a
-///    reloadable one, choose [TakesEffect#ON_RELOAD], add a component to `Tuning.Values`, and fill it in
-///    [ReloadableSettings#values(Settings)]. The node has to call `Tuning.values()` each time it needs the value.
-/// 3. Run `./test GeneratedTextsTest`. It prints the commands that regenerate the manual and the configuration
-/// file.
+/// 2. Read the value with `settings.get(SETTING)`, in one of the two ways that follow this list.
+/// 3. Run `./test GeneratedTextsTest`. It fails until the generated files are up to date, and prints the commands
+///    that regenerate the manual pages and the packaged configuration file.
+///
+/// For a setting that needs a restart, choose [TakesEffect#ON_RESTART]. Read the value in [NodeOptions], and pass
+/// it to the node in `NodeConfig`. If the value is a path, also add it to `NodeOptions.resolved`, so that `init`
+/// and `join` save the absolute path.
+///
+/// For a reloadable setting, choose [TakesEffect#ON_RELOAD] and add a component to `Tuning.Values`. Fill the
+/// component in [ReloadableSettings#values(Settings)], and give it a default in the constructor of
+/// `Tuning.Fixed`. The node must call `NodeConfig.tuned()` each time it needs the value.
 public final class SettingsTable {
     static final Address LOCAL_API = new Address("127.0.0.1", 9001);
     private static final Address PUBLIC_API = new Address("0.0.0.0", 9443);
@@ -47,8 +53,9 @@ public final class SettingsTable {
             TakesEffect.ON_RESTART,
             "/srv/.lockstep/shared",
             SettingValue::path,
-            "The private state directory of the node. The default is .lockstep/NAME next to the folder."
-                    + " If that cannot be created, it is lockstep/NAME in /var/lib or ~/.local/state.");
+            "The private state directory of the node. The default is .lockstep/NAME next to the folder,"
+                    + " where NAME is the name of the folder. If that directory cannot be created, the default is"
+                    + " /var/lib/lockstep/NAME for root and ~/.local/state/lockstep/NAME for other users.");
 
     static final Setting<Address> LISTEN = Setting.withExample(
             "listen",
@@ -78,7 +85,7 @@ public final class SettingsTable {
             TakesEffect.ON_RESTART,
             LOCAL_API.toString(),
             value -> value.address(LOCAL_API),
-            "The address of the API for commands and programs on this machine. It must be a loopback" + " address.");
+            "The address of the API for commands and programs on this machine. It must be a loopback address.");
 
     static final Setting<Duration> HISTORY_AGE = Setting.withDefault(
             "history-age",
@@ -86,7 +93,8 @@ public final class SettingsTable {
             "30d",
             SettingsTable::duration,
             "How long old versions are kept: a number followed by m, h, d or w. 0d keeps them"
-                    + " indefinitely. They are pruned earlier if the disk runs out of free space.");
+                    + " indefinitely. Old versions are pruned earlier if they exceed history-bytes or history-count,"
+                    + " or if the disk is low on free space.");
 
     static final Setting<OptionalLong> HISTORY_BYTES = Setting.withDefault(
             "history-bytes",
@@ -102,16 +110,16 @@ public final class SettingsTable {
             TakesEffect.ON_RELOAD,
             Integer.toString(Retention.COUNT_FLOOR),
             value -> value.parse(Amount::count),
-            "The maximum number of old versions on this node. With the default, the limit is raised by"
-                    + " the number of files in the folder.");
+            "The maximum number of old versions on this node. If this is not set, the limit is the default"
+                    + " plus the largest number of entries that the folder has had within history-age.");
 
     static final Setting<Duration> CHECK_EVERY = Setting.withDefault(
             "check-every",
             TakesEffect.ON_RELOAD,
             "30d",
             SettingsTable::duration,
-            "How often the node slowly reads all its files again to detect disk corruption: a number"
-                    + " followed by h, d or w. 0d disables the check.");
+            "How often the node slowly reads all its files and old versions again to detect disk corruption:"
+                    + " a number followed by h, d or w. 0d disables the check.");
 
     static final Setting<Duration> UNDONE_AGE = Setting.withDefault(
             "undone-age",
@@ -127,7 +135,7 @@ public final class SettingsTable {
             OwnerKinds.NAMES,
             value -> value.parse(OwnerKinds::isNumbers),
             "How file owners are replicated: \"names\" or \"numbers\". The value \"numbers\" permanently"
-                    + " switches the whole cluster to numeric user and group ids, including root. See docs/owner.md.");
+                    + " switches the whole cluster to numeric user and group IDs, including root. See docs/owner.md.");
 
     static final Setting<Long> SEND_RATE = Setting.withDefault(
             "send-rate",
@@ -135,7 +143,7 @@ public final class SettingsTable {
             "0",
             value -> value.parse(SettingsTable::rate),
             "The bandwidth limit for file data that this node sends over WAN links, such as 8Mbit or 1MB."
-                    + " 0 means no limit.");
+                    + " The rate is per second. 0 means no limit.");
 
     static final Setting<Long> RECEIVE_RATE = Setting.withDefault(
             "receive-rate",
@@ -143,7 +151,7 @@ public final class SettingsTable {
             "0",
             value -> value.parse(SettingsTable::rate),
             "The bandwidth limit for file data that this node receives over WAN links, such as 8Mbit or"
-                    + " 1MB. 0 means no limit.");
+                    + " 1MB. The rate is per second. 0 means no limit.");
 
     static final Setting<Address> HTTPS = Setting.withExample(
             "https",
@@ -204,7 +212,8 @@ public final class SettingsTable {
         return Duration.ofSeconds(value.parse(text -> Amount.seconds(text, 0)));
     }
 
-    /// @return empty if the limit follows the size of the folder
+    /// Parses the size limit of the history. Returns an empty result if the limit depends on the size of the
+    /// folder.
     private static OptionalLong historyBytes(String text) {
         return text.strip().equalsIgnoreCase(AS_LARGE_AS_FOLDER)
                 ? OptionalLong.empty()
@@ -214,7 +223,8 @@ public final class SettingsTable {
     private static long rate(String text) {
         long rate = Amount.rate(text);
         if (rate > 0 && rate < RateLimits.BYTES_PER_SECOND_MIN) {
-            throw new IllegalArgumentException("too low: " + text + "; the least is 128kbit, and 0 is no limit");
+            throw new IllegalArgumentException(
+                    "the rate " + text + " is too low; the minimum is 128kbit, and 0 means no limit");
         }
         return rate;
     }

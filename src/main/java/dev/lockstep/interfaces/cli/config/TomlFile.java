@@ -11,16 +11,17 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A file in TOML that a person has typed: the settings of a node, or the hooks.
+/// Reads a hand-written TOML file: the configuration of a node, or the hooks.
 public final class TomlFile {
-    /// Strings and comments, or else one other character (TOML 1.0, "String").
+    /// Matches a TOML string or comment as the group `kept` (TOML 1.0, "String"), or else a single non-ASCII
+    /// character.
     private static final Pattern TOKEN =
             Pattern.compile("(?<kept>\"{3}(?:[^\"\\\\]++|\\\\(?s:.)|\"(?!\"\"))*+\"{3,5}|'{3}(?s:.*?)'{3,5}"
                     + "|\"(?:[^\"\\\\\\n]++|\\\\.)*+\"|'[^'\\n]*+'|#.*+)|[^\\x00-\\x7f]");
 
     private TomlFile() {}
 
-    /// Outside of strings, a no-break space counts as an ordinary one.
+    /// Reads the file, and replaces no-break spaces outside of strings and comments with ordinary spaces.
     public static SavedText read(Path path) throws IOException {
         SavedText saved = SavedText.of(Bytes.wrap(Files.readAllBytes(path)));
         String text = TOKEN.matcher(saved.text())
@@ -29,15 +30,17 @@ public final class TomlFile {
         return new SavedText(text, saved.isUtf8());
     }
 
-    /// If the encoding was guessed wrong, a new folder would get a wrong name. An existing path proves the guess.
+    /// Rejects non-ASCII values in a file that is not UTF-8. The encoding of such a file is guessed, and a wrong
+    /// guess would create a folder with a wrong name. The file is accepted if one of these values is an existing
+    /// path, because that confirms the guess.
     public static void requireCertain(Path path, SavedText saved, Collection<String> values)
             throws InvalidConfiguration {
         List<String> doubtful = values.stream()
                 .filter(value -> !saved.isUtf8() && value.chars().anyMatch(letter -> letter >= 0x80))
                 .toList();
         if (!doubtful.isEmpty() && doubtful.stream().noneMatch(value -> Files.exists(Path.of(value)))) {
-            throw new InvalidConfiguration(path + ": the letters of \"" + doubtful.getFirst()
-                    + "\" cannot be told for certain; save the file as UTF-8");
+            throw new InvalidConfiguration(path + ": cannot determine the character encoding of \""
+                    + doubtful.getFirst() + "\"; save the file as UTF-8");
         }
     }
 }

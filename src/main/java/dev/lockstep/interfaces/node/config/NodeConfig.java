@@ -26,14 +26,15 @@ import java.util.regex.Pattern;
 
 /// The settings of a node.
 ///
-/// @param node   its name
+/// @param node the name of the node
 /// @param folder the replicated directory
-/// @param state  its private directory
-/// @param address at which the other members call it
-/// @param listen  at which it accepts these calls; differs behind a forwarded port
-/// @param peers  all members of a cluster on one machine, this node included; empty if the cluster has keys, and
-///     with them its own member list
-/// @param http   address of the API; port 0 picks a free one
+/// @param state the private state directory of the node
+/// @param address the address that the other members connect to
+/// @param listen the address on which the node accepts those connections; it differs from `address` behind NAT or
+///     a forwarded port
+/// @param peers all members of a cluster on one machine, including this node; empty for a cluster with keys,
+///     which stores its own member list
+/// @param http the address of the API; port 0 selects a free port
 public record NodeConfig(
         NodeId node,
         Path folder,
@@ -45,7 +46,7 @@ public record NodeConfig(
         Tuning tuning,
         ClusterPolicy policy) {
     public static final Duration CHECK_EVERY = Duration.ofDays(30);
-    /// Maximum number of founding members.
+    /// The maximum number of founding members.
     public static final int PEERS_MAX = 31;
 
     private static final Address NOWHERE = new Address("127.0.0.1", 0);
@@ -53,15 +54,15 @@ public record NodeConfig(
     private static final Set<String> UNSPECIFIED = Set.of("0.0.0.0", "::", "*");
     private static final Pattern LOOPBACK_V4 = Pattern.compile("127(\\.(25[0-5]|2[0-4]\\d|1?\\d?\\d)){3}");
 
-    /// The settings by which a node acts on its cluster.
+    /// The settings of a node that affect the whole cluster.
     ///
-    /// @param secret by which machines are admitted without a token
-    /// @param asksForOwnerNumbers whether the node asks the cluster to replicate owners by number
+    /// @param secret the shared secret with which machines can join without an invitation token
+    /// @param asksForOwnerNumbers whether the node asks the cluster to replicate owners by numeric ID
     public record ClusterPolicy(Optional<Secret> secret, boolean asksForOwnerNumbers) {
         static final ClusterPolicy USUAL = new ClusterPolicy(Optional.empty(), false);
     }
 
-    /// A member of a cluster on one machine.
+    /// Creates the configuration for a member of a cluster whose nodes all run on one machine.
     public NodeConfig(NodeId node, Path folder, Path state, Peers peers, Address http, Retention retention) {
         this(
                 node,
@@ -75,12 +76,12 @@ public record NodeConfig(
                 ClusterPolicy.USUAL);
     }
 
-    /// The same with the default limits for history.
+    /// Creates the configuration for a member of a cluster on one machine, with the default history limits.
     public NodeConfig(NodeId node, Path folder, Path state, Peers peers, Address http) {
         this(node, folder, state, peers, http, Retention.DEFAULT);
     }
 
-    /// A member of a cluster with keys.
+    /// Creates the configuration for a member of a cluster whose nodes authenticate each other with keys.
     public NodeConfig(NodeHome home, Address address, Address http, Tuning tuning) {
         this(home.node(), home.folder(), home.state(), address, address, NO_PEERS, http, tuning, ClusterPolicy.USUAL);
     }
@@ -97,7 +98,7 @@ public record NodeConfig(
         return new NodeConfig(node, folder, state, address, listen, peers, http, other, policy);
     }
 
-    /// The present ones of the settings that can change.
+    /// Returns the current values of the settings that can be reloaded.
     public Tuning.Values tuned() {
         return tuning.values();
     }
@@ -122,7 +123,7 @@ public record NodeConfig(
         return new NodeConfig(node, folder, state, address, listen, peers, http, tuning, other);
     }
 
-    /// The address of the node's socket, see [OwnAddress#toBind].
+    /// Returns the address that the node binds its socket to. See [OwnAddress#toBind].
     public Address bound() {
         return OwnAddress.toBind(listen);
     }
@@ -132,8 +133,9 @@ public record NodeConfig(
         state = state.toAbsolutePath().normalize();
     }
 
-    /// `<parent of folder>/.lockstep/<folder name>`. If that cannot be created: `/var/lib/lockstep/<folder name>`
-    /// for root, `$XDG_STATE_HOME/lockstep/<folder name>` or `~/.local/state/lockstep/<folder name>` for others.
+    /// Returns the default state directory, `<parent of folder>/.lockstep/<folder name>`. If that directory
+    /// cannot be created, root gets `/var/lib/lockstep/<folder name>`, and other users get
+    /// `$XDG_STATE_HOME/lockstep/<folder name>` or `~/.local/state/lockstep/<folder name>`.
     ///
     /// @throws InvalidConfiguration if the folder is the root of the file system
     public static Path defaultState(Path folder) throws InvalidConfiguration {
@@ -141,12 +143,13 @@ public record NodeConfig(
         Path parent = whole.getParent();
         Path name = whole.getFileName();
         if (parent == null || name == null) {
-            throw new InvalidConfiguration("the folder cannot be " + whole + ": choose a directory below it");
+            throw new InvalidConfiguration("the folder cannot be " + whole + ": choose a subdirectory");
         }
         Path beside = parent.resolve(".lockstep").resolve(name);
         Path apart = apart().resolve("lockstep").resolve(name);
-        // A folder that already uses the second place keeps it, even if its parent has become writable. Another
-        // folder with the same name may use that place, too.
+        // A folder that already uses the fallback directory keeps it, even if the folder's parent has become
+        // writable. The marker is checked because the fallback directory may belong to another folder with the
+        // same name.
         boolean isUsed = FolderMarker.isIn(whole) && Files.exists(apart) && !FolderMarker.isOfAnotherNode(whole, apart);
         boolean isApart = isUsed || !DirectoryAccess.isFull(existing(beside));
         return isApart && !Files.exists(beside) ? apart : beside;
@@ -162,12 +165,13 @@ public record NodeConfig(
                 : Path.of(chosen);
     }
 
-    /// Whether the members authenticate each other. Without keys, all must be on one machine.
+    /// Returns whether the members authenticate each other with keys. Without keys, all members must run on one
+    /// machine.
     public boolean hasKeys() {
         return peers.addresses().isEmpty();
     }
 
-    /// The directory with the files whose changes this node has undone.
+    /// Returns the directory with the copies of the files whose changes this node has reverted.
     public Path undone() {
         return state.resolve(UndoneFiles.DIRECTORY.toString());
     }
@@ -176,12 +180,12 @@ public record NodeConfig(
         return new NodeHome(node, folder, state);
     }
 
-    /// Checks the settings as far as possible without changing anything.
+    /// Checks the settings as far as that is possible without changing anything on disk.
     ///
-    /// @throws InvalidConfiguration for the first error
+    /// @throws InvalidConfiguration for the first error that is found
     public void check(Machine machine) throws InvalidConfiguration {
         if (!machine.fileNameEncoding().equals("UTF-8")) {
-            throw new InvalidConfiguration("this process would write file names as " + machine.fileNameEncoding()
+            throw new InvalidConfiguration("this process would encode file names as " + machine.fileNameEncoding()
                     + ", not as UTF-8: start it with LC_ALL=C.UTF-8 in the environment");
         }
         checkAddresses();
@@ -192,7 +196,8 @@ public record NodeConfig(
         requireLoopback(
                 "the HTTP address",
                 http,
-                "it has no TLS; for other machines and containers, use --https 0.0.0.0:9443 with --https-certificate and --https-key");
+                "this address does not use TLS; for access from other machines and containers,"
+                        + " use --https 0.0.0.0:9443 with --https-certificate and --https-key");
         if (hasKeys()) {
             checkOwnAddress();
         } else {
@@ -202,14 +207,16 @@ public record NodeConfig(
 
     private void checkOwnAddress() throws InvalidConfiguration {
         if (address.port() == 0 || UNSPECIFIED.contains(address.host())) {
-            throw new InvalidConfiguration("the address " + address + " leads nowhere: name the one at which the other"
-                    + " servers reach this one, such as --listen 10.0.0.1:8001, or add --advertise HOST:PORT");
+            throw new InvalidConfiguration("other servers cannot connect to the address " + address + ": use a specific"
+                    + " host and port, such as --listen 10.0.0.1:8001, or add --advertise HOST:PORT");
         }
         if (listen.port() == 0) {
-            throw new InvalidConfiguration("--listen has port 0: name the port to which " + address + " leads");
+            throw new InvalidConfiguration(
+                    "--listen has port 0: specify the port that " + address + " is forwarded to");
         }
         if (canonical(http).equals(canonical(listen))) {
-            throw new InvalidConfiguration("--listen and --http are both " + http + ": choose another port for one");
+            throw new InvalidConfiguration(
+                    "--listen and --http are both " + http + ": choose another port for one of them");
         }
     }
 
@@ -220,7 +227,7 @@ public record NodeConfig(
         }
         if (peers.addresses().size() > PEERS_MAX) {
             throw new InvalidConfiguration(
-                    "--peers lists " + peers.addresses().size() + " nodes, at most " + PEERS_MAX + " can be");
+                    "--peers lists " + peers.addresses().size() + " nodes, but the maximum is " + PEERS_MAX);
         }
         Set<Address> seen = new HashSet<>();
         for (Map.Entry<NodeId, Address> peer : peers.addresses().entrySet()) {
@@ -228,14 +235,15 @@ public record NodeConfig(
             requireLoopback(
                     what,
                     peer.getValue(),
-                    "nodes given by --peers do not prove who they are; for several machines begin"
+                    "nodes listed in --peers do not authenticate each other; to use several machines, start"
                             + " with `lockstep init`");
             if (peer.getValue().port() == 0) {
-                throw new InvalidConfiguration(what + " has port 0: peers must know each other's port, name one");
+                throw new InvalidConfiguration(
+                        what + " has port 0: specify a fixed port, so that its peers can connect");
             }
             if (!seen.add(canonical(peer.getValue()))) {
                 throw new InvalidConfiguration(
-                        "--peers gives " + peer.getValue() + " to two nodes: every node needs" + " its own port");
+                        "--peers gives " + peer.getValue() + " to two nodes: every node needs its own port");
             }
         }
         if (seen.contains(canonical(http))) {
@@ -253,32 +261,32 @@ public record NodeConfig(
         if (!host.equals("localhost")
                 && !host.equals("::1")
                 && !LOOPBACK_V4.matcher(host).matches()) {
-            throw new InvalidConfiguration(what + ", " + address + ", is not of this machine alone: only"
+            throw new InvalidConfiguration(what + ", " + address + ", is not a loopback address: only"
                     + " 127.0.0.1, ::1 and localhost are allowed, because " + why);
         }
     }
 
     private void checkDirectories() throws InvalidConfiguration {
         if (folder.getParent() == null) {
-            throw new InvalidConfiguration("the folder cannot be " + folder + ": choose a directory below it");
+            throw new InvalidConfiguration("the folder cannot be " + folder + ": choose a subdirectory");
         }
         Path realFolder = real(folder);
         Path realState = real(state);
         if (realFolder.equals(realState)) {
             throw new InvalidConfiguration(
-                    "folder and state directory are both " + folder + ": choose another --state");
+                    "the folder and the state directory are both " + folder + ": choose another --state");
         }
         if (realState.startsWith(realFolder)) {
-            throw new InvalidConfiguration("the state directory " + state + " lies inside the folder " + folder
-                    + ": choose a --state outside, or leave it out");
+            throw new InvalidConfiguration("the state directory " + state + " is inside the folder " + folder
+                    + ": choose a --state outside the folder, or omit --state to use the default");
         }
         if (realFolder.startsWith(realState)) {
-            throw new InvalidConfiguration("the folder " + folder + " lies inside the state directory " + state
-                    + ": choose a --state elsewhere, or leave it out");
+            throw new InvalidConfiguration("the folder " + folder + " is inside the state directory " + state
+                    + ": choose another --state, or omit --state to use the default");
         }
         if (secret().isPresent() && real(secret().get().file()).startsWith(realFolder)) {
             throw new InvalidConfiguration("the secret file " + secret().get().file()
-                    + " is in the folder, and would be replicated and kept in the history: move it elsewhere");
+                    + " is in the folder, so it would be replicated and kept in the history: move it elsewhere");
         }
         requireDirectory("folder", folder);
         requireParent();
@@ -297,11 +305,12 @@ public record NodeConfig(
         if (isReadOnly(existing)) {
             throw InvalidConfiguration.forNow(
                     which + " is on a file system that is read-only for this process: mount it"
-                            + " writable, choose another path, or see ProtectSystem in lockstep.service");
+                            + " read-write, choose another path, or check ProtectSystem in lockstep.service");
         }
         if (!DirectoryAccess.isFull(existing)) {
             throw InvalidConfiguration.forNow(which + " cannot be read and written by user "
-                    + System.getProperty("user.name") + ": change its permissions (chmod u+rwx) or the user");
+                    + System.getProperty("user.name")
+                    + ": change its permissions (chmod u+rwx) or run as another user");
         }
     }
 
@@ -313,16 +322,17 @@ public record NodeConfig(
         }
     }
 
-    /// A missing folder is created. If its parent is missing too, the path is probably misspelt.
+    /// Checks that the parent of the folder exists. A missing folder is simply created, but if its parent is
+    /// missing too, the path is probably misspelt.
     private void requireParent() throws InvalidConfiguration {
         Path parent = folder.getParent();
         if (parent != null && !Files.exists(parent)) {
             throw InvalidConfiguration.forNow("the folder " + folder + " would be in " + parent
-                    + ", which does not exist: correct the path, or make that directory: mkdir -p " + parent);
+                    + ", which does not exist: correct the path, or create that directory: mkdir -p " + parent);
         }
     }
 
-    /// The path, or its innermost existing parent.
+    /// Returns the path itself if it exists, and otherwise its closest existing ancestor.
     private static Path existing(Path path) {
         Path existing = path;
         while (existing.getParent() != null && !Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
@@ -333,13 +343,13 @@ public record NodeConfig(
 
     private void checkNesting(Path realFolder) throws InvalidConfiguration {
         if (FolderMarker.holdsStates(realFolder)) {
-            throw new InvalidConfiguration("the folder " + folder + " holds a directory " + FolderMarker.NAME
-                    + ", where nodes keep their state: choose a folder that holds no other node's state");
+            throw new InvalidConfiguration("the folder " + folder + " contains a directory " + FolderMarker.NAME
+                    + ", where nodes keep their state: choose a folder that contains no state of another node");
         }
         for (Path outer = realFolder.getParent(); outer != null; outer = outer.getParent()) {
             if (FolderMarker.isIn(outer)) {
-                throw new InvalidConfiguration("the folder " + folder + " lies inside " + outer + ", the folder of"
-                        + " another node: choose one outside");
+                throw new InvalidConfiguration("the folder " + folder + " is inside " + outer + ", the folder of"
+                        + " another node: choose a directory outside that folder");
             }
         }
     }
@@ -351,7 +361,7 @@ public record NodeConfig(
             return existing.toRealPath().resolve(existing.relativize(path)).normalize();
         } catch (IOException unreadable) {
             throw new InvalidConfiguration(
-                    "cannot follow the path " + path + " (" + unreadable.getMessage() + "): correct it");
+                    "cannot resolve the path " + path + " (" + unreadable.getMessage() + "): correct it");
         }
     }
 }

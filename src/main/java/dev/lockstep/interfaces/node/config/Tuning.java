@@ -9,23 +9,26 @@ import java.util.List;
 public interface Tuning {
     Values values();
 
-    /// The limits for far peers. One thread asks each second.
+    /// Returns the current bandwidth limits for remote (WAN) peers. A single thread polls this method.
     RateLimits rates();
 
     /// Reads the configuration again.
     ///
-    /// @throws InvalidConfiguration if it has a mistake; then all settings stay
+    /// @throws InvalidConfiguration if the configuration is invalid; in that case no setting changes
     Reloaded reload() throws InvalidConfiguration;
 
-    /// @param retention  limits of this node's history
-    /// @param checkEvery time from one reading of all contents to the next; zero if the node does not check itself
-    /// @param undoneAge  how long the copies of undone files are kept; zero for ever
+    /// The settings that take effect on a reload.
+    ///
+    /// @param retention the limits of this node's history
+    /// @param checkEvery the interval between two scrubs that read all contents; zero disables the scrub
+    /// @param undoneAge how long the copies of reverted files are kept; zero keeps them indefinitely
     record Values(Retention retention, Duration checkEvery, Duration undoneAge) {}
 
-    /// The settings that differ from the configuration before, by their keys.
+    /// The result of a reload: the keys of the settings that have changed.
     ///
-    /// @param applied     those that are in force now
-    /// @param needRestart those that differ from the start, and are read only then
+    /// @param applied the settings that have changed since the last reload and are now in effect
+    /// @param needRestart the settings that have changed since the node started and only take effect after a
+    ///     restart
     record Reloaded(List<String> applied, List<String> needRestart) {
         public Reloaded {
             applied = List.copyOf(applied);
@@ -33,7 +36,7 @@ public interface Tuning {
         }
     }
 
-    /// For a node without a configuration file.
+    /// Settings that never change, for a node without a configuration file.
     record Fixed(Values values) implements Tuning {
         public Fixed(Retention retention) {
             this(new Values(retention, NodeConfig.CHECK_EVERY, Duration.ZERO));
@@ -46,7 +49,8 @@ public interface Tuning {
 
         @Override
         public Reloaded reload() throws InvalidConfiguration {
-            throw new InvalidConfiguration("this node has no configuration file: start it again with other options");
+            throw new InvalidConfiguration(
+                    "this node has no configuration file to reload: restart it with other options instead");
         }
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// Where contents are cut.
+/// Tests where contents are split into chunks.
 final class ChunkTest {
     private static final int BYTES = 16 << 20;
 
@@ -24,7 +24,7 @@ final class ChunkTest {
     }
 
     @Test
-    void partsAreAllOfTheContentWhereverCuttingBegins() throws IOException {
+    void chunksCoverTheContentAndDoNotDependOnTheStartingChunk() throws IOException {
         List<Chunk> all = cut(bytes, 0);
         assertThat(all.stream().mapToInt(Chunk::length).sum()).isEqualTo(BYTES);
         assertThat(all).hasSizeBetween(BYTES / Chunk.LENGTH_MAX, BYTES / Chunk.LENGTH_MAX * 8);
@@ -37,9 +37,9 @@ final class ChunkTest {
         }
     }
 
-    /// What stands behind a change is cut as before, also where it has moved.
+    /// The bytes after a change are split into the same chunks as before, even if an insertion has shifted them.
     @Test
-    void fewPartsChangeWithOneByte() throws IOException {
+    void insertingOrChangingOneByteChangesAtMostTwoChunks() throws IOException {
         List<Chunk> before = cut(bytes, 0);
         byte[] longer = new byte[BYTES + 1];
         System.arraycopy(bytes, 0, longer, 1, BYTES);
@@ -50,9 +50,9 @@ final class ChunkTest {
         assertThat(news(before, cut(other, 0))).isBetween(1, 2);
     }
 
-    /// Peers cut their own revision on request, so both ways have to give the same chunks.
+    /// Peers split their own revision on request. Splitting a stream of bytes must produce the same chunks.
     @Test
-    void partsThatAreCutInPassingAreTheSame() throws IOException {
+    void streamingAndOnDemandChunkingProduceTheSameChunks() throws IOException {
         KnownChunks known = new KnownChunks();
         KnownChunks.Cutting cutting = known.begin(BYTES).orElseThrow();
         Random random = new Random(4);
@@ -66,7 +66,7 @@ final class ChunkTest {
         List<Chunk> all = cut(bytes, 0);
         assertThat(known.of(digest, 0, BYTES)).isEqualTo(all);
         assertThat(known.of(digest, all.getFirst().length(), BYTES)).isEqualTo(all.subList(1, all.size()));
-        assertThat(known.of(digest, 1, BYTES)).as("no part begins there").isEmpty();
+        assertThat(known.of(digest, 1, BYTES)).as("no chunk begins at offset 1").isEmpty();
         assertThat(known.of(Digest.of(Bytes.EMPTY), 0, BYTES)).isEmpty();
     }
 

@@ -36,7 +36,7 @@ final class RefusedContentsTest {
     }
 
     @Test
-    void pauseGrowsWithEachRefusalUpToTwoMinutes() {
+    void backoffGrowsWithEachFailedWriteUpToTwoMinutes() {
         for (int seconds : List.of(1, 4, 16, 64, 120, 120)) {
             failWrite();
             now = now.plusSeconds(seconds).minusMillis(1);
@@ -47,7 +47,7 @@ final class RefusedContentsTest {
     }
 
     @Test
-    void clockThatIsSetBackEndsThePause() {
+    void settingTheClockBackEndsTheBackoff() {
         failWrite();
         now = now.minusSeconds(7200);
         assertThat(isDue()).isTrue();

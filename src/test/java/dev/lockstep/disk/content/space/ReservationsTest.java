@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ReservationsTest {
     private static final long MIB = 1 << 20;
-    /// Of a large disk.
+    /// The space that is kept free for the log on a large disk.
     private static final long SPARE = 64 * MIB;
 
     @TempDir
@@ -69,7 +69,7 @@ final class ReservationsTest {
     }
 
     @Test
-    void twoContentsNeverCountOnTheSameRoom() throws IOException {
+    void twoContentsCannotReserveTheSameFreeSpace() throws IOException {
         try (StoreScene scene = scene()) {
             try (Receiver _ = scene.store.receive(of(6 * MIB))) {
                 assertThatThrownBy(() -> scene.store.receive(of(5 * MIB))).isInstanceOf(LackOfRoom.class);
@@ -79,7 +79,7 @@ final class ReservationsTest {
     }
 
     @Test
-    void lackOfInodesIsNamed() throws IOException {
+    void errorMessageReportsALackOfInodes() throws IOException {
         free = new FreeSpace(1L << 40, 1L << 39, 10, 1000);
         try (StoreScene scene = scene()) {
             assertThatThrownBy(() -> scene.store.receive(of(MIB))).hasMessageContaining("inodes");
@@ -87,16 +87,16 @@ final class ReservationsTest {
     }
 
     @Test
-    void fileSystemWithoutASizeTakesEverything() throws IOException {
+    void fileSystemThatReportsNoSizeAcceptsHugeContent() throws IOException {
         free = new FreeSpace(0, 0, 0, 0);
         try (StoreScene scene = scene()) {
             scene.store.receive(of(1L << 40)).close();
         }
     }
 
-    /// The sender may have a file system that compresses.
+    /// The sender may report too little data, because its file system may compress files.
     @Test
-    void sparseContentNeedsRoomForItsDataAndMoreIfThatWasTooLittle() throws IOException {
+    void underestimatedSparseContentReservesMoreSpaceOnTheNextAttempt() throws IOException {
         try (StoreScene scene = scene()) {
             try (Receiver receiver = scene.store.receive(of(100 * MIB), () -> 6 * MIB)) {
                 receiver.write(ByteBuffer.wrap(random(6 * MIB)));
@@ -113,7 +113,7 @@ final class ReservationsTest {
     }
 
     @Test
-    void brokenTransferResumesInPlaceWithRoomForTheRest() throws IOException {
+    void resumedTransferReusesItsFileAndReservesOnlyTheRemainingBytes() throws IOException {
         byte[] bytes = random(9 * MIB);
         Content.File content = new Content.File(Digest.of(Bytes.wrap(bytes)), bytes.length);
         try (StoreScene scene = scene()) {

@@ -22,7 +22,7 @@ class ConfigFileTest {
     private Path directory;
 
     @Test
-    void newFileExplainsEveryKeyAndHasTheValues() throws IOException, InvalidConfiguration {
+    void newFileContainsTheValuesAndExplanatoryComments() throws IOException, InvalidConfiguration {
         Path path = directory.resolve("new/lockstep.toml");
         new ConfigFile(path, Map.of("id", "server1", "folder", "/srv/a \"b\" \\c")).write();
 
@@ -32,7 +32,7 @@ class ConfigFileTest {
     }
 
     @Test
-    void whatElseIsInTheFileStays() throws IOException {
+    void writingKeepsCommentsAndOtherSettings() throws IOException {
         Path path = directory.resolve("lockstep.toml");
         Files.writeString(path, "# mine\n#id = \"example\"\nid = \"old\"\nhistory-age = \"3d\"\n");
         new ConfigFile(path, Map.of("id", "new", "http", "127.0.0.1:9002")).write();
@@ -43,8 +43,8 @@ class ConfigFileTest {
     }
 
     @Test
-    void fullDiskLeavesTheFileAsItWas() throws Exception {
-        assumeTrue(isDone("mount", "-t", "tmpfs", "-o", "size=4k", "tmpfs", directory), "nothing can be mounted here");
+    void fullDiskLeavesTheFileUnchanged() throws Exception {
+        assumeTrue(isDone("mount", "-t", "tmpfs", "-o", "size=4k", "tmpfs", directory), "mounting is not permitted");
         try {
             String fillsTheDisk = "id = \"old\"\n#" + "x".repeat(4083) + "\n";
             Path path = Files.writeString(directory.resolve("lockstep.toml"), fillsTheDisk);
@@ -59,10 +59,10 @@ class ConfigFileTest {
     }
 
     @Test
-    void ownerModeAndSymlinkStay() throws Exception {
+    void writingPreservesOwnerModeAndSymlink() throws Exception {
         Path real = Files.writeString(directory.resolve("real"), "id = \"old\"\n");
         Files.setPosixFilePermissions(real, PosixFilePermissions.fromString("rw-r-----"));
-        // Only root can give the file away.
+        // This only succeeds as root. For other users, the test runs with the original owner.
         boolean _ = isDone("chown", "1234:5678", real);
         Map<String, Object> before = Files.readAttributes(real, "unix:uid,gid,mode");
         Path link = Files.createSymbolicLink(directory.resolve("lockstep.toml"), real.getFileName());
@@ -73,12 +73,12 @@ class ConfigFileTest {
         assertThat(Files.readAttributes(real, "unix:uid,gid,mode")).isEqualTo(before);
     }
 
-    /// As by `docker run -v`. No rename replaces such a file.
+    /// `docker run -v` bind-mounts a file like this. Such a file cannot be replaced by a rename.
     @Test
-    void mountedFileIsWritten() throws Exception {
+    void bindMountedFileIsOverwrittenInPlace() throws Exception {
         Path outside = Files.writeString(directory.resolve("outside"), "id = \"old\"\n");
         Path path = Files.createFile(directory.resolve("lockstep.toml"));
-        assumeTrue(isDone("mount", "--bind", outside, path), "nothing can be mounted here");
+        assumeTrue(isDone("mount", "--bind", outside, path), "mounting is not permitted");
         try {
             new ConfigFile(path, Map.of("id", "new")).write();
 
@@ -97,7 +97,7 @@ class ConfigFileTest {
     }
 
     @Test
-    void unknownKeyIsRefusedWithTheKnownOnes() throws IOException {
+    void unknownKeyIsRejectedWithASuggestion() throws IOException {
         Path path = directory.resolve("lockstep.toml");
         Files.writeString(path, "foldr = \"/srv/shared\"\n");
 
@@ -108,7 +108,7 @@ class ConfigFileTest {
 
     @ParameterizedTest
     @EnumSource
-    void fileInAnyFormHasTheSameValues(SavedForm form) throws IOException, InvalidConfiguration {
+    void valuesDoNotDependOnEncodingOrLineEndings(SavedForm form) throws IOException, InvalidConfiguration {
         String text = "# It's mine\n\u00a0id\u00a0= \"web1\"\nfolder =\u202f'/srv/a\u00a0b'\n";
         Path path = Files.write(directory.resolve("lockstep.toml"), form.of(text));
 

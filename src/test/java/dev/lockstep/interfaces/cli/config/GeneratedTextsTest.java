@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /// Checks that the files which are generated from the [SettingsTable] are up to date.
 final class GeneratedTextsTest {
     @Test
-    void manualListsTheSettingsOfTheTable() throws IOException {
+    void settingsPageOfTheManualIsUpToDate() throws IOException {
         assertThat(Files.readString(Path.of("docs/settings.md")))
                 .as("run: ./lockstep describe --settings > docs/settings.md;"
                         + " ./lockstep describe --markdown > docs/commands.md")
@@ -21,7 +21,7 @@ final class GeneratedTextsTest {
     }
 
     @Test
-    void packagedConfigurationFileExplainsTheSettingsOfTheTable() throws IOException {
+    void packagedConfigurationFileIsUpToDate() throws IOException {
         assertThat(Files.readString(Path.of("src/dist/lockstep.toml")))
                 .as("run: ./lockstep describe --config-file > src/dist/lockstep.toml")
                 .isEqualTo(SettingsTexts.configurationFile());

@@ -30,18 +30,18 @@ final class RateOptionsTest {
         "1MB,1048576",
         "200 KB/s,204800"
     })
-    void ratesAreReadAsPeopleWriteThem(String text, long bytesPerSecond) {
+    void ratesAreParsedInCommonUnits(String text, long bytesPerSecond) {
         assertThat(Amount.rate(text)).isEqualTo(bytesPerSecond);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"8", "8M", "8Mb", "fast", "-1Mbit", ""})
-    void rateThatMayBeBitsOrBytesIsRefused(String text) {
+    void ambiguousOrMalformedRateIsRejected(String text) {
         assertThatThrownBy(() -> Amount.rate(text)).hasMessageContaining("write it like 8Mbit");
     }
 
     @Test
-    void limitsFollowTheFileAndSurviveAMistake() throws Exception {
+    void savedRateLimitsTakeEffectUnlessTheyAreInvalid() throws Exception {
         Path file = home.resolve("lockstep.toml");
         String node = "id = 'a'\nfolder = '" + home.resolve("shared") + "'\nlisten = '10.0.0.1:8001'\n";
         save(file, node + "send-rate = '8Mbit'", 1);

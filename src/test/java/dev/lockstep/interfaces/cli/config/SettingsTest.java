@@ -26,8 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/// What people write into `lockstep.toml` and behind options is understood, or refused by one line that says
-/// where it is written, what is wrong with it, and how to write it.
+/// Tests the values that users write in `lockstep.toml` and in options. Each value is either accepted, or
+/// rejected with a one-line message that says where the value is, what is wrong with it, and how to write it
+/// correctly.
 class SettingsTest {
     @TempDir
     private Path home;
@@ -52,7 +53,9 @@ class SettingsTest {
         return config;
     }
 
-    /// @param line added to a file that is right
+    /// Writes a valid configuration file with one more line, and loads it.
+    ///
+    /// @param line the line to add; it replaces any existing line with the same key
     private NodeConfig withLine(String line) throws IOException, InvalidConfiguration {
         String key = line.substring(0, Math.max(0, line.indexOf(' ')));
         String right = right().lines()
@@ -66,12 +69,12 @@ class SettingsTest {
         return "# Gr\u00fc\u00dfe\nid = \"server1\"\nfolder = \"" + folder + "\"\nlisten = \"10.0.0.1:8001\"\n";
     }
 
-    // --- as editors save it ---
+    // --- encodings and line endings ---
 
     @ParameterizedTest
     @CsvSource({"UTF-8, ''", "UTF-8, \ufeff", "UTF-16LE, \ufeff", "UTF-16BE, \ufeff", "UTF-16LE, ''", "windows-1252, ''"
     })
-    void fileIsReadAsEditorsSaveIt(String charset, String mark) throws Exception {
+    void fileIsReadInCommonEncodingsAndLineEndings(String charset, String mark) throws Exception {
         for (String lineEnd : new String[] {"\n", "\r\n", "\r"}) {
             Files.write(file, (mark + right()).replace("\n", lineEnd).getBytes(Charset.forName(charset)));
             NodeConfig config = config("--config", file.toString());
@@ -83,16 +86,17 @@ class SettingsTest {
         assertThat(Files.readString(file)).startsWith("# Gr\u00fc\u00dfe\n");
     }
 
-    /// The same bytes are other letters in the code pages of other countries.
+    /// The encoding cannot be guessed reliably, because the same bytes mean different letters in other code
+    /// pages.
     @Test
-    void nameInUnknownCodePageMustExist() throws Exception {
+    void missingNonAsciiPathIsRejectedIfTheFileIsNotUtf8() throws Exception {
         Files.write(file, right().replace("B\u00fcro", "M\u00fcll").getBytes(StandardCharsets.ISO_8859_1));
         assertThatThrownBy(() -> config("--config", file.toString()))
                 .isInstanceOf(InvalidConfiguration.class)
                 .hasMessageContainingAll(file.toString(), "M\u00fcll", "save the file as UTF-8");
     }
 
-    // --- what is understood ---
+    // --- accepted values ---
 
     @ParameterizedTest
     @CsvSource({
@@ -107,7 +111,7 @@ class SettingsTest {
         "6 months, 15552000",
         "1y, 31536000"
     })
-    void durationsHaveUnits(String text, long seconds) throws Exception {
+    void durationsAreParsedInCommonUnits(String text, long seconds) throws Exception {
         assertThat(withLine("history-age = \"" + text + "\"")
                         .tuned()
                         .retention()
@@ -122,7 +126,7 @@ class SettingsTest {
     }
 
     @Test
-    void historyIsKeptForEverAndAsLargeAsTheFolderIfWanted() throws Exception {
+    void historyLimitsAcceptUnlimitedAgeAndTheFolderSize() throws Exception {
         assertThat(withLine("history-age = \"0d\"").tuned().retention().age()).isEqualTo(Retention.FOR_EVER);
         assertThat(withLine("history-bytes = \"folder\"").tuned().retention()).isEqualTo(Retention.DEFAULT);
         assertThat(withLine("history-bytes = \"20G\"").tuned().retention().isAsFolder())
@@ -142,7 +146,7 @@ class SettingsTest {
         "4096, 4096",
         "4 096 B, 4096"
     })
-    void sizesHaveUnits(String text, long bytes) throws Exception {
+    void sizesAreParsedInCommonUnits(String text, long bytes) throws Exception {
         assertThat(withLine("history-bytes = \"" + text + "\"")
                         .tuned()
                         .retention()
@@ -151,13 +155,13 @@ class SettingsTest {
     }
 
     @Test
-    void numbersNeedNoQuotes() throws Exception {
+    void numbersAreAcceptedWithOrWithoutQuotes() throws Exception {
         assertThat(withLine("history-count = 7").tuned().retention().countMax()).isEqualTo(7);
         assertThat(withLine("history-count = \"100 000\"").tuned().retention()).isEqualTo(Retention.DEFAULT);
     }
 
     @Test
-    void caseDoesNotMatterWhereThereIsOneOnly() throws Exception {
+    void nodeIdAndLogFormatAreCaseInsensitive() throws Exception {
         assertThat(withLine("id = \"Server1\"").node().value()).isEqualTo("server1");
         assertThat(withLine("log-format = \"TEXT\"").node().value()).isEqualTo("server1");
     }
@@ -168,7 +172,7 @@ class SettingsTest {
         assertThat(new Amount.Seconds().convert(text)).isEqualTo(seconds);
     }
 
-    // --- what is refused ---
+    // --- rejected values ---
 
     @ParameterizedTest
     @CsvSource(
@@ -198,9 +202,9 @@ class SettingsTest {
                 "folder = \"~/nowhere\"|folder in FILE|write it like HOME/nowhere",
                 "folder = \"$HOME/nowhere\"|folder in FILE|write it like HOME/nowhere",
                 "folder = \"${HOME}/nowhere\"|folder in FILE|write it like HOME/nowhere",
-                "folder = \"~ann/nowhere\"|folder in FILE|write the whole path",
-                "folder = \"/srv/$DIR\"|folder in FILE|write the whole path",
-                "folder = \"no/where\"|folder in FILE|write the whole path, such as /srv/shared",
+                "folder = \"~ann/nowhere\"|folder in FILE|write the absolute path",
+                "folder = \"/srv/$DIR\"|folder in FILE|write the absolute path",
+                "folder = \"no/where\"|folder in FILE|write the absolute path, such as /srv/shared",
                 "folder = \"/no where \"|folder in FILE|write it like /no where",
                 "state = \"~/nowhere\"|state in FILE|write it like HOME/nowhere",
                 "folder = [\"/srv/shared\"]|folder is a list|folder = ",
@@ -212,7 +216,7 @@ class SettingsTest {
                 "HISTORY_AGE = \"3d\"|FILE: no such key: HISTORY_AGE|did you mean history-age?",
                 "ID = \"web1\"|FILE: no such key: ID|did you mean id?",
             })
-    void wrongLineIsNamedWithARightOne(String line, String where, String right) {
+    void errorForInvalidLineGivesItsLocationAndACorrection(String line, String where, String right) {
         assertThatThrownBy(() -> withLine(line.replace("\\n", "\n")))
                 .isInstanceOf(InvalidConfiguration.class)
                 .hasMessageContainingAll(
@@ -223,7 +227,7 @@ class SettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--history-age=5", "--history-bytes=-1", "--http=9001", "--listen=x", "--folder=~/nowhere"})
-    void wrongOptionIsNamed(String argument) throws Exception {
+    void errorForInvalidOptionStartsWithTheOptionName(String argument) throws Exception {
         withLine("");
         assertThatThrownBy(() -> config("--config", file.toString(), argument))
                 .isInstanceOf(InvalidConfiguration.class)
@@ -231,16 +235,16 @@ class SettingsTest {
     }
 
     @Test
-    void missingAddressIsExplained() throws Exception {
+    void errorForMissingListenAddressShowsAnExample() throws Exception {
         Files.writeString(file, "folder = \"" + folder + "\"\n");
         assertThatThrownBy(() -> config("--config", file.toString()))
                 .hasMessageContainingAll(file.toString(), "listen = \"10.0.0.1:8001\"");
     }
 
-    /// The key that root has made for the dashboard.
+    /// The service must be able to read a TLS key that root has created and that only root may read.
     @Test
-    void fileIsReadByACapability() throws Exception {
-        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give capabilities");
+    void privateKeyFileIsReadableWithTheDacOverrideCapability() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can grant capabilities");
         Path closed = Files.writeString(home.resolve("web.key"), "no certificate");
         Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("rw-------"));
         withLine("");

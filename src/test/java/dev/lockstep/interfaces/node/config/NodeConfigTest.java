@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Every mistake in what the administrator asked for is one line that names it, and leaves the disk as it was.
+/// Tests that each configuration mistake is reported in a one-line message, and that the check changes nothing on
+/// disk.
 final class NodeConfigTest {
     private static final String TWO = "node1=127.0.0.1:8001,node2=127.0.0.1:8002";
     private static final Address HTTP = new Address("127.0.0.1", 9001);
@@ -58,7 +59,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void soundConfigurationPasses() throws Exception {
+    void validConfigurationPassesTheCheck() throws Exception {
         NodeConfig config = config(home.resolve("f"), home.resolve("s"));
         config.check(MACHINE);
         Files.createDirectories(config.folder());
@@ -68,7 +69,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void peersAreReadAndWrittenAlike() throws Exception {
+    void peerListSurvivesFormattingAndParsing() throws Exception {
         Peers peers = Peers.parse(" node2=[::1]:8002 , node1=localhost:8001");
         assertThat(peers.toString()).isEqualTo("node1=localhost:8001,node2=[::1]:8002");
         assertThat(Peers.parse(peers.toString())).isEqualTo(peers);
@@ -91,7 +92,7 @@ final class NodeConfigTest {
                 "node1=127.0.0.1:8001,",
                 "node1=127.0.0.1:8001;node2=127.0.0.1:8002"
             })
-    void malformedPeerIsNamed(String peers) {
+    void malformedPeerIsRejectedWithAOneLineError(String peers) {
         assertThatThrownBy(() -> Peers.parse(peers))
                 .isInstanceOf(InvalidConfiguration.class)
                 .hasMessageContaining("not a peer: '")
@@ -100,7 +101,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void missingPeersAreExplained() {
+    void errorForMissingPeersShowsAnExample() {
         assertThatThrownBy(() -> Peers.parse(null)).hasMessageContaining("--peers node1=");
         assertThatThrownBy(() -> Peers.parse(" ")).hasMessageContaining("--peers node1=");
     }
@@ -120,12 +121,12 @@ final class NodeConfigTest {
                 "node1=127.0.0.1:9001",
                 "node1=localhost:9001"
             })
-    void everyAddressIsUsedOnce(String peers) throws Exception {
+    void addressThatIsUsedTwiceIsRefused(String peers) throws Exception {
         assertThat(refusalOfPeers(peers)).containsAnyOf("to two nodes", "is also the address of a peer");
     }
 
     @Test
-    void portZeroIsNoPeersPort() throws Exception {
+    void peerWithPortZeroIsRefused() throws Exception {
         assertThat(refusalOfPeers("node1=127.0.0.1:0")).contains("address of node1", "port 0");
     }
 
@@ -142,7 +143,7 @@ final class NodeConfigTest {
                 "localhost.example.com",
                 "fe80::1"
             })
-    void addressBeyondLoopbackIsRefused(String host) throws Exception {
+    void nonLoopbackPeerOrHttpAddressIsRefused(String host) throws Exception {
         Address address = new Address(host, 8001);
         assertThat(refusalOfPeers("node1=" + address)).contains(host, "lockstep init");
         NodeConfig http =
@@ -154,15 +155,15 @@ final class NodeConfigTest {
     void folderAndStateNestedInEachOtherAreRefused() throws Exception {
         Path folder = home.resolve("f");
         assertThat(refusal(config(folder, folder))).contains("are both " + folder);
-        assertThat(refusal(config(folder, folder.resolve("s")))).contains("lies inside the folder", "--state");
-        assertThat(refusal(config(folder.resolve("x"), folder))).contains("lies inside the state directory");
+        assertThat(refusal(config(folder, folder.resolve("s")))).contains("is inside the folder", "--state");
+        assertThat(refusal(config(folder.resolve("x"), folder))).contains("is inside the state directory");
         Path real = Files.createDirectories(home.resolve("real"));
         Path link = Files.createSymbolicLink(home.resolve("link"), real);
-        assertThat(refusal(config(real, link.resolve("s")))).contains("lies inside the folder");
+        assertThat(refusal(config(real, link.resolve("s")))).contains("is inside the folder");
     }
 
     @Test
-    void folderThatIsNoDirectoryIsRefused() throws Exception {
+    void folderThatIsNotADirectoryIsRefused() throws Exception {
         Path file = Files.writeString(home.resolve("file"), "kept");
         Path dangling = Files.createSymbolicLink(home.resolve("dangling"), home.resolve("nowhere"));
         Path loop = Files.createSymbolicLink(home.resolve("loop"), home.resolve("loop"));
@@ -175,7 +176,7 @@ final class NodeConfigTest {
         assertThat(file).hasContent("kept");
     }
 
-    /// A whole path is seldom missing: a letter of it is wrong.
+    /// If the parent directory is missing too, the path is probably misspelt.
     @Test
     void folderInMissingDirectoryIsRefused() throws Exception {
         assertThat(refusal(config(home.resolve("shraed/docs"), home.resolve("s"))))
@@ -183,24 +184,24 @@ final class NodeConfigTest {
     }
 
     @Test
-    void folderInOrAroundOtherNodesFilesIsRefused() throws Exception {
+    void folderThatOverlapsAnotherNodesFolderOrStateIsRefused() throws Exception {
         Path outer = Files.createDirectories(home.resolve("outer"));
         Files.writeString(outer.resolve(FolderMarker.NAME), "a marker");
         assertThat(refusal(config(outer.resolve("inner"), home.resolve("s"))))
-                .contains("lies inside " + outer, "another node");
+                .contains("is inside " + outer, "another node");
         Path data = home.resolve("data");
         Files.createDirectories(data.resolve(".lockstep").resolve("node1"));
-        assertThat(refusal(config(data, home.resolve("s")))).contains("holds a directory .lockstep");
+        assertThat(refusal(config(data, home.resolve("s")))).contains("contains a directory .lockstep");
         Path mounted = Files.createDirectories(home.resolve("mounted"));
         Files.createDirectories(mounted.resolve(".lockstep/staged"));
         Files.writeString(mounted.resolve(".lockstep/marker"), "a marker");
         assertThat(refusal(config(mounted.resolve("inner"), home.resolve("s"))))
-                .contains("lies inside " + mounted, "another node");
+                .contains("is inside " + mounted, "another node");
         config(mounted, home.resolve("s")).check(MACHINE);
     }
 
     @Test
-    void stateDirectoryNamedLikeTheMarkerIsNoFolder() throws Exception {
+    void stateDirectoryNamedDotLockstepIsNotMistakenForAFolderMarker() throws Exception {
         Path state = Files.createDirectories(home.resolve(".lockstep"));
         Files.createDirectory(state.resolve("raft"));
         Files.writeString(state.resolve("marker"), "the copy of a marker");
@@ -208,13 +209,13 @@ final class NodeConfigTest {
     }
 
     @Test
-    void rootIsNoFolder() throws Exception {
+    void rootDirectoryCannotBeTheFolder() throws Exception {
         assertThatThrownBy(() -> NodeConfig.defaultState(Path.of("/"))).hasMessageContaining("cannot be /");
         assertThat(refusal(config(Path.of("/"), home.resolve("s")))).contains("cannot be /");
     }
 
     @Test
-    void localeThatWritesNamesAnotherWayIsRefused() throws Exception {
+    void localeWithoutUtf8FileNamesIsRefused() throws Exception {
         NodeConfig config = config(home.resolve("f"), home.resolve("s"));
         assertThatThrownBy(() -> config.check(new Machine(Path.of("/proc"), "ANSI_X3.4-1968")))
                 .isInstanceOf(InvalidConfiguration.class)
