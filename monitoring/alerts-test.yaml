@@ -1,9 +1,9 @@
-# Tests of the alert rules: promtool test rules alerts-test.yaml
-# west and east are two clusters under one Prometheus. Each test names the servers about which a rule has given an alert.
+# Tests of the alert rules. Run them with: promtool test rules alerts-test.yaml
+# west and east are two clusters that one Prometheus monitors. Each test lists the servers for which an alert must fire.
 rule_files: [alerts.yaml]
 evaluation_interval: 1m
 tests:
-  - name: a server that is cut off from the others
+  - name: a server that is partitioned from its cluster raises an alert
     interval: 1m
     input_series:
       - {series: 'lockstep_quorum{instance="west1"}', values: '1x9'}
@@ -16,7 +16,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepNoMajority", alertstate="firing"})
         eval_time: 4m
         exp_samples: [{labels: '{instance="west3"}', value: 1}]
-  - name: one of two clusters without a majority
+  - name: only the cluster that has lost its quorum raises alerts
     interval: 1m
     input_series:
       - {series: 'lockstep_quorum{instance="west1"}', values: '0x9'}
@@ -27,7 +27,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepNoMajority", alertstate="firing"})
         eval_time: 2m
         exp_samples: [{labels: '{instance="west1"}', value: 1}, {labels: '{instance="west2"}', value: 1}]
-  - name: a node that does not answer
+  - name: a node that does not respond raises an alert
     interval: 1m
     input_series:
       - {series: 'up{job="lockstep", instance="west1"}', values: '0x9'}
@@ -40,7 +40,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepNodeDown", alertstate="firing"})
         eval_time: 6m
         exp_samples: [{labels: '{instance="west1"}', value: 1}]
-  - name: a folder that is far behind
+  - name: a folder that is far behind raises an alert
     interval: 1m
     input_series:
       - {series: 'lockstep_commit_index{instance="west1"}', values: '5000x20'}
@@ -51,7 +51,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepBehind", alertstate="firing"})
         eval_time: 11m
         exp_samples: [{labels: '{instance="west1"}', value: 1}]
-  - name: a peer that lacks more and more, one that catches up, and one that is busy
+  - name: a peer whose lag grows raises an alert, but a peer that is catching up or busy does not
     interval: 1m
     input_series:
       - {series: 'lockstep_peer_lag{instance="west1", peer="node2"}', values: '10+10x30'}
@@ -61,7 +61,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepPeerBehind", alertstate="firing"})
         eval_time: 21m
         exp_samples: [{labels: '{instance="west1"}', value: 1}]
-  - name: changes that nobody else gets
+  - name: changes that remain uncommitted raise an alert
     interval: 1m
     input_series:
       - {series: 'lockstep_pending_changes{instance="west1"}', values: '3x20'}
@@ -70,7 +70,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepChangesWait", alertstate="firing"})
         eval_time: 11m
         exp_samples: [{labels: '{instance="west1"}', value: 1}]
-  - name: a folder that is not in sync
+  - name: a folder that is not in sync raises an alert
     interval: 1m
     input_series:
       - {series: 'lockstep_in_sync{instance="west1"}', values: '0x20'}
@@ -79,7 +79,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepNotInSync", alertstate="firing"})
         eval_time: 11m
         exp_samples: [{labels: '{instance="west1"}', value: 1}]
-  - name: deletions that are halted
+  - name: halted deletions raise an alert
     interval: 1m
     input_series:
       - {series: 'lockstep_deletions_halted{instance="west1"}', values: '1x9'}
@@ -88,7 +88,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepDeletionsHalted", alertstate="firing"})
         eval_time: 2m
         exp_samples: [{labels: '{instance="west1"}', value: 1}]
-  - name: a place that has come loose
+  - name: a directory added with lockstep place raises an alert when it is no longer replicated
     interval: 1m
     input_series:
       - {series: 'lockstep_loose_places{instance="west1"}', values: '1x20'}
@@ -97,7 +97,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepPlaceLoose", alertstate="firing"})
         eval_time: 11m
         exp_samples: [{labels: '{instance="west1"}', value: 1}]
-  - name: versions on too few servers
+  - name: file versions that are stored on too few servers raise an alert
     interval: 1m
     input_series:
       - {series: 'lockstep_contents_with_too_few_holders{instance="west1"}', values: '3x20'}
@@ -108,7 +108,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepTooFewHolders", alertstate="firing"})
         eval_time: 16m
         exp_samples: [{labels: '{instance="west1"}', value: 1}]
-  - name: a file that does not fit on a majority
+  - name: a file that does not fit on a majority of the servers raises an alert
     interval: 1m
     input_series:
       - {series: 'lockstep_files_without_room{instance="west1"}', values: '1x20'}
@@ -117,7 +117,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepFilesWaitForRoom", alertstate="firing"})
         eval_time: 6m
         exp_samples: [{labels: '{instance="west1"}', value: 1}]
-  - name: files that cannot be written or read
+  - name: files that cannot be written or read raise an alert
     interval: 1m
     input_series:
       - {series: 'lockstep_unplaceable_entries{instance="west1"}', values: '1x20'}
@@ -130,7 +130,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepEntriesFail", alertstate="firing"})
         eval_time: 11m
         exp_samples: [{labels: '{instance="west1"}', value: 1}, {labels: '{instance="west2"}', value: 1}]
-  - name: a disk that is nearly full, one whose size is unknown, and the small one of a witness
+  - name: a nearly full disk raises an alert, but a disk of unknown size or the small disk of a witness does not
     interval: 1m
     input_series:
       - {series: 'lockstep_free_bytes{instance="west1"}', values: '4000000000x9'}
@@ -143,7 +143,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepDiskFull", alertstate="firing"})
         eval_time: 6m
         exp_samples: [{labels: '{instance="west1"}', value: 1}]
-  - name: a watch that misses changes
+  - name: incomplete inotify watches raise an alert
     interval: 1m
     input_series:
       - {series: 'lockstep_watch_degraded{instance="west1"}', values: '1x20'}
@@ -152,7 +152,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepWatchDegraded", alertstate="firing"})
         eval_time: 11m
         exp_samples: [{labels: '{instance="west1"}', value: 1}]
-  - name: a reader that undoes changes, and one whose old copies take much room
+  - name: a reader raises alerts when it reverts changes and when the saved copies grow large
     interval: 1m
     input_series:
       - {series: 'lockstep_undone_changes{instance="west1"}', values: '2x5 3x9'}
@@ -166,7 +166,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepUndoneLarge", alertstate="firing"})
         eval_time: 7m
         exp_samples: [{labels: '{instance="west2"}', value: 1}]
-  - name: a history that is pruned before its age
+  - name: a history that is pruned before history-age raises an alert
     interval: 1m
     input_series:
       - {series: 'lockstep_history_pruned_early{instance="west1",limit="none"}', values: '0x9'}
@@ -175,7 +175,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepHistoryPrunedEarly", alertstate="firing"})
         eval_time: 7m
         exp_samples: [{labels: '{instance="west2"}', value: 1}]
-  - name: new conflict copies, and old ones
+  - name: new conflict copies raise an alert, but old conflict copies do not
     interval: 1m
     input_series:
       - {series: 'lockstep_conflict_copies{instance="west1"}', values: '2x5 3x40'}
@@ -187,7 +187,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepNewConflicts", alertstate="firing"})
         eval_time: 40m
         exp_samples: []
-  - name: one alert for each folder without a majority, and none for the same folder without the label
+  - name: each folder without a quorum raises one alert, and the series without a folder label raises no duplicate
     interval: 1m
     input_series:
       - {series: 'lockstep_quorum{instance="west1"}', values: '1x9'}
@@ -201,7 +201,7 @@ tests:
         exp_samples:
           - {labels: '{instance="west1", folder="/photos"}', value: 1}
           - {labels: '{instance="west2", folder="/shared"}', value: 1}
-  - name: a folder that cannot start, and one that was stopped
+  - name: a folder that cannot start and a folder that was stopped raise different alerts
     interval: 1m
     input_series:
       - {series: 'lockstep_folder_up{instance="west1", folder="/photos"}', values: '0x70'}

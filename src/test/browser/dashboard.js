@@ -1,4 +1,5 @@
-// Tries the dashboard in a browser. Arguments: a directory for screenshots. `BASE` names a real node; then nothing is changed.
+// Tests the dashboard in a browser. The optional argument is a directory for screenshots. If `BASE` is set to the URL
+// of a real node, the tests only read that node's screens.
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -27,7 +28,7 @@ const SCREENS = [
 ];
 const PAGE_BYTES_MAX = 60_000;
 
-/** Runs in the page. Two clicks, each until its screen is there. */
+/** Runs in the page. Opens the Nodes screen and returns to the overview, waiting for each screen to appear. */
 async function toNodesAndBack() {
     document.querySelector('nav a[href="#nodes"]').click();
     while (!document.querySelector('main.nodes, main .nodes')) await new Promise(requestAnimationFrame);
@@ -37,11 +38,11 @@ async function toNodesAndBack() {
 
 // ---- tests ----------------------------------------------------------------------------------------------------------
 
-for (const screen of SCREENS) await test(`#${screen} can be used by everybody`, () => look(screen, screen));
+for (const screen of SCREENS) await test(`#${screen} passes the accessibility checks at every width`, () => look(screen, screen));
 
 if (!process.env.BASE) {
     for (const state of STATES) {
-        await test(`the overview tells "${state}"`, async () => {
+        await test(`the overview shows the verdict for the state "${state}"`, async () => {
             node.state = state;
             const { verdict, history } = node.cluster();
             await look('overview', `state-${state}`, async page => {
@@ -52,24 +53,24 @@ if (!process.env.BASE) {
         });
     }
 
-    await test('with one of three nodes down no other may fail', async () => {
+    await test('with one of three nodes down, the Nodes screen says that no further failure is tolerated', async () => {
         node.state = 'down-of-three';
         const page = await open('nodes/web2');
-        await page.getByRole('heading', { name: '3 nodes, no other may fail' }).waitFor();
+        await page.getByRole('heading', { name: '3 nodes, no further failure is tolerated' }).waitFor();
         await page.getByRole('button', { name: 'Remove web2…' }).click();
-        await page.getByText('With 2 nodes, changes wait.').waitFor();
+        await page.getByText('With 2 nodes, replication is paused.').waitFor();
         await close(page);
     });
 
-    await test('without a majority nothing can be changed, and the page says why', async () => {
+    await test('without a majority nothing can be changed, and the dashboard says why', async () => {
         node.state = 'minority';
         const page = await open('history/team/price-list.csv');
-        assert.ok(await page.getByRole('button', { name: 'Bring this version back' }).isDisabled());
-        await page.getByText('Nothing can be changed from here until more nodes answer.').waitFor();
+        assert.ok(await page.getByRole('button', { name: 'Restore this version' }).isDisabled());
+        await page.getByText('Nothing can be changed here until more nodes answer.').waitFor();
         await close(page);
     });
 
-    await test('a pending file shows why it is not on every server, until it is', async () => {
+    await test('a pending file shows why it is not replicated, until it has reached every server', async () => {
         const cause = 'it cannot be written: a program has it open for writing, in <b>calc</b> (pid 4711)';
         node.servers = [
             { node: 'web1', state: 'there', cause: '', advice: '' },
@@ -84,7 +85,7 @@ if (!process.env.BASE) {
         await close(page);
     });
 
-    await test('a page that has lost its node says since when, and comes back', async () => {
+    await test('the dashboard shows when its node stopped answering, and reconnects', async () => {
         const page = await open('overview');
         await page.getByRole('heading', { name: 'All 5 nodes hold' }).waitFor();
         node.state = 'lost';
@@ -99,7 +100,7 @@ if (!process.env.BASE) {
         await close(page);
     });
 
-    await test('who is not signed in sees nothing but how to', async () => {
+    await test('a user who is not signed in sees only the sign-in instructions', async () => {
         node.state = 'signed-out';
         const page = await open('files/team/');
         await page.getByRole('heading', { name: 'You are not signed in.' }).waitFor();
@@ -109,7 +110,7 @@ if (!process.env.BASE) {
         await close(page);
     });
 
-    await test('the link that a node prints signs one browser in, once, for the folders that it was made for', async () => {
+    await test('a sign-in link works once, in one browser, and only for the folders that it was created for', async () => {
         const real = new RealNode();
         try {
             await real.start();
@@ -122,10 +123,10 @@ if (!process.env.BASE) {
             for (const isAgain of [false, true]) {
                 await mine.goto(link);
                 await mine.getByRole('heading', { name: 'web1 is ready, and the folder is empty.' }).waitFor();
-                assert.equal(mine.url(), new URL('/', link).href, `the secret is in the address, again: ${isAgain}`);
+                assert.equal(mine.url(), new URL('/', link).href, `the secret remains in the URL; second visit: ${isAgain}`);
             }
             assert.equal((await other.goto(link)).status(), 401);
-            await other.getByRole('heading', { name: 'This link was used, or it is too old.' }).waitFor();
+            await other.getByRole('heading', { name: 'This link was already used or has expired.' }).waitFor();
             if (pictures) await other.screenshot({ path: join(pictures, 'state-used-link.png') });
             await accessible(other, 'used link');
             await other.goto(new URL('/', link).href);
@@ -150,7 +151,7 @@ if (!process.env.BASE) {
             await everywhere(mine, 'choice of a folder');
             assert.equal((await other.goto(all.replace(new URL('/', all).href, photos))).status(), 401);
 
-            // An administrator of one folder gets nothing in the other one, also by a link of their own making.
+            // An administrator of one folder has no access to the other folder, even with a link that they created.
             await other.goto(real.run('dashboard', '--name', 'alice'));
             const made = await other.request.post(new URL('v1/access/link', other.url()).href, { data: { role: 'admin' } });
             await other.goto((await made.json()).command);
@@ -169,7 +170,7 @@ if (!process.env.BASE) {
         }
     });
 
-    await test('ten tabs of one browser hear of every change, and an upload still works', async () => {
+    await test('ten tabs of one browser receive every change, and an upload still works', async () => {
         const context = await browser.newContext();
         const pages = [];
         const open = async () => {
@@ -200,7 +201,7 @@ if (!process.env.BASE) {
         await context.close();
     });
 
-    await test('a tab that is seen takes over from one that the system has suspended', async () => {
+    await test('a visible tab takes over the event stream from a suspended tab', async () => {
         const context = await browser.newContext();
         const [suspended, page] = [await context.newPage(), await context.newPage()];
         await suspended.goto(`${base}/#overview`);
@@ -218,7 +219,7 @@ if (!process.env.BASE) {
         await context.close();
     });
 
-    await test('names made of HTML or of bytes that are no text are only names', async () => {
+    await test('file names that contain HTML or invalid UTF-8 are shown as plain text', async () => {
         const page = await open('files/team/');
         const names = [`<img src=x onerror=alert(1)> & "quoted" 'names'.txt`, 'r\\xe9sum\\xe9\\x5c.txt'];
         for (const name of names) {
@@ -234,7 +235,7 @@ if (!process.env.BASE) {
         await close(page);
     });
 
-    await test('an upload replaces only what the page has shown', async () => {
+    await test('an upload replaces only a revision that the dashboard has shown', async () => {
         const page = await open('files/team/');
         const file = name => ({ name, mimeType: 'text/plain', buffer: Buffer.from('new') });
         await page.getByRole('link', { name: 'price-list.csv' }).waitFor();
@@ -245,7 +246,7 @@ if (!process.env.BASE) {
             'PUT /v1/files/team/price-list.csv over 184219.0',
         ]);
         await page.getByRole('button', { name: 'Undo' }).click();
-        await said(page).getByText('2 uploads were taken back.').waitFor();
+        await said(page).getByText('2 uploads were undone.').waitFor();
         assert.deepEqual(node.orders.splice(0).sort(), [
             'DELETE /v1/files/team/a%5cb.txt over 184300.0',
             'POST /v1/restore/team/price-list.csv?revision=184219.0 over 184300.0',
@@ -253,7 +254,7 @@ if (!process.env.BASE) {
 
         node.taken.add('/v1/files/team/roadmap.pdf');
         await page.getByLabel('Upload').setInputFiles(file('roadmap.pdf'));
-        await page.getByRole('heading', { name: 'A file of this name is there already' }).waitFor();
+        await page.getByRole('heading', { name: 'A file with this name already exists' }).waitFor();
         await accessible(page, 'the question');
         await page.getByRole('button', { name: 'Keep both' }).click();
         await said(page).getByText('roadmap (uploaded).pdf was added.').waitFor();
@@ -261,12 +262,12 @@ if (!process.env.BASE) {
         await close(page);
     });
 
-    await test('an earlier version comes back, and goes again', async () => {
+    await test('an earlier version can be restored, and the restore can be undone', async () => {
         const page = await open('history/team/price-list.csv');
         await page.getByText('Lamp Aurora').first().waitFor();
         assert.equal(await page.locator('.differs').count(), 5);
-        await page.getByRole('button', { name: 'Bring this version back' }).click();
-        await said(page).getByText('price-list.csv is back as it was yesterday 17:42.').waitFor();
+        await page.getByRole('button', { name: 'Restore this version' }).click();
+        await said(page).getByText('price-list.csv was restored to the version from yesterday 17:42.').waitFor();
         await page.getByRole('button', { name: 'Undo' }).click();
         await said(page).getByText('Undone.').waitFor();
         assert.deepEqual(node.orders, [
@@ -276,7 +277,7 @@ if (!process.env.BASE) {
         await close(page);
     });
 
-    await test('the keyboard is enough', async () => {
+    await test('the dashboard can be used with the keyboard alone', async () => {
         const page = await open('overview');
         const press = async keys => {
             for (const key of keys.split(' ')) await page.keyboard.press(key);
@@ -286,7 +287,7 @@ if (!process.env.BASE) {
         await heading('Keys');
         await accessible(page, 'keys');
         await press('Escape g n');
-        await heading('5 nodes, any 2 may fail');
+        await heading('5 nodes, any 2 can fail');
         await press('/');
         await page.keyboard.type('vault');
         await press('Enter');
@@ -294,10 +295,10 @@ if (!process.env.BASE) {
         await press('Enter');
         await heading('Remove vault from the cluster?');
         await press('Escape g c');
-        await heading('3 files were changed in two places at once');
+        await heading('3 files were changed on two nodes at the same time');
         await page.getByText('server_name').first().waitFor();
         await press('1');
-        await said(page).getByText('site.conf stays as it is').waitFor();
+        await said(page).getByText('site.conf was kept').waitFor();
         assert.match(node.orders.at(-1), /"keep":"file"/);
         await press('g f');
         await page.getByRole('link', { name: 'team', exact: true }).focus();
@@ -312,7 +313,7 @@ if (!process.env.BASE) {
         await close(page);
     });
 
-    await test('each screen is small', async () => {
+    await test('each screen stays within the download size limit', async () => {
         for (const screen of ['overview', 'files', 'activity', 'history', 'conflicts', 'nodes']) {
             const page = await open(screen);
             
@@ -324,14 +325,14 @@ if (!process.env.BASE) {
         }
     });
 
-    await test('nothing is offered that the node would refuse', async () => {
-        const changing = /Rename|Move|^Copy$|Delete |^Delete$|Bring|Keep|Undo|Add a node|Remove|Replace|merged|New directory|Save/;
+    await test('the dashboard does not offer actions that the role of the user forbids', async () => {
+        const changing = /Rename|Move|^Copy$|Delete |^Delete$|Restore|Keep|Undo|Add a node|Remove|Replace|Merge|New directory|Save/;
         for (const role of ['read', 'guest']) {
             node.role = role;
             for (const screen of ['files/team/price-list.csv', 'activity', 'history', 'conflicts', 'nodes/vault']) {
                 const page = await open(screen);
                 const offered = await page.locator('main button').allTextContents();
-                const own = role === 'guest' ? /^(Delete$|Bring back)/ : /^$/;
+                const own = role === 'guest' ? /^(Delete$|Restore)/ : /^$/;
                 assert.deepEqual(offered.map(text => text.trim()).filter(text => changing.test(text) && !own.test(text)), [], `${role} on ${screen}`);
                 assert.equal(await page.locator('input[type=file]').count(), +(role === 'guest' && screen.startsWith('files')));
                 await page.getByRole('button', { name: /^alice/ }).click();
@@ -341,12 +342,12 @@ if (!process.env.BASE) {
         }
     });
 
-    await test('a warning in the header makes no screen too wide', async () => {
+    await test('a warning in the header does not make a screen too wide', async () => {
         node.state = 'halted';
         for (const screen of ['history', 'nodes']) await look(screen, `warning-${screen}`);
     });
 
-    await test('a node is added by the command that the page shows', async () => {
+    await test('the dialog for adding a node shows the join command', async () => {
         const page = await open('nodes');
         await page.getByRole('button', { name: 'Add a node' }).click();
         await page.getByText(/lockstep join 10.0.4.11:8001 .* --folder \/srv\/shared/).waitFor();
@@ -355,10 +356,10 @@ if (!process.env.BASE) {
         await close(page);
     });
 
-    await test('10 000 changes leave the page quick and the processor free', async () => {
+    await test('the dashboard stays responsive and uses little CPU during 10 000 changes', async () => {
         const page = await open('overview');
         const browserSide = await page.context().newCDPSession(page);
-        // Processor time, which other programs on the machine do not add to.
+        // Measure CPU time, so that other programs on the machine do not affect the result.
         await browserSide.send('Performance.enable', { timeDomain: 'threadTicks' });
         const busySeconds = async () =>
             (await browserSide.send('Performance.getMetrics')).metrics.find(one => one.name === 'TaskDuration').value;
@@ -377,7 +378,7 @@ if (!process.env.BASE) {
         });
         const busyBefore = await busySeconds();
         const started = Date.now();
-        // As a node sends them: grouped, and at most four messages a second.
+        // Send the changes as a node does: grouped, and in at most four messages per second.
         for (let i = 0; i < 20; i++) {
             const changes = [
                 {

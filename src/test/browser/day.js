@@ -1,4 +1,4 @@
-// A day's work with the files of a real node.
+// Tests everyday file operations in the dashboard against a real node.
 import { execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -9,13 +9,13 @@ import assert from 'node:assert/strict';
 import { freeAddress, RealNode } from './node.js';
 import { browser, close, everywhere, inWholeBrowser, open, said, test } from './tools.js';
 
-/** How many files the large folder has, and its largest directory. */
+/** The number of files in the large test tree, and in the largest directory of that tree. */
 const [MANY, IN_ONE] = (process.env.FILES ?? '12000,10500').split(',').map(Number);
 
 const MANUAL = join(import.meta.dirname, '../../../docs');
 
 const real = new RealNode();
-/** The node is started for the first test that needs it. */
+/** Defines a test. The node is started when the first test needs it. */
 const task = (fact, check) =>
     test(`day: ${fact}`, async () => {
         if (!real.process) await real.start();
@@ -58,10 +58,10 @@ async function unpacked(page, act) {
     return [download.suggestedFilename(), ...lines.trim().split('\n').sort()];
 }
 
-/** A network between browser and node that can fail. */
-class Line {
+/** A TCP proxy between the browser and the node, which can simulate a network failure. */
+class Link {
     isDown = false;
-    /** Breaks once so many bytes have passed towards the node. */
+    /** The connection breaks when this many bytes have been sent to the node. */
     breaksAt = Infinity;
     bytes = 0;
     #sockets = new Set();
@@ -95,9 +95,9 @@ async function list() {
         letters('mouse/old');
         sync();
         const page = await visit('files/mouse/');
-        const bar = name => page.getByRole('group', { name: 'With the chosen ones' }).getByRole('button', { name });
-        await page.getByLabel('Choose old').check();
-        await page.getByLabel('Choose b.txt').click({ modifiers: ['Shift'] });
+        const bar = name => page.getByRole('group', { name: 'Actions for the selection' }).getByRole('button', { name });
+        await page.getByLabel('Select old').check();
+        await page.getByLabel('Select b.txt').click({ modifiers: ['Shift'] });
         await everywhere(page, 'day-chosen');
         const inside = [...'abcde'].map(one => `old/${one}.txt`);
         assert.deepEqual(await unpacked(page, () => bar('Download as ZIP').click()), ['mouse.zip', 'a.txt', 'b.txt', 'old/', ...inside]);
@@ -114,7 +114,7 @@ async function list() {
         await page.getByRole('dialog').getByRole('button', { name: 'Delete 3 items' }).click();
         await done(page, '3 items were deleted.');
         assert.deepEqual(names('mouse'), ['c.txt', 'd.txt', 'e.txt']);
-        await undo(page, '3 items are back.');
+        await undo(page, '3 items were restored.');
         assert.equal(names('mouse/old').length, 5);
 
         await page.getByRole('link', { name: 'old', exact: true }).waitFor();
@@ -128,7 +128,7 @@ async function list() {
         await close(page);
     });
 
-    await task('the keyboard does the same', async () => {
+    await task('files are previewed, renamed, moved, downloaded and deleted by keyboard', async () => {
         letters('keys/inner');
         sync();
         const page = await visit('files/keys/');
@@ -144,9 +144,9 @@ async function list() {
         await press(page, 'F2');
         await page.keyboard.type('x/y');
         await press(page, 'Enter');
-        assert.match(await page.locator('dialog input').evaluate(field => field.validationMessage), /no slash/);
+        assert.match(await page.locator('dialog input').evaluate(field => field.validationMessage), /cannot contain a slash/);
         await press(page, 'Backspace Backspace Enter');
-        await done(page, 'b.txt is called x.txt now.');
+        await done(page, 'b.txt was renamed to x.txt.');
         await page.getByRole('link', { name: 'x.txt' }).waitFor();
 
         await press(page, 'ArrowDown Home Space Shift+ArrowDown m');
@@ -168,7 +168,7 @@ async function list() {
         await close(page);
     });
 
-    await task('every row of a large directory is reached', async () => {
+    await task('every row of a large directory can be reached by scrolling', async () => {
         for (let i = 0; i < MANY; i++) write({ [i < IN_ONE ? `large/one/photo ${i}.jpg` : `large/${i % 90}/${i}`]: `${i}` });
         sync();
         const page = await visit('files/large/');
@@ -191,7 +191,7 @@ async function list() {
     });
 }
 
-/** Runs in the page. Counts the names that were inside the window. */
+/** Runs in the page. Scrolls through the list, and counts the names that were visible in the window. */
 async function scrollThrough() {
     const seen = new Set();
     let slowest = 0;
@@ -208,7 +208,7 @@ async function scrollThrough() {
     return { seen: seen.size, slowest };
 }
 
-/** Runs in the page. */
+/** Runs in the page. Records a short WebM video and returns its bytes. */
 async function film() {
     const canvas = document.createElement('canvas');
     const recorder = new MediaRecorder(canvas.captureStream(), { mimeType: 'video/webm' });
@@ -239,7 +239,7 @@ We are **open** on *weekdays* &amp; Saturdays. See [the log](4%20long.log) or [t
 `;
 
 async function previews() {
-    await task('documents, films and long texts fill the window, one after the other', () => inWholeBrowser(async whole => {
+    await task('documents, videos and long texts open in the full-window viewer', () => inWholeBrowser(async whole => {
         const maker = await whole.newPage();
         await maker.setContent('<h1>An offer</h1><p>Twelve lamps.</p>');
         const lines = Array.from({ length: 20_000 }, (_, i) => `Zeile ${i}: größer\n`).join('');
@@ -271,7 +271,7 @@ async function previews() {
     }));
 }
 
-/** Runs in the page. What makes the tables of a Markdown file hard to read. */
+/** Runs in the page. Lists the layout problems that make the tables of a Markdown file hard to read. */
 function flawsOfTables() {
     const article = document.querySelector('article');
     const flaws = [];
@@ -340,7 +340,7 @@ function outside(name, bytes) {
 }
 
 async function uploads() {
-    await task('200 dropped files arrive, and are one line of the activity that takes them back', async () => {
+    await task('200 dropped files are uploaded, and can be undone together from the Activity screen', async () => {
         const paths = Array.from({ length: 200 }, (_, i) => outside(`scan ${i}.jpg`, randomBytes(20_000)));
         write({ 'scans/first': '' });
         sync();
@@ -359,12 +359,12 @@ async function uploads() {
         await everywhere(page, 'day-activity');
         await line.getByRole('button', { name: /^Undo/ }).click();
         await page.getByRole('button', { name: 'Undo them' }).click();
-        await done(page, /Undone. 1 other not: scans\/scan 7.jpg has revision/);
+        await done(page, /Undone. 1 other failed: scans\/scan 7.jpg has revision/);
         assert.deepEqual(names('scans'), ['first', 'scan 7.jpg']);
         await close(page);
     });
 
-    await task('an edit, a move and a deleted directory are undone from the activity', async () => {
+    await task('an edit, a move and a deleted directory are undone from the Activity screen', async () => {
         letters('undo/tree');
         letters('undo/own');
         sync();
@@ -385,16 +385,16 @@ async function uploads() {
         await close(page);
     });
 
-    await task('an upload continues after the connection broke, and another one is cancelled', async () => {
+    await task('an upload resumes after a broken connection, and an interrupted upload can be cancelled', async () => {
         const bytes = randomBytes(60e6);
-        const line = new Line();
+        const line = new Link();
         write({ 'films/first': '' });
         sync();
         const page = await open('files/films/', await line.start());
         try {
             line.breaksAt = 45e6;
             await drop(page, [outside('holiday.mov', bytes)]);
-            await page.getByText('waits for the node').waitFor();
+            await page.getByText('waiting for the node').waitFor();
             
             await everywhere(page, 'day-upload');
             const asked = page.waitForEvent('dialog');
@@ -408,7 +408,7 @@ async function uploads() {
             await page.getByText('Nothing can be changed').waitFor({ state: 'hidden' });
             line.breaksAt = line.bytes + 20e6;
             await drop(page, [outside('wrong.mov', bytes)]);
-            await page.getByText('waits for the node').waitFor();
+            await page.getByText('waiting for the node').waitFor();
             line.isDown = false;
             await page.getByRole('button', { name: 'Cancel wrong.mov' }).click();
             await page.getByRole('region', { name: 'Uploads' }).waitFor({ state: 'hidden' });
@@ -420,7 +420,7 @@ async function uploads() {
             write({ 'wrong.mov': 'there' });
             sync();
             await drop(page, [outside('wrong.mov', bytes)]);
-            await page.getByRole('heading', { name: 'A file of this name is there already' }).waitFor();
+            await page.getByRole('heading', { name: 'A file with this name already exists' }).waitFor();
             await close(page);
         } finally {
             line.cut();
@@ -429,9 +429,9 @@ async function uploads() {
     });
 }
 
-/** The configuration is the one of docs/dashboard.md. */
+/** The nginx configuration is taken from docs/dashboard.md. */
 async function behindProxy() {
-    await task('the page works behind nginx, below a prefix', async () => {
+    await task('the dashboard works behind nginx under a URL prefix', async () => {
         const address = await freeAddress();
         const manual = readFileSync(join(MANUAL, 'dashboard.md'), 'utf8');
         const location = manual
@@ -469,7 +469,7 @@ async function behindProxy() {
 const record = (state, ...uses) => JSON.stringify({ state, uses: uses.map(([node, user]) => ({ node, id: user, user })), labels: {} });
 
 async function volumes() {
-    await task('volumes are listed with their sizes and users, once there are some', async () => {
+    await task('volumes are listed with their sizes and users as soon as a volume exists', async () => {
         write({ 'volumes/of an encyclopedia.txt': 'A to K' });
         sync();
         const page = await visit('overview');

@@ -1,4 +1,4 @@
-// A node that other machines may use: a cluster of its own on this machine.
+// Starts a real single-node cluster on this machine, with HTTPS enabled for remote access.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -12,7 +12,7 @@ const CERTIFICATE =
 
 let reserved = Number(process.env.TEST_PORT ?? 0);
 
-/** One that the integration test has reserved; when run by hand, one that was free a moment ago. */
+/** Returns an address that the integration test has reserved. In a manual run, it picks a currently free port. */
 export async function freeAddress() {
     if (reserved) return `127.0.0.1:${reserved++}`;
     const server = createServer().listen(0, '127.0.0.1');
@@ -46,7 +46,7 @@ export class RealNode {
         await this.#spawn(['init', '--folder', 'shared'], 1);
     }
 
-    /** Sets up a further folder, and runs both in one process. */
+    /** Sets up an additional folder, and runs both folders in one process. */
     async addFolder(name) {
         await this.#end();
         const own = {
@@ -72,10 +72,10 @@ export class RealNode {
                 return;
             }
         }
-        throw new Error(`the node has ended: ${said}`);
+        throw new Error(`the node has exited: ${said}`);
     }
 
-    /** Runs a command on this node's machine. */
+    /** Runs a `lockstep` command with the configuration of this node, and returns its output. */
     run(...command) {
         return execFileSync(PROGRAM, command, { ...this.options, encoding: 'utf8', stdio: 'pipe' }).trim();
     }

@@ -1,4 +1,4 @@
-// A node as the dashboard sees it, with recorded answers.
+// A mock node that serves the dashboard and answers its requests with recorded responses.
 import { createServer } from 'node:http';
 import { readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
@@ -18,7 +18,7 @@ const POLICY =
 const json = file => JSON.parse(readFileSync(join(HERE, file), 'utf8'));
 const folder = json('folder.json');
 
-/** As the node does it: each word in the path, and one in the name. */
+/** Searches like a real node: every word must occur in the path, and at least one word in the file name. */
 function search(text) {
     const words = text.toLowerCase().split(/[\s/]+/);
     return folder.names.filter(({ path }) => {
@@ -27,7 +27,7 @@ function search(text) {
     });
 }
 
-/** Working days with more changes than the nights, and two large deletions. */
+/** Generates a timeline that has more changes during working hours than at night, and two large deletions. */
 function timeline(number) {
     const buckets = Array.from({ length: number }, (_, i) => {
         const isWork = i % 24 > 8 && i % 24 < 18;
@@ -40,7 +40,7 @@ function timeline(number) {
     return { buckets, deletions: folder.largest };
 }
 
-/** The last changes are a part of a deletion. */
+/** The most recent changes, which are only the last part of a larger deletion. */
 const lastChanges = {
     index: 184000,
     changes: Array.from({ length: 60 }, (_, i) => ({
@@ -62,20 +62,20 @@ const journal = [
 ].map(([time, what, path, node, who, from], i) => ({ index: 184219 - i, time: `2026-03-18T${time}:00Z`, what, path, node, who, from, type: 'file' }));
 
 export class RecordedNode {
-    /** The name of a file in `answers`, `lost` or `signed-out`. */
+    /** The simulated state: the name of a file in `answers`, or `lost`, or `signed-out`. */
     state = 'well';
     role = 'admin';
-    /** Paths at which the next PUT meets another revision. */
+    /** The paths for which the next PUT fails with 412, as if the file had another revision. */
     taken = new Set();
-    /** What would have changed something: `METHOD ADDRESS CONDITION BODY`. */
+    /** The modifying requests that were received, each as `METHOD URL CONDITION BODY`. */
     orders = [];
-    /** Whether earlier moments are. */
+    /** Whether rewinds fail with 410, as if the history had been pruned. */
     forgotten = false;
-    /** How often the next plans are refused, as while somebody else makes one. */
+    /** The number of upcoming plan requests that fail with 409, as if another user were planning a rewind. */
     busy = 0;
-    /** The answer to `/v1/state`, for every path. */
+    /** The response of `/v1/state`, which is the same for every path. */
     servers = [];
-    /** How many have listened until now. */
+    /** The total number of event streams that have been opened. */
     listeners = 0;
     #streams = new Set();
 
@@ -96,7 +96,7 @@ export class RecordedNode {
         return json(`answers/${this.state}.json`);
     }
 
-    /** Sends an event to all pages that listen. */
+    /** Sends an event to all connected pages. */
     send(event, data) {
         this.#streams.forEach(stream =>
             stream.write(`event: ${event}\nid: ${data.index ?? 0}\ndata: ${JSON.stringify(data)}\n\n`),

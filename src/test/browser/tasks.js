@@ -1,4 +1,4 @@
-// What people do with the files of the folder.
+// Tests the user's file operations in the dashboard against the mock node.
 import { join } from 'node:path';
 import assert from 'node:assert/strict';
 import { accessible, close, node, open, pictures, said, test } from './tools.js';
@@ -11,7 +11,7 @@ const orders = (...expected) => assert.deepEqual(node.orders.splice(0), expected
 const names = page => page.locator('.rows td .filename').allTextContents();
 
 async function finding() {
-    await test('search finds files of the whole folder, deleted ones too', async () => {
+    await test('search finds files in the whole folder, including deleted files', async () => {
         const page = await open('nodes');
         await page.keyboard.press('/');
         await page.keyboard.type('opening');
@@ -20,8 +20,8 @@ async function finding() {
         await page.getByRole('link', { name: /team\/supplier-terms.pdf.*deleted today 09:30 by studio/ }).waitFor();
         await accessible(page, 'search');
         await page.locator('#query').fill('<b>');
-        await page.getByText('Nothing in the folder has this in its name').waitFor();
-        // Whoever presses Enter at once gets the file as well.
+        await page.getByText('No file name matches').waitFor();
+        // Pressing Enter before the results have arrived must also open the file.
         await page.locator('#query').fill('');
         await page.keyboard.type('handbook.md');
         await page.keyboard.press('Enter');
@@ -29,15 +29,15 @@ async function finding() {
         await close(page);
     });
 
-    await test('a path that is not there says where the name is', async () => {
+    await test('a missing path links to other files with the same name', async () => {
         const page = await open('files/handbook.md');
-        await page.getByText('handbook.md is not here.').waitFor();
+        await page.getByText('handbook.md does not exist here.').waitFor();
         await page.getByRole('link', { name: 'team/handbook.md' }).click();
         await page.getByRole('heading', { name: 'handbook.md' }).waitFor();
         await close(page);
     });
 
-    await test('names have the order of people, and columns sort', async () => {
+    await test('names are in natural order, and clicking a column sorts by it', async () => {
         const page = await open('files/tables/');
         const letters = ['2 plans.txt', '10 plans.txt', 'Äpfel.txt', 'apples.txt', 'long.txt', 'windows-prices.csv'];
         assert.deepEqual(await names(page), ['Backups', ...letters, 'Zebra.txt']);
@@ -50,7 +50,7 @@ async function finding() {
         await close(page);
     });
 
-    await test('arrows and Enter reach a list from wherever one is', async () => {
+    await test('the arrow keys and Enter operate the list even if nothing has the focus', async () => {
         for (const [address, to] of [
             ['files', 'files/assets/'],
             ['overview', 'nodes/web1'],
@@ -68,7 +68,7 @@ async function finding() {
 }
 
 async function looking() {
-    await test('the preview stays in sight beside a long list', async () => {
+    await test('the preview stays visible beside a long list', async () => {
         const page = await open('files/team/price-list.csv');
         await page.setViewportSize({ width: 1440, height: 420 });
         await page.evaluate(() => scrollTo(0, document.body.scrollHeight));
@@ -81,7 +81,7 @@ async function looking() {
         await close(page);
     });
 
-    await test('tables with semicolons, quotes and the letters of old Windows programs are tables', async () => {
+    await test('a CSV file with semicolons, quotes and Windows-1252 encoding is shown as a table', async () => {
         const page = await open('files/tables/windows-prices.csv');
         await page.getByRole('columnheader', { name: 'Größe' }).waitFor();
         await page.getByRole('cell', { name: 'mit; Strich und "Zitat"' }).waitFor();
@@ -89,11 +89,11 @@ async function looking() {
         await close(page);
     });
 
-    await test('equal lines are folded in a comparison, and unfold', async () => {
+    await test('unchanged lines in a comparison are folded and can be expanded', async () => {
         const page = await open('history/tables/long.txt');
         await page.getByText('line sixty').waitFor();
         assert.ok((await page.locator('.diff code').count()) < 30);
-        await page.getByRole('button', { name: '56 equal lines' }).click();
+        await page.getByRole('button', { name: '56 unchanged lines' }).click();
         await page.getByText('line 1', { exact: true }).first().waitFor();
         await close(page);
     });
@@ -111,7 +111,7 @@ async function looking() {
         await close(page);
     });
 
-    await test('on a phone the sides of a comparison have numbers', async () => {
+    await test('on a phone the two sides of a comparison are numbered', async () => {
         const page = await open('conflicts');
         await page.getByText('64m').waitFor();
         await page.setViewportSize({ width: 360, height: 780 });
@@ -124,13 +124,13 @@ async function looking() {
 }
 
 async function changing() {
-    await test('a file is renamed and deleted, and both are taken back', async () => {
+    await test('renaming and deleting a file can both be undone', async () => {
         const page = await open('files/team/price-list.csv');
         await page.getByRole('button', { name: 'Rename' }).click();
         await accessible(page, 'rename');
         await page.keyboard.type('prices');
         await page.keyboard.press('Enter');
-        await said(page).getByText('price-list.csv is called prices.csv now.').waitFor();
+        await said(page).getByText('price-list.csv was renamed to prices.csv.').waitFor();
         await undo(page, 'Undone.');
         orders(
             'POST /v1/move/team/price-list.csv {"to":"team/prices.csv"}',
@@ -138,19 +138,19 @@ async function changing() {
         );
         await page.getByRole('button', { name: 'Delete' }).click();
         await said(page).getByText('price-list.csv was deleted.').waitFor();
-        await undo(page, 'price-list.csv is back.');
+        await undo(page, 'price-list.csv was restored.');
         orders('DELETE /v1/files/team/price-list.csv over 184219.0', 'POST /v1/restore/team/price-list.csv');
         await close(page);
     });
 
-    await test('a directory is made and deleted, and both are taken back', async () => {
+    await test('creating and deleting a directory can both be undone', async () => {
         const page = await open('files/team/');
         await page.getByText('Directory', { exact: true }).click();
         await accessible(page, 'menu');
         await page.getByRole('button', { name: 'New directory' }).click();
         await page.keyboard.type('Offers 2026');
         await page.keyboard.press('Enter');
-        await said(page).getByText('Offers 2026 was made.').waitFor();
+        await said(page).getByText('Offers 2026 was created.').waitFor();
         await undo(page, 'Undone.');
         orders('PUT /v1/directories/team/Offers%202026', 'DELETE /v1/directories/team/Offers%202026?until=184220');
         await page.waitForURL('**/#files/team/');
@@ -159,7 +159,7 @@ async function changing() {
         await page.getByRole('button', { name: 'Delete team' }).click();
         await page.getByRole('dialog').getByRole('button', { name: 'Delete team' }).click();
         await said(page).getByText('team was deleted.').waitFor();
-        await undo(page, 'team is back.');
+        await undo(page, 'team was restored.');
         orders(
             'DELETE /v1/directories/team?until=184220',
             'POST /v1/rewind/team {"to":"184220","keepNew":true,"plan":false}',
@@ -175,11 +175,11 @@ async function changing() {
     const settle = keep => `POST /v1/conflicts/settle ${JSON.stringify({ ...conflict, keep })}`;
     const encoded = 'team/price-list%20(conflict%20web2%201a2b3c4d).csv';
 
-    await test('a conflict is settled as it was shown, and both files come back', async () => {
+    await test('a conflict is resolved for the revisions that were shown, and undo restores both files', async () => {
         const page = await open(`conflicts/${conflict.copy}`);
         await page.getByRole('button', { name: 'Keep web2’s' }).click();
-        await said(page).getByText('The copy is price-list.csv now.').waitFor();
-        await undo(page, 'Undone: both files are back.');
+        await said(page).getByText('The copy has replaced price-list.csv.').waitFor();
+        await undo(page, 'Undone: both files were restored.');
         orders(
             settle('copy'),
             `POST /v1/move/team/price-list.csv {"to":"${conflict.copy}"}`,
@@ -188,9 +188,9 @@ async function changing() {
         await close(page);
     });
 
-    await test('merging a conflict shows both texts, and both files come back', async () => {
+    await test('merging a conflict shows both texts, and undo restores both files', async () => {
         const page = await open(`conflicts/${conflict.copy}`);
-        await page.getByRole('button', { name: 'Edit and save a merged one' }).click();
+        await page.getByRole('button', { name: 'Merge by hand' }).click();
         const dialog = page.getByRole('dialog');
         await dialog.getByText('129.00').waitFor();
         await dialog.getByText('12.90').first().waitFor();
@@ -198,8 +198,8 @@ async function changing() {
         await dialog.getByRole('button', { name: 'web2' }).click();
         assert.match(await dialog.getByRole('textbox').inputValue(), /129\.00/);
         await dialog.getByRole('button', { name: 'Save' }).click();
-        await said(page).getByText('The merged text is price-list.csv now.').waitFor();
-        await undo(page, 'Undone: both files are back.');
+        await said(page).getByText('The merged text was saved as price-list.csv.').waitFor();
+        await undo(page, 'Undone: both files were restored.');
         orders(
             'PUT /v1/files/team/price-list.csv over 184219.0',
             settle('file').replace('184219.0', '184300.0'),
@@ -211,43 +211,43 @@ async function changing() {
 }
 
 async function returning() {
-    await test('a deleted file comes back, and goes again', async () => {
+    await test('a deleted file can be restored, and the restore can be undone', async () => {
         const page = await open('files/team/');
         await page.getByLabel('Deleted files').check();
-        await page.getByRole('button', { name: 'Bring back team/supplier-terms.pdf' }).click();
-        await said(page).getByText('supplier-terms.pdf is back.').waitFor();
+        await page.getByRole('button', { name: 'Restore team/supplier-terms.pdf' }).click();
+        await said(page).getByText('supplier-terms.pdf was restored.').waitFor();
         await undo(page, 'Undone.');
         orders('POST /v1/restore/team/supplier-terms.pdf', 'DELETE /v1/files/team/supplier-terms.pdf over 184300.0');
         await close(page);
     });
 
-    await test('a deleted directory is one line, the newest first, and comes back whole', async () => {
+    await test('a deleted directory is listed as one row and is restored completely', async () => {
         const page = await open('history');
         const buttons = page.locator('.deletions button');
         assert.deepEqual(
             (await buttons.allTextContents()).map(text => text.trim()),
-            ['Bring back 1\u202f204', 'Bring back 9', 'Bring back', 'Bring back 3'],
+            ['Restore 1\u202f204', 'Restore 9', 'Restore', 'Restore 3'],
         );
         await page.getByText(/3 files, 750\skB, deleted /i).waitFor();
         await page.getByText('A complete rewind reaches back to').waitFor();
         await buttons.nth(1).click();
-        await said(page).getByText('9 files are back.').waitFor();
+        await said(page).getByText('9 files were restored.').waitFor();
         await undo(page, 'Undone.');
         orders(
             'POST /v1/rewind/team/old {"to":"184049","keepNew":true,"plan":false}',
             'POST /v1/rewind/team/old {"to":"184240","now":184300,"keepNew":false,"plan":false}',
         );
         await buttons.nth(3).click();
-        await said(page).getByText('3 files are back.').waitFor();
+        await said(page).getByText('3 files were restored.').waitFor();
         assert.equal(node.orders.splice(0).length, 3);
         await close(page);
     });
 
-    await test('a directory comes back though the moment before is forgotten', async () => {
+    await test('a directory is restored file by file if its deletion is too old for a rewind', async () => {
         const page = await open('history');
         node.forgotten = true;
-        await page.getByRole('button', { name: /Bring back 9/ }).click();
-        await said(page).getByText('2 files are back.').waitFor();
+        await page.getByRole('button', { name: /Restore 9/ }).click();
+        await said(page).getByText('2 files were restored.').waitFor();
         node.forgotten = false;
         orders(
             'POST /v1/rewind/team/old {"to":"184049","keepNew":true,"plan":false}',
@@ -257,26 +257,26 @@ async function returning() {
         await close(page);
     });
 
-    await test('a line that began before the page was opened says so', async () => {
+    await test('a group of changes that was only partly loaded is labelled "at least"', async () => {
         const page = await open('overview');
         await page.getByText('at least 60 files').waitFor();
         await close(page);
     });
 
-    await test('a deletion on the overview leads to the button that takes it back', async () => {
+    await test('a deletion on the overview links to the button that restores the files', async () => {
         const page = await open('overview');
         await page.getByRole('link', { name: 'uploads/2026/02/' }).click();
-        await page.getByRole('button', { name: /Bring back 1.204 files of/ }).waitFor();
+        await page.getByRole('button', { name: /Restore 1.204 files of/ }).waitFor();
         await close(page);
     });
 
-    await test('the folder goes back to the moment before a large deletion, and forward again', async () => {
+    await test('the folder can be rewound to just before a large deletion, and the rewind can be undone', async () => {
         const page = await open('history');
         await page.getByRole('link', { name: 'Before studio deleted 1\u202f204 files' }).click();
         await page.getByRole('heading', { name: 'The folder as it was today, 09:57' }).waitFor();
-        await page.getByRole('row', { name: /1.205 comes back uploads\/2026\/02\// }).waitFor();
-        await page.getByRole('row', { name: /132 stays/ }).waitFor();
-        await page.getByRole('link', { name: 'Look around in it' }).click();
+        await page.getByRole('row', { name: /1.205 restored uploads\/2026\/02\// }).waitFor();
+        await page.getByRole('row', { name: /132 kept/ }).waitFor();
+        await page.getByRole('link', { name: 'Browse these files' }).click();
         await page.getByText('As it was today 09:57.').waitFor();
         await page.getByRole('link', { name: 'team' }).click();
         await page.getByRole('link', { name: 'handbook.md' }).click();
@@ -286,8 +286,8 @@ async function returning() {
         await page.goBack();
         await page.goBack();
         await page.goBack();
-        await page.getByRole('button', { name: 'Bring back 1\u202f714 files' }).click();
-        await page.getByRole('dialog').getByRole('button', { name: 'Bring back 1\u202f714 files' }).click();
+        await page.getByRole('button', { name: 'Restore 1\u202f714 files' }).click();
+        await page.getByRole('dialog').getByRole('button', { name: 'Restore 1\u202f714 files' }).click();
         await said(page).getByText('The folder is as it was today 09:57.').waitFor();
         await page.getByText('site/new.html').waitFor();
         await accessible(page, 'made');
@@ -300,21 +300,21 @@ async function returning() {
         await close(page);
     });
 
-    await test('only the changes of one node are taken back', async () => {
+    await test('a rewind can be limited to the changes of one node', async () => {
         const page = await open('history@184102/');
         await page.getByLabel('Whose changes').selectOption('studio');
-        await page.getByLabel('Delete what was made since then').check();
-        await page.getByRole('button', { name: 'Bring back 1\u202f846 files' }).click();
+        await page.getByLabel('Delete files created since then').check();
+        await page.getByRole('button', { name: 'Restore 1\u202f846 files' }).click();
         await page
             .getByRole('dialog')
-            .getByRole('button', { name: /Bring back/ })
+            .getByRole('button', { name: /Restore/ })
             .click();
         await said(page).getByText('The folder is as it was').waitFor();
         orders('POST /v1/rewind {"to":"184102","now":184220,"node":"studio","keepNew":false,"plan":false}');
         await close(page);
     });
 
-    await test('the moment is chosen by keys', async () => {
+    await test('the time of a rewind can be selected with the keyboard', async () => {
         const page = await open('history');
         node.busy = 2;
         await page.getByRole('slider').focus();
@@ -322,9 +322,9 @@ async function returning() {
         await page.getByRole('heading', { name: 'The folder as it was today, 09:24' }).waitFor();
         await page.keyboard.press('ArrowLeft');
         await page.getByRole('heading', { name: 'The folder as it was today, 08:24' }).waitFor();
-        await page.getByRole('row', { name: /1.205 comes back/ }).waitFor();
+        await page.getByRole('row', { name: /1.205 restored/ }).waitFor();
         await page.keyboard.press('End');
-        await page.getByRole('heading', { name: 'What do you want back?' }).waitFor();
+        await page.getByRole('heading', { name: 'What do you want to restore?' }).waitFor();
         await close(page);
     });
 }

@@ -1,4 +1,4 @@
-// A browser, a node with recorded answers, and what every test does with them.
+// Starts the browser and the mock node, and provides the functions that all tests share.
 import { join } from 'node:path';
 import assert from 'node:assert/strict';
 import { chromium } from 'playwright-core';
@@ -9,10 +9,10 @@ export const pictures = process.argv[2];
 export const RECORDED_AT = 1773829447000;
 const THEMES = ['light', 'dark'];
 const WIDTHS = [360, 768, 1440];
-/** Axe runs in one of these for each screen, in turn. When pictures are taken it runs everywhere. */
+/** Axe checks each screen in one of these variants, in rotation. When screenshots are taken, it checks all variants. */
 const AUDITED = ['dark 360', 'light 1440', 'light 360', 'dark 768'];
 let looks = 0;
-/** On a busy machine. */
+/** The timeout for each step, which is long enough for a busy machine. */
 const ANSWER_MILLIS = Number(process.env.ANSWER_MILLIS ?? 60_000);
 const ONLY = process.env.ONLY ?? '';
 
@@ -21,7 +21,7 @@ export const base = process.env.BASE ?? (await node.start());
 const launch = executablePath => chromium.launch({ executablePath, args: ['--disable-gpu'] });
 export const browser = await launch(process.env.CHROMIUM_SHELL || process.env.CHROMIUM);
 
-/** Runs a check in a Chromium with all its parts, such as the viewer for PDF. It needs twice the processor time. */
+/** Runs a check in the full Chromium, which includes the PDF viewer but uses twice as much CPU time. */
 export async function inWholeBrowser(check) {
     const whole = await launch(process.env.CHROMIUM);
     try {
@@ -33,7 +33,7 @@ export async function inWholeBrowser(check) {
 
 // ---- tools ----------------------------------------------------------------------------------------------------------
 
-/** Opens a page that must not complain about anything. */
+/** Opens a screen and records its script errors, which make `close` fail. */
 export async function open(address, origin = base, inBrowser = browser) {
     const context = await inBrowser.newContext({
         viewport: { width: 1440, height: 900 },
@@ -75,7 +75,7 @@ export async function close(page) {
     await page.context().close();
 }
 
-/** What everybody must be able to use, at this width. */
+/** Checks that the page has no accessibility violations and fits the current window width. */
 export async function accessible(page, name) {
     if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(axe.source);
     const { violations } = await page.evaluate(() => globalThis.axe.run({ iframes: false, resultTypes: ['violations'] }));
@@ -92,7 +92,7 @@ async function fits(page, name) {
     assert.ok(tooWide <= 0, `${name} is ${tooWide} px too wide`);
 }
 
-/** One page for all of them: to open one takes longer than to look at it. */
+/** Checks a screen in all widths and themes. They share one page, because opening a page is the slowest step. */
 export async function look(address, name, check = () => {}) {
     const page = await open(address);
     await check(page);
@@ -100,7 +100,7 @@ export async function look(address, name, check = () => {}) {
     await close(page);
 }
 
-/** The page as it is now, at all widths, light and dark. */
+/** Checks the page in its current state at all widths, in both the light and the dark theme. */
 export async function everywhere(page, name) {
     const audited = AUDITED[looks++ % AUDITED.length];
     for (const width of WIDTHS) {

@@ -1,4 +1,4 @@
-// What can be done with the chosen entries of a directory. Each change can be taken back.
+// The actions on the selected entries of a directory. Every change can be undone.
 import { ask, Refused } from './api.js';
 import { directoryOf, link, many, marked, named, nameOf } from './format.js';
 import { askName, attempt, confirm, say } from './dialog.js';
@@ -12,7 +12,7 @@ import * as folder from './folder.js';
 
 
 
-/** The node takes 32 KiB of address and headers. */
+/** The node accepts 32 KiB for the URL and the headers. */
 const ADDRESS_LENGTH_MAX = 28_000;
 const CONFLICT = 409;
 
@@ -21,7 +21,7 @@ const called = entries => (entries.length === 1 ? entries[0].name : many(entries
 const were = entries => `${called(entries)} ${entries.length === 1 ? 'was' : 'were'}`;
 const shown = directory => nameOf(directory.slice(0, -1)) || 'the folder';
 
-/** Leaves a file or directory that is open and not there any more. */
+/** Navigates away from an open file or directory that was moved or deleted. */
 function follow(from, to) {
     const isOpen = path => location.hash === link('files', path);
     if (isOpen(from)) location.hash = link('files', to ?? directoryOf(from));
@@ -32,7 +32,7 @@ function save(address, fileName) {
     Object.assign(document.createElement('a'), { href: address, download: fileName }).click();
 }
 
-/** @param entries none for the whole directory */
+/** @param entries the entries to download, or empty for the whole directory */
 export async function download(listing, entries) {
     const { directory, past } = listing;
     const [first] = entries;
@@ -45,8 +45,8 @@ export async function download(listing, entries) {
     const names = listing.isWhole && rest.length < entries.length ? rest.map(one => ['except', one.name]) : entries.map(one => ['name', one.name]);
     const address = folder.url('archive', directory, names);
     if (address.length > ADDRESS_LENGTH_MAX)
-        throw new Refused(0, 'These are too many single names for one archive. Choose fewer, or the whole directory.');
-    // A refusal of the download itself would not be seen.
+        throw new Refused(0, 'Too many files are selected for one archive. Select fewer files, or the whole directory.');
+    // Check first, because the dashboard cannot show the error of a download.
     await ask(folder.url('archive', directory, [...names, ['check', true]]));
     save(address, `${entries.length === 1 ? first.name : nameOf(directory.slice(0, -1) || state.cluster.folder)}.zip`);
 }
@@ -59,7 +59,7 @@ export const rename = (directory, entry) =>
         };
         const [from, to] = [directory + entry.name, directory + named(text)];
         await go(from, to);
-        say(`${entry.name} is called ${nameOf(to)} now.`, async () => {
+        say(`${entry.name} was renamed to ${nameOf(to)}.`, async () => {
             await go(to, from);
             say('Undone.');
         });
@@ -84,7 +84,7 @@ const move = (directory, entries) =>
         });
     });
 
-/** @return the path of the copy: beside its original it gets a mark */
+/** Returns the path of the copy, which gets a suffix if the name exists. */
 async function copyOne(from, to) {
     for (let number = from === to ? 1 : 0; ; number++) {
         const path = number ? marked(to, number > 1 ? `copy ${number}` : 'copy') : to;
@@ -100,7 +100,7 @@ async function copyOne(from, to) {
 async function copyBelow(from, to) {
     const [, ...all] = await folder.everything(from);
     const go = entry => folder.copy(entry.path, to + entry.path.slice(from.length));
-    // Directories first and in order, so that they get their own rights.
+    // Copy the directories first, so that they keep their permissions.
     const directories = await each('Copying', from, all.filter(isDirectory), go, 1);
     const files = await each('Copying', from, all.filter(entry => !isDirectory(entry)), go);
     return [...directories.refusals, ...files.refusals];
@@ -122,7 +122,7 @@ const copy = (directory, entries) =>
         });
     });
 
-/** @param seen the log index of the listing: what was changed later stays */
+/** @param seen the log index of the listing; entries changed later are kept */
 export function remove(directory, entries, seen) {
     const gone = async entry => {
         const path = directory + entry.name;
@@ -138,9 +138,9 @@ export function remove(directory, entries, seen) {
         const result = await each('Deleting in', directory, entries, gone);
         const { done } = result;
         say(told(`${were(done)} deleted.`, result), async () => {
-            // A node makes one rewind at a time.
-            const returned = await each('Bringing back', directory, done, back, done.some(isDirectory) ? 1 : undefined);
-            say(told(`${called(returned.done)} ${returned.done.length === 1 ? 'is' : 'are'} back.`, returned));
+            // A node runs only one rewind at a time.
+            const returned = await each('Restoring', directory, done, back, done.some(isDirectory) ? 1 : undefined);
+            say(told(`${were(returned.done)} restored.`, returned));
         });
     };
     const isFull = entries.some(entry => isDirectory(entry) && entry.files !== 0);
@@ -148,7 +148,7 @@ export function remove(directory, entries, seen) {
     else
         confirm(
             `Delete ${called(entries)}${isFull ? ` and everything in ${entries.length === 1 ? 'it' : 'them'}` : ''}?`,
-            'This happens on all nodes. Everything stays in the history, from which it can be brought back.',
+            'The files are deleted on all nodes. You can restore them from the history.',
             `Delete ${called(entries)}`,
             all,
         );
@@ -159,18 +159,14 @@ export const makeDirectory = directory =>
         const path = directory + named(text);
         await folder.makeDirectory(path);
         location.hash = link('files', `${path}/`);
-        say(`${text} was made.`, async () => {
+        say(`${text} was created.`, async () => {
             await folder.removeDirectory(path, state.cluster.committed);
             follow(path);
             say('Undone.');
         });
     });
 
-/**
- * What the person may do with some entries: `[{label, key, run, isOff}]`.
- *
- * @param mayAdd whether they may change the directory
- */
+/** Returns the actions that the user may run on the entries, as `[{label, key, run, isOff}]`. */
 export function actions(listing, entries, mayAdd) {
     const { directory, past } = listing;
     const isOneFile = entries.length === 1 && !isDirectory(entries[0]);

@@ -1,4 +1,4 @@
-// Who changed what, when and where, and the way back.
+// The Activity screen, which shows who changed which files, and can undo each change.
 import { html, nothing } from './lit-html.js';
 import { get, Refused } from './api.js';
 import { day, directoryOf, link, many, minute, nameOf, versionsLink } from './format.js';
@@ -11,7 +11,7 @@ import * as folder from './folder.js';
 const PAGE = 2_000;
 const SHOWN_STEP = 100;
 const NAMES_SHOWN = 50;
-/** Changes of one kind by one person with shorter pauses are one line. */
+/** Changes of the same kind by the same person share one row if they are less than this time apart. */
 const TOGETHER_MILLIS = 5_000;
 const VERBS = {
     created: 'added',
@@ -19,17 +19,17 @@ const VERBS = {
     moved: 'moved',
     deleted: 'deleted',
     conflict: 'made the conflict copy',
-    attributes: 'changed rights or time of',
+    attributes: 'changed the attributes of',
     forgotten: 'stopped replicating',
-    dropped: 'was second to generate',
-    undone: 'undid a change to',
+    dropped: 'lost a conflict on the generated file',
+    undone: 'reverted a change to',
     erased: 'erased old versions',
 };
-const KINDS = { created: 'Added', edited: 'Edited', moved: 'Moved', deleted: 'Deleted', conflict: 'Conflicts', attributes: 'Rights and times' };
+const KINDS = { created: 'Added', edited: 'Edited', moved: 'Moved', deleted: 'Deleted', conflict: 'Conflicts', attributes: 'Permissions and times' };
 
 let directory = '';
 const filter = { who: '', node: '', what: '' };
-/** Lines of the journal, newest first; null while they are on their way. */
+/** The journal records, newest first. Null while they are loading. */
 let lines = null;
 let groups = [];
 let hasOlder = false;
@@ -38,7 +38,7 @@ let isOutdated = false;
 let problem = null;
 let asked = 0;
 const people = new Set();
-/** Groups whose files are listed, by the index and path of their oldest line. */
+/** The groups that are expanded to list their files, keyed by the log index and path of their oldest record. */
 const unfolded = new Set();
 
 export function open(path) {
@@ -52,7 +52,7 @@ function begin() {
     return read();
 }
 
-/** @param before a log index, to add older lines */
+/** Loads the journal. With `before`, which is a log index, it appends older records to the list. */
 async function read(before) {
     const mine = ++asked;
     const wanted = Object.entries({ ...filter, before, limit: PAGE }).filter(([, value]) => value);
@@ -71,13 +71,13 @@ async function read(before) {
 
 const readAgain = calmly(() => read());
 
-/** Lines never move under the pointer or the keys, where the wrong one would be undone. */
+/** Reloads the list, unless it has the pointer or the focus. Moving rows could make the user undo the wrong change. */
 export function changed() {
     isOutdated = !!document.querySelector('.journal:is(:hover, :focus-within)') || lines?.length > PAGE + SHOWN_STEP;
     if (!isOutdated) readAgain();
 }
 
-/** The directory below the shown one that a line is in or about; empty for its own files. */
+/** Returns the subdirectory of the shown directory that a record belongs to, or '' for a file directly in it. */
 function area({ path, type }) {
     const [first, ...rest] = path.slice(directory.length).split('/');
     return rest.length || type === 'directory' ? first : '';
@@ -103,15 +103,15 @@ function grouped(all) {
     return found.map(group => ({ lines: group, newest: group[0], oldest: group.at(-1), tops: tops(group) }));
 }
 
-/** The lines that are not inside the directory of another one. */
+/** Returns the records of a group that are not inside a directory which has its own record in the group. */
 function tops(group) {
     const directories = new Set(group.filter(line => line.type === 'directory').map(line => `${line.path}/`));
     return group.filter(line => !directories.has(directoryOf(line.path)));
 }
 
-// ---- the way back ---------------------------------------------------------------------------------------------------
+// ---- undo -----------------------------------------------------------------------------------------------------------
 
-/** Later changes stay, whoever made them. */
+/** Undoes one journal record. Later changes to the path are kept, regardless of who made them. */
 async function undoLine(line, { oldest, newest }) {
     const { path, what, type, revision, index } = line;
     const isFile = type !== 'directory';
@@ -122,14 +122,14 @@ async function undoLine(line, { oldest, newest }) {
             ? { to: 'deletion' }
             : { to: String((isFile ? index : oldest.index) - 1), now: isFile ? index : newest.index, keepNew: false };
     const { left } = await folder.rewind(path, { ...wish, node: line.node });
-    if (left.length) throw new Refused(0, `${left[0].path} stays as it is: ${left[0].reason}`);
+    if (left.length) throw new Refused(0, `${left[0].path} was not changed: ${left[0].reason}`);
     return undefined;
 }
 
 function undo(group) {
-    const { tops: all, lines: every, newest } = group;
+    const { tops: all, lines: every } = group;
     const go = async () => {
-        // A node makes one rewind at a time.
+        // A node runs only one rewind at a time, so only plain restores and deletions run in parallel.
         const isPlain = all.every(line => line.type !== 'directory' && ['created', 'deleted'].includes(line.what));
         const result = await each('Undoing', '', all, line => undoLine(line, group), isPlain ? undefined : 1);
         say(told('Undone.', result));
@@ -139,7 +139,7 @@ function undo(group) {
     else
         confirm(
             `Undo ${many(every.length, 'change')}?`,
-            `What was ${VERBS[newest.what]} there is as it was before, on all nodes. Files that were changed again later stay as they are.`,
+            'The changes are reverted on all nodes. Files that were changed again later are left unchanged.',
             'Undo them',
             go,
         );
@@ -236,11 +236,11 @@ function list() {
     if (problem || !lines) return html`<p class="hint ${problem ? '' : 'waiting'}" role="status">${problem ?? 'Reading the journal…'}</p>`;
     const isFiltered = directory || Object.values(filter).some(Boolean);
     return html`<ol class="journal">${groups.slice(0, shownMax).map(row)}</ol>
-        ${groups.length || hasOlder ? nothing : html`<p class="hint">${isFiltered ? 'No such change is known.' : 'Nothing has changed yet.'}</p>`}
-        ${hasOlder || groups.length > shownMax ? html`<p class="hint"><button @click=${older}>Show older ones</button></p>` : nothing}
+        ${groups.length || hasOlder ? nothing : html`<p class="hint">${isFiltered ? 'No changes match the filters.' : 'Nothing has changed yet.'}</p>`}
+        ${hasOlder || groups.length > shownMax ? html`<p class="hint"><button @click=${older}>Show older changes</button></p>` : nothing}
         <p class="hint">
-            A name is the user of this page or of a command, or the owner of a file that was saved on a node. Of other changes on a
-            disk only the node is known.
+            The name shown is the user of the dashboard or of a command, or the owner of a file that was saved in the folder.
+            For other changes made directly on a disk, only the node is known.
         </p>`;
 }
 

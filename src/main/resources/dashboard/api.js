@@ -1,6 +1,6 @@
-// Requests to the node that serves this page.
+// Sends requests to the node that serves the dashboard.
 
-/** An answer that is no success; status 0 if there was none. The message says what to do. */
+/** A failed request. The status is 0 if the node did not answer. */
 export class Refused extends Error {
     constructor(status, reason) {
         super(reason);
@@ -43,7 +43,7 @@ export async function post(address, body = {}, headers = {}) {
     return text ? JSON.parse(text) : {};
 }
 
-/** Sends a file and reports how many of its bytes have left; `fetch` cannot do that. */
+/** Uploads a file and reports the progress, which `fetch` cannot do. */
 export const send = (address, file, headers, onSent, signal) =>
     new Promise((resolve, reject) => {
         const request = new XMLHttpRequest();

@@ -1,4 +1,4 @@
-// The frame around the screens: addresses, keys, search, theme.
+// The frame around the screens: routing, keyboard shortcuts, search and theme.
 import { html, nothing, render } from './lit-html.js';
 import { get } from './api.js';
 import { directoryOf, link, moment, size, versionsLink } from './format.js';
@@ -22,18 +22,18 @@ const TITLES = {
 };
 let hasVolumes = false;
 const offered = () => Object.entries(TITLES).filter(([id]) => id !== 'volumes' || hasVolumes);
-/** Those that were needed so far. */
+/** The screens that are loaded so far. */
 const screens = { overview };
 const FOUND_SHOWN = 12;
 const TYPING_MILLIS = 120;
 const STEP_MILLIS = 1_000;
 const part = id => document.getElementById(id);
 
-// ---- addresses ------------------------------------------------------------------------------------------------------
+// ---- routing --------------------------------------------------------------------------------------------------------
 
 let page = 'overview';
 
-/** `SCREEN/PATH`, or `SCREEN@MOMENT/PATH` for an earlier moment. */
+/** Parses `SCREEN/PATH`, or `SCREEN@TIME/PATH` for an earlier time. */
 function read(hash) {
     try {
         const [first, ...names] = hash.slice(1).split('/').map(decodeURIComponent);
@@ -44,10 +44,10 @@ function read(hash) {
     }
 }
 
-/** A browser does not ask twice for a script that it could not get. */
+/** Whether a script failed to load. Browsers retry it only after a reload. */
 let isIncomplete = false;
 
-/** @param isReturn whether what is shown may be outdated */
+/** @param isReturn whether the screen may be stale */
 async function go(isReturn = false) {
     const { hash } = location;
     const [screen, path, moment] = read(hash);
@@ -82,7 +82,7 @@ const tab = ([id, title]) =>
 
 let announced = '';
 
-/** Read out only when the sentence becomes another one, not when its figures change. */
+/** Notifies screen readers when the verdict changes, but not when only its numbers change. */
 function announce({ kind, tone, node, title }) {
     const what = [kind, tone, node, state.contact].join();
     if (announced && announced !== what) part('news').textContent = title;
@@ -91,7 +91,7 @@ function announce({ kind, tone, node, title }) {
 
 let contact = state.contact;
 
-/** Whether the node answers again, so that what could not be read is read now. */
+/** Returns whether the node has just reconnected. */
 function isBack() {
     const wasAway = contact === 'lost' || contact === 'signed out';
     ({ contact } = state);
@@ -154,17 +154,17 @@ part('theme').addEventListener('click', () => {
 // ---- search ---------------------------------------------------------------------------------------------------------
 
 let query = '';
-/** The files found for a text. */
+/** The results of the last search. */
 let found = { text: '', files: [] };
 let typing = 0;
-/** Whether the first one is to be opened as soon as it is found. */
+/** Whether to open the first result when it arrives. */
 let isEager = false;
 
 const places = () => [
     ...offered().map(([id, title]) => [`#${id}`, title, 'page']),
     ['#nodes', 'Add a node', 'action'],
-    ['#history', 'Bring back a deleted file', 'action'],
-    ['#conflicts', 'Settle conflicts', 'action'],
+    ['#history', 'Restore a deleted file', 'action'],
+    ['#conflicts', 'Resolve conflicts', 'action'],
     ...(state.cluster?.nodes ?? []).map(({ node }) => [link('nodes', node), node, 'node']),
 ];
 
@@ -186,7 +186,7 @@ const results = () => [
 
 let isSearching = false;
 
-/** One search at a time; whoever has typed on gets another one. */
+/** Runs one search at a time, and repeats it if the query has changed. */
 async function searchFiles() {
     if (isSearching) return;
     isSearching = true;
@@ -207,7 +207,7 @@ const type = event => {
     typing = setTimeout(searchFiles, TYPING_MILLIS);
     drawDialog();
 };
-/** What was found for an earlier text is not what somebody wants who has typed on. */
+/** Opens the first result, unless the results are for an earlier query. */
 const openFirst = () => {
     isEager =
         found.text !== query.trim() &&
@@ -216,9 +216,9 @@ const openFirst = () => {
 };
 const nothingFound = () =>
     query.trim() && found.text === query.trim() && !results().length
-        ? html`<p class="hint">Nothing in the folder has this in its name, not even a deleted file.</p>`
+        ? html`<p class="hint">No file name matches, even among the deleted files.</p>`
         : query.trim() && found.files.length > FOUND_SHOWN
-          ? html`<p class="hint">There are more. Type another part of the name, or of its directory.</p>`
+          ? html`<p class="hint">There are more results. Type more of the name or the directory.</p>`
           : nothing;
 
 const search = () => {
@@ -233,7 +233,7 @@ const search = () => {
                     @input=${type}
                     aria-labelledby="dialog-title"
                     enterkeyhint="go"
-                    placeholder="A file, a node, or what you want to do"
+                    placeholder="Search files, nodes and actions"
                     autocomplete="off"
                     autofocus
                 />
@@ -258,20 +258,20 @@ part('search').addEventListener('click', search);
 
 const shortcuts = () => [
     ['/', 'search files, nodes and actions'],
-    ['Ctrl K', 'the same, also while typing'],
+    ['Ctrl K', 'search, even while typing'],
     ...offered().map(([id, title]) => [`g ${id[0]}`, title.toLowerCase()]),
     ['↑ ↓', 'move in a list'],
     ['Enter', 'open'],
-    ['Backspace', 'to the directory above'],
-    ['Space', 'choose a file; with Shift, arrows choose several'],
-    ['Ctrl A', 'choose all'],
+    ['Backspace', 'open the parent directory'],
+    ['Space', 'select a file; Shift and arrows select several'],
+    ['Ctrl A', 'select all'],
     ['d m c', 'download, move, copy'],
     ['F2', 'rename'],
     ['Delete', 'delete'],
     ['f', 'filter the list'],
-    ['← →', 'the next file, or moment'],
-    ['1 2 3', 'settle a conflict'],
-    ['?', 'this list'],
+    ['← →', 'previous or next file or time'],
+    ['1 2 3', 'resolve a conflict'],
+    ['?', 'show this list'],
     ['Esc', 'close'],
 ];
 
@@ -294,14 +294,14 @@ const keys = () =>
                 </dl>
                 <p class="acts">
                     <label class="check"
-                        ><input type="checkbox" .checked=${hasKeys()} @change=${toggleKeys} /> Single keys are on</label
+                        ><input type="checkbox" .checked=${hasKeys()} @change=${toggleKeys} /> Single-key shortcuts</label
                     >${closeButton}
                 </p>`,
     );
 part('keys').addEventListener('click', keys);
 part('me').addEventListener('click', me.explain);
 
-/** From anywhere on the page into its list, and along it. */
+/** Moves the focus into the list on the screen, or to its next row. */
 function move(event) {
     const inside = event.target.closest('dialog, main') ?? part('main');
     const rows = [...inside.querySelectorAll('[data-row], a.node')];
@@ -313,7 +313,7 @@ function move(event) {
     next.focus();
 }
 
-/** Where the arrows do something else. */
+/** The elements that handle the arrow keys themselves. */
 const HAS_ARROWS = 'textarea, select, input:not([type=checkbox], #query, #within), [tabindex="0"]';
 
 let before = '';
@@ -369,7 +369,7 @@ findFolders();
 findVolumes();
 go();
 
-// The score moves once a second while it has marks.
+// Redraw the activity chart every second while it has data.
 setInterval(() => {
     if (
         page === 'overview' &&

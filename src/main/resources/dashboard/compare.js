@@ -1,19 +1,19 @@
-// Two texts or pictures side by side.
+// Shows two texts or pictures side by side.
 import { html, nothing } from './lit-html.js';
 import { many } from './format.js';
 import { draw } from './state.js';
 
-/** If more lines than that have changed places, the texts are compared line by line: the search would take seconds. */
+/** If more lines than this have moved, the diff would take seconds, so the texts are compared line by line instead. */
 const EDITS_MAX = 1_000;
 const LINES_MAX = 2_000;
-/** Equal lines that are shown beside a difference, and how many more are folded. */
+/** The number of unchanged lines shown around a difference. Further unchanged lines are folded. */
 const AROUND = 3;
 const FOLDED_MIN = 6;
 
-/** Of jsdiff, which is loaded with the first comparison of texts. */
+/** The diff function of the jsdiff library, which is loaded when the first texts are compared. */
 let diffArrays = null;
 
-/** Rows of `[left, right]`; null where a side has no such line. */
+/** Returns the rows of the comparison as `[left, right]`. A side that lacks the line is null. */
 function rows(left, right) {
     const a = left.split(/\r?\n/);
     const b = right.split(/\r?\n/);
@@ -29,7 +29,7 @@ function rows(left, right) {
     ];
 }
 
-/** By Myers' algorithm. Its time grows with the differences, so it does not get the lines that only one side has. */
+/** Uses Myers' algorithm. It slows down with each difference, so lines that only one side has are removed first. */
 function differing(a, b) {
     const shared = (lines, others) => lines.filter(line => others.has(line));
     const parts = diffArrays(shared(a, new Set(b)), shared(b, new Set(a)), { maxEditLength: EDITS_MAX }) ?? [];
@@ -45,7 +45,7 @@ function differing(a, b) {
 
 const paired = (a, b) => Array.from({ length: Math.max(a.length, b.length) }, (_, i) => [a[i] ?? null, b[i] ?? null]);
 
-/** Marks the words between the common beginning and the common end of two lines. */
+/** Highlights the words between the common prefix and the common suffix of two lines. */
 function words(line, other) {
     if (line === null || other === null) return line ?? nothing;
     let start = 0;
@@ -61,7 +61,7 @@ function words(line, other) {
 const cell = (line, other) =>
     html`<code class=${line === null ? 'none' : ''}>${line === other ? line : words(line, other)}</code>`;
 
-/** Cuts the rows into `{rows, isFolded}`: equal ones far from any difference are folded. */
+/** Splits the rows into sections `{rows, isFolded}`. Unchanged rows far from any difference are folded. */
 function stretches(all) {
     const found = [];
     const add = (from, to, isFolded) => from < to && found.push({ rows: all.slice(from, to), isFolded });
@@ -95,12 +95,12 @@ const stretch = part =>
                   draw();
               }}
           >
-              ${many(part.rows.length, 'equal line')}
+              ${many(part.rows.length, 'unchanged line')}
           </button>`
         : part.rows.slice(0, LINES_MAX).map(row);
 
 let last = {};
-/** The page is drawn often, the texts seldom change. */
+/** Caches the comparison, because the screen is redrawn often and the texts rarely change. */
 function texts(left, right) {
     if (!diffArrays) {
         import('./diff.js').then(library => {
@@ -112,7 +112,7 @@ function texts(left, right) {
     if (last.left !== left || last.right !== right) last = { left, right, parts: stretches(rows(left, right)) };
     const isLong = last.parts.some(part => !part.isFolded && part.rows.length > LINES_MAX);
     const isSame = last.parts.every(part => part.rows.every(([a, b]) => a === b));
-    last.view ??= html`${isSame && left !== right ? html`<p class="hint">Only the line ends differ.</p>` : nothing}
+    last.view ??= html`${isSame && left !== right ? html`<p class="hint">Only the line endings differ.</p>` : nothing}
         <div class="diff" tabindex="0" role="group" aria-label="Comparison, line by line">
             ${last.parts.map(stretch)}${isLong ? html`<p class="hint">Only the first ${LINES_MAX} lines are shown.</p>` : nothing}
         </div>`;
@@ -130,7 +130,7 @@ const one = (content, label) =>
         }
     </div>`;
 
-/** @param left, right what `content()` of folder.js gave; null while it is on its way */
+/** Draws the comparison. Each side is a result of `content()` in folder.js, or null while it is loading. */
 export function sides(left, right) {
     if (!left || !right) return html`<div class="diff"></div>`;
     if (left.text !== undefined && right.text !== undefined) return texts(left.text, right.text);

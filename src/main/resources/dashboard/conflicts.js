@@ -1,4 +1,4 @@
-// Files that were changed in two places at once: which version is to stay?
+// The Conflicts screen, on which the user chooses which version of a conflicting file to keep.
 import { html, nothing } from './lit-html.js';
 import { directoryOf, link, moment, nameOf, size } from './format.js';
 import { icon, ifWriting, name, whyNot } from './parts.js';
@@ -13,12 +13,12 @@ const SHOWN_MAX = 200;
 let conflicts = null;
 let problem = null;
 let chosen = null;
-/** The copy that the address names. A change may come before the first list is here. */
+/** The conflict copy that the URL names. It is stored because an event can arrive before the first list. */
 let wanted = '';
 
 let contents = [null, null];
 
-/** @param copy the path of the conflict copy to show; empty for the first one */
+/** @param copy the path of the conflict copy to show, or empty to show the first conflict */
 export async function open(copy) {
     wanted = copy;
 
@@ -65,31 +65,31 @@ export function changed(changes) {
         readAgain();
 }
 
-/** What is said once it is settled, and how both come back. */
+/** For each way to resolve a conflict, returns the message to show and a function that undoes it. */
 const SETTLED = {
     file: ({ file, fileRevision, copy }, _, merged) => [
         merged
-            ? `The merged text is ${nameOf(file)} now.`
-            : `${nameOf(file)} stays as it is, and the copy was deleted.`,
+            ? `The merged text was saved as ${nameOf(file)}.`
+            : `${nameOf(file)} was kept, and the copy was deleted.`,
         async () => {
             if (merged) await folder.restore(file, fileRevision, merged);
             await folder.restore(copy);
-            say(merged ? 'Undone: both files are back.' : 'Undone: the copy is back.');
+            say(merged ? 'Undone: both files were restored.' : 'Undone: the copy was restored.');
         },
     ],
     copy: ({ file, fileRevision, copy }) => [
-        `The copy is ${nameOf(file)} now.`,
+        `The copy has replaced ${nameOf(file)}.`,
         async () => {
             await folder.move(file, copy);
             if (fileRevision) await folder.restore(file, fileRevision);
-            say(fileRevision ? 'Undone: both files are back.' : 'Undone: the copy has its name again.');
+            say(fileRevision ? 'Undone: both files were restored.' : 'Undone: the copy has its previous name again.');
         },
     ],
     both: ({ copy }, path) => [
-        `Both stay as files. The copy is called ${nameOf(path)} now.`,
+        `Both files were kept. The copy was renamed to ${nameOf(path)}.`,
         async () => {
             await folder.move(path, copy);
-            say('Undone: the copy has its name again.');
+            say('Undone: the copy has its previous name again.');
         },
     ],
 };
@@ -97,9 +97,9 @@ const SETTLED = {
 let isSettling = false;
 
 /**
- * One at a time, and not before the next conflict is shown.
+ * Resolves the selected conflict. Further calls are ignored until the next conflict is shown.
  *
- * @param merged the revision of the file if it has got the merged text
+ * @param merged the new revision of the file if the merged text was saved to it
  */
 async function settle(keep, merged) {
     if (isSettling) return;
@@ -117,14 +117,14 @@ async function settle(keep, merged) {
     await check();
 }
 
-/** The merged text becomes the file, if that is still the one that was shown; then the copy is not needed. */
+/** Opens the merge dialog. Saving replaces the file, unless it has changed meanwhile, and deletes the copy. */
 function merge() {
     const { file, fileRevision, fileNode, copyNode } = chosen;
     const [mine, copy] = contents;
     const field = () => document.getElementById('merged');
     const save = () =>
         attempt(async () => {
-            // A text field has no other line ends than these.
+            // A text area converts all line endings to LF, so restore CRLF if the file had it.
             const text = mine.text.includes('\r\n') ? field().value.replaceAll('\n', '\r\n') : field().value;
             const revision = await folder.put(file, new Blob([text]), fileRevision);
             close();
@@ -184,8 +184,8 @@ const standing = ({ fileRevision, copyRevision }) =>
     !fileRevision
         ? 'the file was deleted or renamed'
         : index(fileRevision) < index(copyRevision)
-          ? 'was first and has the name'
-          : 'has the name, and was edited since';
+          ? 'was committed first and kept the name'
+          : 'kept the name and was edited later';
 
 const item = conflict =>
     html`<li>
@@ -214,22 +214,22 @@ export function view() {
     const canMerge = contents.every(content => content?.encoding === 'utf-8');
     return html`<section class="conflicts">
         <h1>
-            ${conflicts.length === 1 ? 'One file was' : `${conflicts.length} files were`} changed in two places at once
+            ${conflicts.length === 1 ? 'One file was' : `${conflicts.length} files were`} changed on two nodes at the same time
         </h1>
-        <p class="soft">Both versions are kept on every node. Choose when you have time; nothing waits for it.</p>
+        <p class="soft">Both versions are kept on every node. You can choose later, because conflicts do not block replication.</p>
         <div class="split">
             <ol class="versions long" aria-label="Conflicts">
                 ${conflicts.slice(0, SHOWN_MAX).map(item)}
             </ol>
             <div class="against">
                 <div class="heads">
-                    ${side(1, 'file', fileNode, standing(chosen), fileTime, fileBytes)}${side(2, 'copy', copyNode, 'is kept beside it as a copy', copyTime, copyBytes)}
+                    ${side(1, 'file', fileNode, standing(chosen), fileTime, fileBytes)}${side(2, 'copy', copyNode, 'was saved as a conflict copy', copyTime, copyBytes)}
                 </div>
                 ${sides(...contents)}${whyNot()}
                 <footer class="bar">
-                    <p>What you do not keep stays in the history.</p>
+                    <p>The version that you discard is kept in the history.</p>
                     <span class="acts"
-                        >${canMerge ? ifWriting(html`<button ?disabled=${!hasMajority()} @click=${merge}>Edit and save a merged one</button>`) : nothing}${button(3, 'both', 'Keep both as files')}</span
+                        >${canMerge ? ifWriting(html`<button ?disabled=${!hasMajority()} @click=${merge}>Merge by hand</button>`) : nothing}${button(3, 'both', 'Keep both as files')}</span
                     >
                 </footer>
             </div>

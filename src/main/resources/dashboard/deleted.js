@@ -1,4 +1,4 @@
-// Deleted files, one line for each deletion.
+// Lists deleted files, with one row for each deletion.
 import { html, nothing } from './lit-html.js';
 import { count, link, many, moment, nameOf, size, versionsLink } from './format.js';
 import { icon, ifWriting, name } from './parts.js';
@@ -15,14 +15,11 @@ const isDirectory = ({ path, names }) => path.endsWith('/') && !names.length;
 const FORBIDDEN = 403;
 const GONE = 410;
 
-/**
- * @param undo takes it back
- * @param done, failed how many files, and the reason for those that did not come back
- */
+/** Reports how many files were restored and how many failed. */
 function tell({ path, files }, undo, done, failed, reason) {
-    const back = files === 1 ? `${nameOf(path)} is back.` : `${many(done, 'file')} ${done === 1 ? 'is' : 'are'} back.`;
+    const back = files === 1 ? `${nameOf(path)} was restored.` : `${many(done, 'file')} ${done === 1 ? 'was' : 'were'} restored.`;
     say(
-        html`<a href=${link('files', path)}>${back}</a>${failed ? ` ${many(failed, 'file')} not: ${reason}.` : ''}`,
+        html`<a href=${link('files', path)}>${back}</a>${failed ? ` ${many(failed, 'file')} failed: ${reason}.` : ''}`,
         async () => {
             await undo();
             say('Undone.');
@@ -30,7 +27,7 @@ function tell({ path, files }, undo, done, failed, reason) {
     );
 }
 
-/** A directory returns as it was, with its empty directories and rights. */
+/** Restores a directory, including its permissions and empty subdirectories. */
 async function rewind(deletion) {
     const { path, index, files } = deletion;
     const go = wish => during(path, files, onDone => folder.rewind(path, wish, onDone));
@@ -68,14 +65,14 @@ async function bringBack(deletion) {
     try {
         await rewind(deletion);
     } catch (refused) {
-        // The moment before an old deletion may be forgotten, and its files not. A guest gets their own back.
+        // Restore the files one by one if the rewind is too old or the user is a guest.
         if (refused.status !== GONE && refused.status !== FORBIDDEN) throw refused;
         await restore(deletion, await folder.deletedBelow(path));
     }
 }
 
-/** Shows the progress of work on many files. */
-export const during = (path, of, work, title = 'Bringing back') => showing(of > 1 && { title, path, of }, work);
+/** Shows the progress of an operation on many files. */
+export const during = (path, of, work, title = 'Restoring') => showing(of > 1 && { title, path, of }, work);
 
 function label({ path, names, files }, directory) {
     const shown = path.slice(directory.length);
@@ -99,18 +96,18 @@ const line = directory => deletion => {
                 : ifWriting(html`<button
                       ?disabled=${!hasMajority()}
                       @click=${() => attempt(() => bringBack(deletion))}
-                      aria-label="Bring back ${files > 1 ? `${count(files)} files of ` : ''}${path || 'the folder'}"
+                      aria-label="Restore ${files > 1 ? `${count(files)} files of ` : ''}${path || 'the folder'}"
                   >
-                      Bring back${files > 1 ? ` ${count(files)}` : ''}
+                      Restore${files > 1 ? ` ${count(files)}` : ''}
                   </button>`, 'guest')
         }
     </li>`;
 };
 
-/** @param directory what is above all of them, and need not be said */
+/** @param directory the common parent, which is omitted from the paths */
 export const deletions = (found, directory) =>
     found.length
         ? html`<ol class="versions deletions">
               ${found.map(line(directory))}
           </ol>`
-        : html`<p class="hint">No deleted file is in the history.</p>`;
+        : html`<p class="hint">The history has no deleted files.</p>`;

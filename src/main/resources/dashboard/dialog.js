@@ -1,16 +1,16 @@
-// The dialog, and the line that says how something ended.
+// Shows dialogs and messages.
 import { html, nothing, render } from './lit-html.js';
 import { Refused } from './api.js';
 
 const SAID_MILLIS = 10_000;
 const dialog = document.getElementById('dialog');
 const asked = document.getElementById('asked');
-/** What is outside of an open dialog is neither seen well nor read out. */
+/** An open dialog hides the page, so it has its own region for messages. */
 const regions = { page: document.getElementById('said'), dialog: document.getElementById('said-there') };
 
 let content = null;
 
-/** @param view draws the dialog; it is called again whenever the page is drawn */
+/** @param view draws the dialog, and is called on every redraw */
 export function open(view, kind = '') {
     content = view;
     dialog.className = kind;
@@ -25,7 +25,7 @@ export function drawDialog() {
 export const close = () => dialog.close();
 
 dialog.addEventListener('close', () => {
-    // The event comes late: another question may be open by now.
+    // The event is asynchronous, so another dialog may already be open.
     if (dialog.open) return;
     content = null;
     render(nothing, asked);
@@ -37,7 +37,7 @@ dialog.addEventListener('click', event => {
 
 export const closeButton = html`<button @click=${close}>Close</button>`;
 
-/** Asks before something that concerns many files or a node. */
+/** Asks for confirmation before an action. */
 export const confirm = (question, text, answer, then) =>
     open(
         () =>
@@ -56,13 +56,13 @@ export const confirm = (question, text, answer, then) =>
                 </p>`,
     );
 
-/** Asks for a name. */
+/** Asks the user to enter a name. */
 export function askName(question, usual, answer, then) {
     const submit = event => {
         event.preventDefault();
         const field = event.target.elements.name;
         const text = field.value.trim();
-        field.setCustomValidity(text.includes('/') ? 'A name has no slash. To put it elsewhere, use Move.' : '');
+        field.setCustomValidity(text.includes('/') ? 'A name cannot contain a slash. Use Move to change the directory.' : '');
         if (!field.reportValidity()) return;
         close();
         if (text && text !== usual) attempt(() => then(text));
@@ -91,7 +91,7 @@ export function askName(question, usual, answer, then) {
 
 let silence = 0;
 
-/** @param undo takes it back */
+/** Shows a message, with an Undo button if `undo` is given. */
 export function say(text, undo) {
     clearTimeout(silence);
     const said = dialog.open ? regions.dialog : regions.page;
@@ -122,7 +122,7 @@ export function say(text, undo) {
     }, SAID_MILLIS);
 }
 
-/** Does it, and says why if the node refuses. */
+/** Runs an action, and shows the error if the node refuses it. */
 export async function attempt(what) {
     try {
         return await what();
@@ -133,5 +133,5 @@ export async function attempt(what) {
     }
 }
 
-/** The first word may be the name of a file, so it keeps its letters. */
+/** Adds a period. It does not capitalize, because the first word may be a file name. */
 export const sentence = text => text + (/[.!?]$/.test(text) ? '' : '.');

@@ -1,19 +1,18 @@
-// What the node tells as it happens. One tab listens for all: a browser has six connections to a node, whatever the
-// number of its tabs.
+// Receives the node's events. Only one tab connects, because all tabs share a limit of six connections.
 
 const NAMES = ['cluster', 'commits', 'pulse'];
 const LOCK = 'events';
 const AGAIN_MILLIS = 3_000;
-/** The node tells something every 15 s at least. */
+/** The node sends an event at least every 15 s. */
 const SILENCE_MILLIS = 20_000;
 const RECENT_MAX = 128;
 
 const tabs = new BroadcastChannel('events');
-/** For tabs that are opened later. */
+/** The recent events, which are replayed to new tabs. */
 const recent = [];
 let take = () => {};
 let heard = Date.now();
-/** The connection, in the tab that listens. */
+/** The connection, or null if another tab has it. */
 let source = null;
 let isWaiting = false;
 
@@ -40,7 +39,7 @@ function connect() {
     };
 }
 
-/** Until the tab is closed, or another one takes over. */
+/** Holds the lock until this tab is closed or another tab takes over. */
 const lead = () => {
     connect();
     return new Promise(() => {});
@@ -59,7 +58,7 @@ function follow() {
         .catch(follow);
 }
 
-/** Takes over from a tab that tells nothing: phones suspend those that are not seen. */
+/** Takes over the connection if no events arrive, because phones suspend hidden tabs. */
 export function insist() {
     if (document.hidden || Date.now() - heard < SILENCE_MILLIS) return;
     heard = Date.now();
@@ -67,7 +66,7 @@ export function insist() {
     else navigator.locks.request(LOCK, { steal: true }, lead).catch(follow);
 }
 
-/** @param callback gets `{name, data}` of each event, and the name `lost` when the connection breaks */
+/** @param callback gets `{name, data}` for each event; the name is `lost` if the connection breaks */
 export function listen(callback) {
     take = callback;
     tabs.onmessage = ({ data }) => {

@@ -1,4 +1,4 @@
-// A directory of the folder, now or at an earlier moment.
+// The Files screen, which shows a directory now or at an earlier time.
 import { html, nothing } from './lit-html.js';
 import { count, directoryOf, link, many, moment, nameOf, versionsLink } from './format.js';
 import { crumbs, ifWriting, name, whyNot } from './parts.js';
@@ -15,11 +15,11 @@ import * as rows from './rows.js';
 
 const DELETIONS_SHOWN = 200;
 
-/** The module, which is loaded when the first file is chosen. */
+/** The module pending.js, which is loaded on demand. */
 let pending = null;
-/** Its directory ends in a slash unless it is the folder itself. */
+/** The open directory. Its path is empty or ends in a slash. */
 let listing = new Listing(null, null);
-/** The path in the address. */
+/** The path in the URL. */
 let file = '';
 let pastTime = 0;
 let problem = null;
@@ -28,12 +28,12 @@ let withDeleted = false;
 let deleted = null;
 let look = null;
 let isWholeWindow = false;
-/** Whether the arrows have led to this file: the size of the preview stays then. */
+/** Whether the file was opened with the arrows, which keep the size of the preview. */
 let isLeafing = false;
-/** What is known of a path that is not there. */
+/** The search results for a path that does not exist. */
 let missing = null;
 
-/** Where dropped files go. */
+/** Returns the directory for dropped files. */
 export const dropTarget = () => (mayAdd && !listing.past ? listing.directory : null);
 
 const here = path => link(listing.past ? `files@${listing.past}` : 'files', path);
@@ -55,7 +55,7 @@ export async function open(path, at, isArrival) {
     if (isOther || isArrival) await read();
     if (mine !== listing) return;
     choose();
-    // Back in the list, the keys go on from where they were.
+    // Move the cursor to the entry that the user came from.
     const above = before.directory?.startsWith(directory) && before.directory.slice(directory.length).split('/')[0];
     const to = look?.entry.name ?? (isOther ? above || listing.shown[0]?.name : left);
     if (to && !(look && isWholeWindow) && !document.activeElement.closest('.preview, input') && (!isArrival || look))
@@ -109,7 +109,7 @@ async function followPending(path) {
     pending?.follow(path && file);
 }
 
-/** Whether the path had a file, and where others of that name are. */
+/** Checks the history of a missing path, and searches for files with the same name. */
 async function lookFor(path) {
     const [history, search] = await Promise.all([
         folder.history(path, 1).catch(() => null),
@@ -170,10 +170,7 @@ function escape() {
     draw();
 }
 
-/**
- * @param hasLetters whether single letters are keys
- * @return whether the key means something here
- */
+/** Returns whether the key was handled. `hasLetters` enables the single-key shortcuts. */
 export function key(event, hasLetters) {
     const { key: pressed, target } = event;
     const field = document.getElementById('filter');
@@ -232,21 +229,21 @@ function bar() {
     const total = `${filter ? `${count(shown.length)} of ` : ''}${many(entries.length, 'name')}${isWhole ? '' : ', reading more…'}`;
     return html`<div class="tools ${chosen.size ? 'choosing' : ''}">
         <input id="filter" type="search" aria-label="Filter" placeholder="Filter" autocomplete="off" .value=${filter} @input=${type} />
-        <span class="soft" role="status">${chosen.size ? `${count(chosen.size)} chosen` : total}</span>
-        ${chosen.size ? html`<span class="acts" role="group" aria-label="With the chosen ones">${offered(listing.chosenEntries()).map(button)}<button class="quiet" @click=${clear}>Choose none</button></span>` : nothing}
+        <span class="soft" role="status">${chosen.size ? `${count(chosen.size)} selected` : total}</span>
+        ${chosen.size ? html`<span class="acts" role="group" aria-label="Actions for the selection">${offered(listing.chosenEntries()).map(button)}<button class="quiet" @click=${clear}>Select none</button></span>` : nothing}
     </div>`;
 }
 
 const notThere = () =>
     html`<p class="why-not">
-        <b>${name(nameOf(missing.path))}</b> ${missing.wasThere ? 'is not here any more.' : 'is not here.'}
-        ${missing.wasThere ? html`<a href=${versionsLink(missing.path)}>Its earlier versions</a>` : nothing}
+        <b>${name(nameOf(missing.path))}</b> ${missing.wasThere ? 'no longer exists here.' : 'does not exist here.'}
+        ${missing.wasThere ? html`<a href=${versionsLink(missing.path)}>Earlier versions</a>` : nothing}
         ${missing.others.map(({ path }) => html`<a href=${link('files', path)}>${name(path)}</a> `)}
     </p>`;
 
 function hint() {
     const { directory, entries, shown, filter } = listing;
-    const empty = !entries.length ? 'Nothing is here yet. ' : shown.length ? '' : `No name here has “${filter}” in it. `;
+    const empty = !entries.length ? 'Nothing is here yet. ' : shown.length ? '' : `No name matches “${filter}”. `;
     const drop = html`Drop files anywhere on this page to add them to <b>${name(nameOf(directory.slice(0, -1)) || state.cluster?.folder)}</b>.`;
     return html`<p class="hint">${empty}${dropTarget() === null ? nothing : drop}</p>`;
 }
@@ -254,13 +251,13 @@ function hint() {
 function contents() {
     const { directory, past, entries } = listing;
     if (problem)
-        return html`<p class="hint">${problem} ${past ? nothing : html`<a href=${link('history', directory)}>What was here before</a>`}</p>`;
+        return html`<p class="hint">${problem} ${past ? nothing : html`<a href=${link('history', directory)}>Show the history</a>`}</p>`;
     if (!entries) return html`<p class="hint waiting" role="status">Reading the directory…</p>`;
     return html`${missing ? notThere() : nothing}${pending?.view(file)}
         ${
             deleted
                 ? html`<section class="gone" aria-labelledby="deleted-title">
-                      <header><h2 id="deleted-title">Deleted, the newest first</h2></header>
+                      <header><h2 id="deleted-title">Deleted, newest first</h2></header>
                       ${deletions(deleted, directory)}
                   </section>`
                 : nothing
@@ -268,7 +265,7 @@ function contents() {
         ${bar()}${rows.table(listing, { linkOf, opened: look?.entry.name, onMenu })}${hint()}`;
 }
 
-/** What can be done in and with the directory. */
+/** Draws the actions for the open directory. */
 function acts() {
     const { directory } = listing;
     const toggleDeleted = event => {

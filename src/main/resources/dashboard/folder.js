@@ -1,4 +1,4 @@
-// Reads and changes files of the folder.
+// Reads and changes the files of the folder.
 import { ask, get, post, Refused, send } from './api.js';
 import { address } from './format.js';
 import { isStreamed, kindOf } from './kinds.js';
@@ -10,10 +10,10 @@ const CONTENTS_MAX = 12;
 const LINE_FEED = 10;
 const NO_TEXT = { why: 'This kind of file cannot be shown here. Download it to open it.' };
 
-/** A directory without the slash behind it. */
+/** Encodes a path without its trailing slash. */
 export const pathIn = path => address(path.replace(/\/$/, ''));
 
-/** Without a majority the node answers with what it knows itself. */
+/** Builds an API URL. Without a quorum, it requests a local read. */
 export function url(resource, path, parameters = {}) {
     const query = new URLSearchParams(parameters);
     if (state.cluster?.verdict.kind === 'minority') query.set('consistency', 'local');
@@ -23,9 +23,9 @@ export function url(resource, path, parameters = {}) {
 const only = revision => (revision ? { 'If-Match': `"${revision}"` } : {});
 const NOTHING_THERE = { 'If-None-Match': '*' };
 
-/** @param at the log index of an earlier moment */
+/** @param at the log index of an earlier time */
 export const list = (path, at, excerpt) => get(url('list', path, { ...(at && { at }), ...excerpt }));
-/** Whether the person may add files to a directory. */
+/** Returns whether the user may add files to a directory. */
 export const mayAdd = async path => (await get(url('me', path))).mayAdd;
 export const logIndex = async () => (await get('v1/changes')).index;
 export const history = (path, limit) => get(url('history', path, { limit }));
@@ -33,13 +33,13 @@ export const download = (path, revision, at, more) =>
     url('files', path, { ...(revision && { revision }), ...(at && { at }), ...more });
 export const search = (text, limit = 12) => get(`v1/search?${new URLSearchParams({ q: text, limit })}`);
 export const deletedBelow = async path => (await get(url('list', path, { deleted: true }))).deleted;
-/** When the last change up to a log index was made. */
+/** Returns the time of the last change up to a log index. */
 export const timeOf = async index =>
     Date.parse((await get(`v1/journal?before=${Number(index) + 1}&limit=1`)).changes[0]?.time ?? 0);
-/** Deleted files below a directory, by deletion, newest first. */
+/** Lists the deletions below a directory, newest first. */
 export const deletions = (path, limit) => get(url('deleted', path, { limit }));
 
-/** @param current the revision that the user saw, null if nothing was there */
+/** @param current the revision that the user saw, or null if the file did not exist */
 export async function restore(path, revision, current) {
     const restored = await post(
         `v1/restore/${address(path)}${revision ? `?revision=${revision}` : ''}`,
@@ -55,7 +55,7 @@ export async function remove(path, current) {
     changedHere(path);
 }
 
-/** Replaces only the revision that the user saw; without one, nothing may be there. */
+/** Replaces only the revision `current`. Without `current`, the file must not exist. */
 export async function put(path, file, current, { onSent = () => {}, headers, signal } = {}) {
     const tag = await send(
         `v1/files/${address(path)}`,
@@ -73,13 +73,13 @@ export async function move(path, to) {
     changedHere(path);
 }
 
-/** Of a directory only itself. */
+/** Copies a file, or a directory without its entries. */
 export async function copy(path, to) {
     await post(`v1/copy/${address(path)}`, { to });
     changedHere(to);
 }
 
-/** A directory and everything below it, directories before their entries. */
+/** Lists a directory recursively, with directories before their entries. */
 export async function everything(path) {
     const lines = (await (await ask(url('entries', path))).text()).split('\n');
     return lines.filter(Boolean).map(line => JSON.parse(line));
@@ -90,7 +90,7 @@ export async function makeDirectory(path) {
     changedHere(path);
 }
 
-/** @param seen the log index of the listing that the user saw; what was changed later stays */
+/** @param seen the log index of the listing; entries changed later are kept */
 export async function removeDirectory(path, seen) {
     let response;
     do response = await ask(`v1/directories/${address(path)}?until=${seen}`, { method: 'DELETE' });
@@ -99,11 +99,11 @@ export async function removeDirectory(path, seen) {
 }
 
 /**
- * Returns a directory, or a file, to an earlier moment.
+ * Rewinds a directory or a file to an earlier time.
  *
  * @param wish `{to, node, keepNew}`
- * @param onDone gets how many files are done, and of how many
- * @return `{left, back}`: what stays as it is, and the wish that undoes this, but no later change
+ * @param onDone gets the number of finished files and the total
+ * @return `{left, back}`: the skipped files, and the request that undoes only this rewind
  */
 export async function rewind(path, wish, onDone = () => {}) {
     const response = await ask(`v1/rewind${path && '/'}${pathIn(path)}`, {
@@ -124,19 +124,19 @@ export async function rewind(path, wish, onDone = () => {}) {
     }
     if (rest.trim()) last = JSON.parse(rest);
     if (last.error || !last.undo)
-        throw new Refused(0, last.error ?? 'The node stopped in the middle. Look at what is left, and do it again.');
+        throw new Refused(0, last.error ?? 'The rewind was interrupted. Check the files and try again.');
     changedHere(path);
     return { left: last.left, back: { to: String(last.undo), now: await logIndex(), keepNew: false } };
 }
 
-/** Takes a restore back: the revision before it returns, or the file is deleted again. */
+/** Restores the previous revision, or deletes the file if it had none. */
 export const undo = (path, before, current) => (before ? restore(path, before, current) : remove(path, current));
 
 // ---- contents -------------------------------------------------------------------------------------------------------
 
 const contents = new Map();
 
-/** The bytes of a revision as something to show: `text` and `encoding`, the address of an `image`, or `why` neither. */
+/** Returns `{text, encoding}`, the URL of an `image`, or `why` the revision cannot be shown. */
 export function content(path, revision, bytes, at) {
     const key = `${revision} ${path}`;
     const shown =
@@ -158,23 +158,19 @@ export function content(path, revision, bytes, at) {
 async function read(path, revision, bytes, at) {
     const isPicture = kindOf(path) === 'picture';
     if (isStreamed(path)) return NO_TEXT;
-    if (bytes > (isPicture ? IMAGE_BYTES_MAX : TEXT_BYTES_MAX)) return { why: 'Too large to show here.' };
+    if (bytes > (isPicture ? IMAGE_BYTES_MAX : TEXT_BYTES_MAX)) return { why: 'This file is too large to show here.' };
     const response = await ask(download(path, !at && revision, at, isPicture && { show: true }));
     return isPicture
         ? { image: URL.createObjectURL(await response.blob()) }
         : decoded(new Uint8Array(await response.arrayBuffer()));
 }
 
-/**
- * The next lines of a long text.
- *
- * @param before what this gave for the lines before them; `bytes` is where it has ended
- */
+/** Reads the next lines of a long text. `before` is the previous result. */
 export async function nextLines(address, size, before = { parts: [], bytes: 0 }) {
     const headers = { Range: `bytes=${before.bytes}-${before.bytes + TEXT_BYTES_MAX - 1}` };
     const all = new Uint8Array(await (await ask(address, { headers })).arrayBuffer());
     const isWhole = before.bytes + all.length >= size || before.encoding === 'utf-16le' || isWide(all);
-    // A line without end is cut before a character, whose further bytes begin with the bits 10.
+    // Do not cut an overlong line inside a UTF-8 character.
     const end = isWhole ? all.length : all.lastIndexOf(LINE_FEED) + 1 || all.findLastIndex(one => one >> 6 !== 2);
     const { text, encoding, why } = decoded(all.subarray(0, end), before.encoding === 'utf-16le');
     return why ? { why } : { parts: [...before.parts, text], encoding, bytes: before.bytes + end };
@@ -182,7 +178,7 @@ export async function nextLines(address, size, before = { parts: [], bytes: 0 })
 
 const isWide = bytes => bytes[0] === 0xff && bytes[1] === 0xfe;
 
-/** Texts of older Windows programs have no mark of their encoding: whatever is no UTF-8 may be one. */
+/** Decodes a text. Invalid UTF-8 is tried as Windows-1252, which has no byte order mark. */
 function decoded(bytes, isKnownWide) {
     for (const encoding of isKnownWide || isWide(bytes) ? ['utf-16le'] : ['utf-8', 'windows-1252']) {
         try {
@@ -191,7 +187,7 @@ function decoded(bytes, isKnownWide) {
                 ? NO_TEXT
                 : { text, encoding };
         } catch {
-            // The next one may fit.
+            // Try the next encoding.
         }
     }
     return NO_TEXT;

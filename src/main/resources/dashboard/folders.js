@@ -1,4 +1,4 @@
-// Leads to the other folders of this server, each of which has a page of its own. Loaded only if there are several.
+// Links to the dashboards of the other folders on this server. It is loaded only if the server has several folders.
 import { html, nothing, render } from './lit-html.js';
 import { get } from './api.js';
 import { attempt, closeButton, open } from './dialog.js';
@@ -22,10 +22,10 @@ async function choose() {
 const button = Object.assign(document.createElement('button'), { id: 'folders', className: 'quiet' });
 button.addEventListener('click', () => attempt(choose));
 
-/** Shows the button in place of the folder's path. */
+/** Replaces the folder's path in the header with a button that lists the folders. */
 export function offer(folders) {
     const own = folders.find(one => one.isOwn);
-    // Through a proxy, or a tunnel from another port, the addresses that the server knows lead elsewhere.
+    // Behind a proxy or a tunnel with another port, the URLs that the server reports would not work.
     if (!own || new URL(own.url).href !== location.origin + location.pathname) return;
     const label = html`<span class="unseen">Folder: </span>${name(own.folder.split('/').pop())}`;
     render(html`${icon('files')}<span>${label}</span>`, button);

@@ -1,4 +1,4 @@
-// Numbers, times and paths as people read them.
+// Formats numbers, times and paths.
 
 const DAY_MILLIS = 86_400_000;
 const LOCALE = 'en-GB';
@@ -40,13 +40,13 @@ const daysAgo = millis => Math.round((midnight(Date.now()) - midnight(millis)) /
 export const isToday = millis => daysAgo(millis) === 0;
 const dated = millis => (new Date(millis).getFullYear() === new Date().getFullYear() ? date : dateWithYear)(millis);
 
-/** `Today`, `Yesterday`, `Thursday 12 March`. */
+/** Returns a text such as `Today` or `Thursday 12 March`. */
 export function day(millis) {
     const ago = daysAgo(millis);
     return ago === 0 ? 'Today' : ago === 1 ? 'Yesterday' : `${weekday(millis)} ${dated(millis)}`;
 }
 
-/** `today 10:24`, `yesterday 17:40`, `11 March`. */
+/** Returns a text such as `today 10:24` or `11 March`. */
 export function moment(millis) {
     if (!millis) return '';
     const ago = daysAgo(millis);
@@ -65,7 +65,7 @@ export function span(millis) {
     return many(Math.floor(Math.max(0, millis) / unit), name);
 }
 
-// Paths have the form that the API prints: `\xNN` for a byte that is no text, and for the backslash.
+// In paths, the API prints `\xNN` for a backslash and for a byte that is not text.
 
 const ESCAPED = /(\\x[0-9a-f]{2})/i;
 
@@ -75,26 +75,26 @@ const encodeName = name =>
         .map((text, i) => (i % 2 ? `%${text.slice(2)}` : encodeURIComponent(text)))
         .join('');
 
-/** A path as the API takes it in an address: percent-encoded bytes. */
+/** Percent-encodes a path for an API URL. */
 export const address = path => path.split('/').map(encodeName).join('/');
 
-/** A name that the browser gave, in the form that the API prints. */
+/** Escapes a name as the API does. */
 export const named = text =>
     text.replace(/[\\\p{Cc}]/gu, one =>
         encodeURIComponent(one).replace(/%?([0-9A-F]{2})/g, (_, hex) => `\\x${hex.toLowerCase()}`),
     );
 
-/** The address of a page, with a path in it. */
+/** Returns the link to a path on a screen. */
 export const link = (page, path = '') => `#${page}${path && '/'}${path.split('/').map(encodeURIComponent).join('/')}`;
 
-/** The versions of a file. As in the commands, an `@` ends a path that looks like one with a revision. */
+/** Returns the link to the versions of a file. A final `@` is added if the path itself looks like `PATH@REVISION`. */
 export const versionsLink = (path, revision) =>
     `${link('history', path)}${revision ? `@${revision}` : /@(\d+\.\d+)?$/.test(path) ? '@' : ''}`;
 
 export const nameOf = path => path.slice(path.lastIndexOf('/') + 1);
 export const directoryOf = path => path.slice(0, path.lastIndexOf('/') + 1);
 
-/** The same name with a mark before its extension. */
+/** Adds a suffix to a name, before its extension. */
 export function marked(path, mark) {
     const [, stem, extension] = nameOf(path).match(/^(.+?)(\.[^. ]{1,16})?$/);
     return `${directoryOf(path)}${stem} (${mark})${extension ?? ''}`;

@@ -1,4 +1,4 @@
-// The versions of a file, each beside the current one.
+// The History screen for a file, which compares each earlier version with the current version.
 import { html, nothing } from './lit-html.js';
 import { day, marked, minute, moment, nameOf, size, versionsLink } from './format.js';
 import { crumbs, ifWriting, name, whyNot } from './parts.js';
@@ -12,15 +12,15 @@ import * as rewind from './rewind.js';
 let path = '';
 let history = null;
 let problem = null;
-/** The chosen version, and the contents of it and of the current one. */
+/** The selected version. `contents` holds the content of this version and of the current version. */
 let chosen = null;
 let contents = [null, null];
-/** Whether the page shows a directory instead of a file. */
+/** Whether the screen shows the rewind of a directory instead of the versions of a file. */
 let isRewind = false;
 
 /**
- * @param address a path, and behind an `@` the revision to show
- * @param at for a directory, the earlier moment
+ * @param address a path, optionally followed by `@` and the revision to show
+ * @param at the earlier point in time to show if the path is a directory
  */
 export async function open(address, at) {
     isRewind = !address || address.endsWith('/');
@@ -68,7 +68,7 @@ const contentOf = line =>
     !line || line.what === 'deleted'
         ? { why: 'The file was deleted.' }
         : line.gone
-          ? { why: 'No node has these bytes any more.' }
+          ? { why: 'This version is no longer stored on any node.' }
           : line.type === 'symlink'
             ? { text: line.target }
             : folder.content(path, line.revision, line.size);
@@ -98,7 +98,7 @@ const when = line => (line.time ? `${day(Date.parse(line.time))}, ${minute(Date.
 async function bringBack() {
     const before = history.current;
     const now = await folder.restore(path, chosen.revision, before);
-    say(`${nameOf(path)} is back as it was ${moment(Date.parse(chosen.time))}.`, async () => {
+    say(`${nameOf(path)} was restored to the version from ${moment(Date.parse(chosen.time))}.`, async () => {
         await folder.undo(path, before, now);
         say('Undone.');
         await read();
@@ -138,7 +138,7 @@ function versions() {
                             >${line.what} on
                             ${line.node}${line.unfinished ? html`<small>while it was being written</small>` : nothing}${line.from ? html`<small>from ${name(line.from)}</small>` : nothing}</span
                         ><small class="n"
-                            >${line.current ? 'current' : line.gone ? 'gone' : size(line.type ? line.size : null)}</small
+                            >${line.current ? 'current' : line.gone ? 'not stored' : size(line.type ? line.size : null)}</small
                         ></a
                     >
                 </li>`;
@@ -162,13 +162,13 @@ function comparison() {
             <p>
                 <b>${now ? 'Now' : 'Deleted'}</b
                 ><span class="soft"
-                    >${now ? `${now.node}, ${moment(Date.parse(now.time))}` : 'It can be brought back'}</span
+                    >${now ? `${now.node}, ${moment(Date.parse(now.time))}` : 'The file can be restored'}</span
                 >
             </p>
         </div>
         ${sides(...contents)}${whyNot()}
         <footer class="bar">
-            <p>${isSame ? 'This is the current version.' : now ? 'The current version stays in the history.' : ''}</p>
+            <p>${isSame ? 'This is the current version.' : now ? 'The current version is kept in the history.' : ''}</p>
             ${
                 hasBytes(chosen)
                     ? html`<span class="acts">
@@ -177,7 +177,7 @@ function comparison() {
                           >
                           ${ifWriting(html`<button ?disabled=${!hasMajority()} @click=${() => attempt(saveCopy)}>Save as a copy</button>
                           <button class="main" ?disabled=${isSame || !hasMajority()} @click=${() => attempt(bringBack)}>
-                              Bring this version back
+                              Restore this version
                           </button>`, 'guest')}</span
                       >`
                     : nothing

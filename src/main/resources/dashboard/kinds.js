@@ -1,6 +1,6 @@
-// What a file is, by the end of its name.
+// Finds the kind of a file from its extension.
 
-/** SVG is code: a page made of it could run scripts. */
+/** SVG is shown as code, because it could run scripts. */
 const ENDINGS = {
     picture: 'png jpg jpeg gif webp avif',
     video: 'mp4 m4v mov webm',
@@ -19,5 +19,5 @@ export const kindOf = name => KINDS.get(name.match(/\.([^./]+)$/)?.[1].toLowerCa
 export const iconOf = ({ type, name }) =>
     type === 'directory' ? 'files' : kindOf(name).replace(/pdf|markdown/, 'document');
 
-/** Whether the browser reads it by itself, part by part. */
+/** Returns whether the browser streams the file itself. */
 export const isStreamed = name => ['video', 'audio', 'pdf'].includes(kindOf(name));

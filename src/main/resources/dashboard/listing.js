@@ -1,7 +1,7 @@
-// The entries of the directory that is shown: their order, the filter, and which of them are chosen.
+// The entries of a directory, with their order, filter and selection.
 import * as folder from './folder.js';
 
-/** Enough for the first screen, which need not wait for all names. */
+/** The size of the first request, which is kept small so that rows appear quickly. */
 const FIRST = 500;
 
 const letters = new Intl.Collator(undefined, { numeric: true });
@@ -14,31 +14,31 @@ export const COLUMNS = {
 
 export const order = { column: 'Name', isReversed: false };
 
-/** As the search does it: upper case and accents do not matter. */
+/** Removes case and accents, as the search does. */
 const plain = text => text.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
 
 export class Listing {
-    /** Null until the first ones are known. */
+    /** Null until the first entries are loaded. */
     entries = null;
-    /** Those that the filter lets through, in order. */
+    /** The sorted entries that match the filter. */
     shown = [];
     isWhole = false;
     /** The log index at which the first entries were read. */
     index = 0;
     filter = '';
-    /** Names. */
+    /** The names of the selected entries. */
     chosen = new Set();
-    /** The name that the keys are at, and the one where a choice with Shift begins. */
+    /** The name of the focused entry. `anchor` is the start of a Shift selection. */
     cursor = null;
     anchor = null;
 
-    /** @param past the log index of an earlier moment, or null */
+    /** @param past the log index of an earlier time, or null */
     constructor(directory, past) {
         this.directory = directory;
         this.past = past;
     }
 
-    /** @param onPart is called when there are more entries to show */
+    /** @param onPart is called when more entries are loaded */
     async read(onPart) {
         const isFirst = !this.entries;
         let part = await folder.list(this.directory, this.past, isFirst && { limit: FIRST });
@@ -68,7 +68,7 @@ export class Listing {
         this.select(this.filter);
     }
 
-    /** Entries that are not shown are not chosen either, so that nothing happens to them unseen. */
+    /** Applies a filter. Hidden entries are deselected, so that no action changes them. */
     select(filter) {
         const words = plain(filter).split(/\s+/).filter(Boolean);
         const fits = entry => words.every(word => (entry.plain ??= plain(entry.name)).includes(word));
@@ -90,7 +90,7 @@ export class Listing {
         this.anchor = name;
     }
 
-    /** Chooses all from the anchor to a name. */
+    /** Selects all entries from the anchor to a name. */
     extend(name) {
         const to = this.at(name);
         const from = this.at(this.anchor) < 0 ? to : this.at(this.anchor);

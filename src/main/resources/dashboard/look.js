@@ -1,4 +1,4 @@
-// A look into one file: beside the list with its versions, or over the whole window.
+// Shows a file and its versions, beside the list or in the whole window.
 import { html, nothing } from './lit-html.js';
 import { day, minute, moment, nameOf, size, versionsLink } from './format.js';
 import { attempt, say } from './dialog.js';
@@ -11,7 +11,7 @@ import * as folder from './folder.js';
 const VERSIONS_SHOWN = 3;
 const LONG_BYTES = 16 << 10;
 
-/** Whether the place beside the list is too small for a file. */
+/** Returns whether a file needs the whole window. */
 export const needsWindow = ({ name: file, size: bytes, type }) =>
     type === 'file' &&
     (['pdf', 'video', 'markdown'].includes(kindOf(file)) || (bytes > LONG_BYTES && /\.(txt|log)$/i.test(file)));
@@ -38,7 +38,7 @@ export class Look {
 
 async function bringBack(path, revision, current) {
     const now = await folder.restore(path, revision, current);
-    say(`${nameOf(path)} is back as it was.`, async () => {
+    say(`${nameOf(path)} was restored.`, async () => {
         await folder.undo(path, current, now);
         say('Undone.');
     });
@@ -49,7 +49,7 @@ const version = (path, current) => line =>
         <a href=${versionsLink(path, line.revision)}
             ><b>${day(Date.parse(line.time))}, ${minute(Date.parse(line.time))}</b><span>${line.what} on ${line.node}</span></a
         >
-        ${line.what === 'deleted' || line.gone ? nothing : ifWriting(html`<button ?disabled=${!hasMajority()} @click=${() => attempt(() => bringBack(path, line.revision, current))}>Bring back</button>`, 'guest')}
+        ${line.what === 'deleted' || line.gone ? nothing : ifWriting(html`<button ?disabled=${!hasMajority()} @click=${() => attempt(() => bringBack(path, line.revision, current))}>Restore</button>`, 'guest')}
     </li>`;
 
 function spread({ heldBy }) {
@@ -65,7 +65,7 @@ const symbol = (label, which, run) =>
 
 const arrows = ({ before, next }) => [symbol('Previous file', 'before', before), symbol('Next file', 'next', next)];
 
-/** @param ways `{before, next, close, resize}`, each a function or null */
+/** @param ways the handlers `{before, next, close, resize}`; each may be null */
 export function beside(look, ways, actions) {
     const { path, entry, history, past } = look;
     const latest = history?.revisions[0];

@@ -1,11 +1,12 @@
-// Markdown as a page. The library only reads it: nothing of the file becomes HTML, and nothing is loaded from elsewhere.
+// Renders Markdown. The library is used only as a lexer, so no text from the file is treated as HTML, and nothing is
+// loaded from other sites.
 import { html, nothing } from './lit-html.js';
 import { Lexer } from './marked.esm.js';
 import { directoryOf, link, named } from './format.js';
 import { kindOf } from './kinds.js';
 import * as folder from './folder.js';
 
-/** A table with more letters in a row than that is too wide for a phone. */
+/** A table that has more characters than this in one row is too wide for a phone. */
 const ROW_LETTERS_MAX = 40;
 
 await new Promise(loaded => {
@@ -13,7 +14,7 @@ await new Promise(loaded => {
     document.head.append(Object.assign(sheet, { onload: loaded, onerror: loaded }));
 });
 
-/** The section of another file that a link has named, until its heading is drawn. */
+/** The section in another file that a clicked link points to. It is cleared when that heading is drawn. */
 let wanted = null;
 customElements.define(
     'markdown-heading',
@@ -26,13 +27,13 @@ customElements.define(
     },
 );
 
-/** The name of a heading in links, as on GitHub. */
+/** Returns the anchor name of a heading, by the same rules as GitHub. */
 const sectionOf = heading => heading.toLowerCase().replace(/[^\p{L}\p{N}_ -]/gu, '').replaceAll(' ', '-');
 
 const letters = text =>
     text.replace(/&#?\w+;/g, entity => new DOMParser().parseFromString(`x${entity}`, 'text/html').body.textContent.slice(1));
 
-/** @return the path in the folder that an address means; null if it leads elsewhere */
+/** Resolves a link to a path in the folder. Returns null if the link points elsewhere. */
 function pathOf(address, directory) {
     if (/^([a-z][a-z\d+.-]*:|\/\/|#)/i.test(address.trim())) return null;
     const names = address.startsWith('/') ? [] : directory.split('/').filter(Boolean);
@@ -67,7 +68,7 @@ function picture({ href, text }, file) {
         : anchor(href, text || href, file);
 }
 
-/** @param all draws the tokens of a cell */
+/** @param all a function that draws the tokens of a cell */
 function table({ header, rows }, all) {
     const isWordy = [header, ...rows].some(row => row.map(cell => cell.text).join('').length > ROW_LETTERS_MAX);
     const title = ({ text, align, tokens }) => (text ? html`<th class=${align ?? ''}>${all(tokens)}</th>` : html`<td></td>`);

@@ -1,34 +1,34 @@
-// Who the person at this browser is, and what they may do.
+// Shows the name and the role of the user.
 import { html, nothing } from './lit-html.js';
 import { closeButton, open } from './dialog.js';
 import { command, icon, name } from './parts.js';
 import { state } from './state.js';
 
-const RIGHTS = {
-    read: ['reads', 'You may look at everything and download it, and change nothing.'],
+const ROLES = {
+    read: ['read-only', 'You may view and download all files, but not change them.'],
     guest: [
         'user',
-        'You may read, add and delete files where the disk lets you, and bring back your own. Renaming, moving, copying, rewinding and everything about nodes is for administrators: root and the group lockstep.',
+        'You may read, add and delete files as their permissions allow, and restore your own files. Only administrators (root and the group lockstep) may rename, move, copy, rewind and manage nodes.',
     ],
-    write: ['writes', 'You may read and change all files, and bring back earlier ones. Nodes are for administrators.'],
-    admin: ['administrator', 'You may do everything: files, their history, and nodes.'],
+    write: ['read-write', 'You may read, change and restore all files. Only administrators may manage nodes.'],
+    admin: ['administrator', 'You may manage all files, their history and the nodes.'],
 };
 
 export const badge = () =>
-    html`${icon('person')}<span>${name(state.me.name)} <small>${RIGHTS[state.me.role][0]}</small></span>`;
+    html`${icon('person')}<span>${name(state.me.name)} <small>${ROLES[state.me.role][0]}</small></span>`;
 
 const more = ({ role, name: user }) =>
     role === 'guest'
-        ? html`<p>To let you do everything, root runs:</p>
+        ? html`<p>For full access, ask root to run:</p>
               ${command(`adduser ${user} lockstep`)}`
-        : html`<p>For more, ask an administrator for the link that this prints:</p>
+        : html`<p>For more access, ask an administrator for a link from:</p>
               ${command(`lockstep dashboard --role ${role === 'read' ? 'write' : 'admin'}`)}`;
 
 export const explain = () =>
     open(
         () =>
             html`<h2 id="dialog-title">You are ${name(state.me.name)} on ${state.cluster?.node}</h2>
-                <p>${RIGHTS[state.me.role][1]}</p>
+                <p>${ROLES[state.me.role][1]}</p>
                 ${state.me.readOnly ? html`<p>${state.me.readOnly}</p>` : nothing}
                 ${state.me.role === 'admin' ? nothing : more(state.me)}
                 <p class="acts">${closeButton}</p>`,

@@ -1,4 +1,4 @@
-// The menu of the right mouse button.
+// The context menu.
 import { html, render } from './lit-html.js';
 
 const MARGIN_PIXELS = 8;
@@ -13,7 +13,7 @@ function close() {
     opener?.focus({ preventScroll: true });
 }
 
-// Not the browser's own closing: on Linux it takes the release of the right button for a click outside.
+// Close the menu manually, because on Linux the browser would close it when the right button is released.
 addEventListener('pointerdown', event => !menu.contains(event.target) && close());
 for (const event of ['wheel', 'hashchange', 'blur']) addEventListener(event, close);
 menu.addEventListener('keydown', event => {
@@ -26,7 +26,7 @@ menu.addEventListener('keydown', event => {
     event.preventDefault();
 });
 
-/** @param actions `[{label, key, run, isOff}]` */
+/** Shows the actions, given as `[{label, key, run, isOff}]`. */
 export function showMenu(actions, { clientX, clientY }) {
     const item = ({ label, key, run, isOff }) => {
         const choose = () => {

@@ -1,4 +1,4 @@
-// The members of the cluster, and what can be done with each.
+// The Nodes screen, which lists the members of the cluster and can add, replace and remove them.
 import { html, nothing } from './lit-html.js';
 import { count, link, many, size, span } from './format.js';
 import { command, icon, ifAdministrator, whyNot } from './parts.js';
@@ -20,15 +20,15 @@ export function open(node) {
 
 const voting = () => state.cluster.nodes.filter(node => node.votes);
 
-/** How many more of these may fail. */
+/** Describes how many more of these voters can fail before the cluster loses its quorum. */
 function mayFail(voters) {
     const silent = voters.filter(node => !node.answers).length;
     const left = Math.floor((voters.length - 1) / 2) - silent;
-    if (left < 0) return 'changes wait';
-    if (!left) return silent ? 'no other may fail' : 'none may fail';
-    if (state.cluster.tooFewHolders) return `${many(state.cluster.tooFewHolders, 'version')} on too few of them`;
+    if (left < 0) return 'replication is paused';
+    if (!left) return silent ? 'no further failure is tolerated' : 'no failure is tolerated';
+    if (state.cluster.tooFewHolders) return `${many(state.cluster.tooFewHolders, 'version')} on too few nodes`;
     const number = left === 1 ? 'one' : left;
-    return silent ? `${number} more may fail` : `any ${number} may fail`;
+    return silent ? `${number} more can fail` : `any ${number} can fail`;
 }
 
 const afterwards = voters => `With ${many(voters.length, 'node')}, ${mayFail(voters)}.`;
@@ -42,8 +42,8 @@ const orderedOn = (heading, line, about, note) =>
                 <ol class="steps">
                     <li>Install Lockstep on the new machine.</li>
                     <li>
-                        Run this there. It works once, within an hour. The folder may have another
-                        path.${command(`${line} --folder ${quoted(state.cluster.folder)}`)}
+                        Run this command on the new machine. It works once, within an hour. You can change the path of the
+                        folder.${command(`${line} --folder ${quoted(state.cluster.folder)}`)}
                     </li>
                     <li>${about}</li>
                 </ol>
@@ -56,8 +56,8 @@ async function invite() {
     orderedOn(
         'Add a node',
         line,
-        'It appears in this list and takes what it lacks. It votes once it has caught up.',
-        `If its folder has files, the command first shows what would happen to them, and asks. Joining deletes nothing. ${afterwards([...voting(), { answers: true }])}`,
+        'The new node appears in this list and fetches the missing files. It becomes a voter when it has caught up.',
+        `If the new folder already has files, the command shows what would happen to them and asks for confirmation. Joining deletes nothing. ${afterwards([...voting(), { answers: true }])}`,
     );
 }
 
@@ -72,12 +72,12 @@ const lead = node =>
 const replace = node =>
     confirm(
         `Give ${node.node} a new disk or machine?`,
-        `The present ${node.node} stops being a member. You get the command that puts a new one in its place. Before the new one has all files, one node less may fail.`,
+        `The current ${node.node} is removed from the cluster, and you get a command that sets up its replacement. Until the replacement has all files, the cluster tolerates one failure less.`,
         `Replace ${node.node}`,
         async () => {
             const { command: line, givenUp = [], advice } = await post('v1/members/replace', { node: node.node });
-            const losses = givenUp.map(loss => ` Given up: ${loss}.`).join('');
-            const note = `The new ${node.node} takes all files from the other nodes.${losses}${advice ? ` Note: ${advice}.` : ''}`;
+            const losses = givenUp.map(loss => ` Accepted loss: ${loss}.`).join('');
+            const note = `The new ${node.node} fetches all files from the other nodes.${losses}${advice ? ` Note: ${advice}.` : ''}`;
             orderedOn(`Replace ${node.node}`, line, note);
         },
     );
@@ -85,7 +85,7 @@ const replace = node =>
 const remove = node =>
     confirm(
         `Remove ${node.node} from the cluster?`,
-        `Its files stay where they are, but are no longer kept the same. ${afterwards(voting().filter(one => one !== node))}`,
+        `Its files remain on its disk, but are no longer replicated. ${afterwards(voting().filter(one => one !== node))}`,
         `Remove ${node.node}`,
         async () => {
             await post('v1/members/remove', { node: node.node });
@@ -139,12 +139,12 @@ function reading() {
               .flatMap(({ node, differences: all = [] }) => all.map(one => `${node}: ${one}`))
               .concat(report.unreached);
     const heading = isReading
-        ? 'All nodes read their files again'
+        ? 'All nodes are verifying their files'
         : report.same && !problems.length
           ? 'All files are the same on all nodes'
           : report.same && report.deep.every(one => one.good)
             ? 'Damaged files were found and repaired'
-            : 'The nodes do not hold the same';
+            : 'The files differ between the nodes';
     return html`<section class="reading" aria-labelledby="reading-title">
         <header><h2 id="reading-title">${heading}</h2></header>
         ${report?.deep.map(readSoFar)}
@@ -161,11 +161,11 @@ const build = ({ version, commit }) => (commit ? `${version} (${commit})` : vers
 
 function detail(node) {
     const facts = [
-        ['Agreed', known(state.cluster.committed)],
-        ['In its catalog', known(node.applied)],
-        ['In its folder', known(node.placed)],
-        ['To propose', known(node.pending)],
-        ['To place', known(node.toPlace)],
+        ['Commit index', known(state.cluster.committed)],
+        ['Applied to its catalog', known(node.applied)],
+        ['Written to its folder', known(node.placed)],
+        ['Changes to commit', known(node.pending)],
+        ['Entries to write', known(node.toPlace)],
         ['Old versions', size(node.historyBytes) || '–'],
         ['Watched directories', known(node.watchedDirectories)],
         ['Not replicated', known(node.unsupported)],
@@ -248,7 +248,7 @@ export function view() {
             <h1>${voters.length === 1 ? 'One node' : `${many(voters.length, 'node')}, ${mayFail(voters)}`}</h1>
             ${ifAdministrator(html`<span class="acts"
                 ><button ?disabled=${isReading || state.contact !== 'here'} @click=${() => attempt(verify)}>
-                    Read all files again</button
+                    Verify all files</button
                 ><button class="main" ?disabled=${!hasMajority()} @click=${() => attempt(invite)}>
                     Add a node
                 </button></span
@@ -264,7 +264,7 @@ export function view() {
                         <th scope="col">Disk</th>
                         <th scope="col">Version</th>
                         <th scope="col">Watching</th>
-                        <th scope="col" class="n">Up</th>
+                        <th scope="col" class="n">Uptime</th>
                     </tr>
                 </thead>
                 <tbody>

@@ -1,4 +1,4 @@
-// Is all well? If not, what is to be done?
+// The Overview screen, which shows the health of the cluster.
 import { html, nothing } from './lit-html.js';
 import { clock, count, date, directoryOf, isToday, link, many, moment, size } from './format.js';
 import { command, icon, ifAdministrator, ifWriting, name } from './parts.js';
@@ -13,7 +13,7 @@ const FREE_BYTES_LOW = 5e9;
 
 // ---- the verdict ----------------------------------------------------------------------------------------------------
 
-/** The sentence of the whole page; a lost node and a missing sign-in are known to the page alone. */
+/** Returns the node's verdict, unless the user is signed out or the node does not answer. */
 export function verdict() {
     const { cluster, contact } = state;
     if (contact === 'signed out') {
@@ -31,7 +31,7 @@ export function verdict() {
         return {
             tone: 'later',
             title: `${cluster ? `${cluster.node}, which serves this page,` : 'The node that serves this page'} stopped answering at ${clock(state.heard)}.`,
-            text: `${cluster ? 'Below is the last known state. ' : ''}The page comes back by itself.${others.length ? ` To go on with another node, run this on ${others.join(' or ')}:` : ''}`,
+            text: `${cluster ? 'Below is the last known state. ' : ''}The dashboard reconnects automatically.${others.length ? ` To use another node, run this on ${others.join(' or ')}:` : ''}`,
             steps: [],
             also: [],
             command: others.length ? 'lockstep dashboard' : null,
@@ -52,24 +52,24 @@ function step({ text, command: line, page }) {
 const resume = () =>
     confirm(
         'Were these files deleted on purpose?',
-        'They are then deleted on all nodes. They stay in the history, from which each of them can be brought back.',
+        'The files are deleted on all nodes. You can restore them from the history.',
         'Delete them on all nodes',
         async () => {
             await post('v1/deletions/resume');
-            say('Deletions go on.');
+            say('Deletions are replicated again.');
         },
     );
 
 const takeAgain = () =>
     attempt(async () => {
         await post('v1/deletions/restore');
-        say('The missing files are taken from the other nodes.');
+        say('The missing files are being restored from the other nodes.');
     });
 
 const halt = () =>
     ifAdministrator(
         html`<p class="acts">
-            <button @click=${takeAgain}>Take them again from the other nodes</button
+            <button @click=${takeAgain}>Restore them from the other nodes</button
             ><button class="danger" @click=${resume}>They were deleted on purpose…</button>
         </p>`,
     );
@@ -81,7 +81,7 @@ function sentence() {
     const said = verdict();
     const { cluster } = state;
     const isOwnHalt = said.kind === 'halted' && said.node === cluster.node && said.steps.length > 1;
-    // The node tells of them last.
+    // The node lists the conflicts last.
     const hasConflicts = said.kind && cluster.conflicts;
     return html`<section class="verdict ${said.tone}" aria-labelledby="verdict">
         <h1 id="verdict">${icon(said.tone, true)}<span>${said.title}</span></h1>
@@ -108,7 +108,7 @@ function sentence() {
     </section>`;
 }
 
-// ---- the score: marks under each other mean that the nodes are in step ----------------------------------------------
+// ---- the activity chart ---------------------------------------------------------------------------------------------
 
 const height = entries => Math.min(21, 5 + Math.log10(entries) * 5.4);
 
@@ -157,7 +157,7 @@ function pause() {
     draw();
 }
 
-/** On how many nodes a change is, if it is not on all of them. */
+/** Shows how many nodes have a change, unless all nodes have it. */
 function reach(line) {
     const { nodes, committed } = state.cluster;
     const lacking = nodes.filter(node => node.tone !== 'ok' && (node.placed ?? 0) < line.index).length;
@@ -200,16 +200,16 @@ function stream() {
                 ? html`<ol class="activity">
                       ${lines.map(change)}
                   </ol>`
-                : html`<p class="empty">Nothing yet. A change shows up here as soon as the nodes have agreed on it.</p>`
+                : html`<p class="empty">Nothing yet. Changes appear here when they are committed.</p>`
         }
     </section>`;
 }
 
-// ---- large files on their way ----------------------------------------------------------------------------------------
+// ---- large transfers ------------------------------------------------------------------------------------------------
 
 const pace = ({ bytesPerSecond, secondsLeft }) =>
     bytesPerSecond
-        ? html`<p class="soft">${size(bytesPerSecond)} a second, ${timeLeft(secondsLeft)} left</p>`
+        ? html`<p class="soft">${size(bytesPerSecond)} per second, ${timeLeft(secondsLeft)} left</p>`
         : nothing;
 
 const timeLeft = seconds => (seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min`);
@@ -233,7 +233,7 @@ const transfer = ({ path, bytes, from, to }) =>
     </li>`;
 
 const transfers = () =>
-    html`<header><h2>Large files on their way</h2></header>
+    html`<header><h2>Large transfers</h2></header>
         <ul class="transfers">
             ${state.cluster.transfers.map(transfer)}
         </ul>`;
@@ -248,8 +248,8 @@ function figures() {
         ['Files and directories', count(cluster.entries)],
         ['Size', size(cluster.bytes)],
         ['Old versions', size(Math.max(...cluster.nodes.map(node => node.historyBytes ?? 0))), 'at most, on each node'],
-        cluster.history.completeSince && ['Complete rewind', moment(cluster.history.completeSince), 'reaches back to'],
-        fullest && ['Least room', size(fullest.freeBytes), `free on ${fullest.node}`],
+        cluster.history.completeSince && ['Complete rewind', moment(cluster.history.completeSince), 'possible back to'],
+        fullest && ['Least free space', size(fullest.freeBytes), `on ${fullest.node}`],
         [
             'Changes in the last minute',
             count(seconds.reduce((sum, one) => sum + one, 0)),
@@ -281,7 +281,7 @@ export function view() {
             <header>
                 <h2 id="nodes-title">Nodes</h2>
                 <span class="axis"
-                    ><span>a minute ago</span><span>changes placed, each second</span><span>now</span></span
+                    ><span>a minute ago</span><span>changes written per second</span><span>now</span></span
                 >
             </header>
             ${cluster.nodes.map(row)}

@@ -1,19 +1,19 @@
-// Pieces that several screens use.
+// Components that several screens use.
 import { html, nothing } from './lit-html.js';
 import { link } from './format.js';
 import { has, hasMajority, mayChange, state } from './state.js';
 import { say } from './dialog.js';
 
 const TONES = {
-    ok: 'well',
-    busy: 'goes on by itself',
-    later: 'needs you, can wait',
-    now: 'needs you now',
+    ok: 'healthy',
+    busy: 'busy',
+    later: 'needs attention later',
+    now: 'needs attention now',
     off: 'no answer',
 };
 const SHAPES = { later: 'needs', now: 'needs' };
 
-/** The label of a tone is read out only where no words beside it say the same. */
+/** @param isAlone whether the icon has no text beside it, and therefore needs a label */
 export const icon = (name, isAlone = false) =>
     html`<svg
         class="i ${name}"
@@ -24,7 +24,7 @@ export const icon = (name, isAlone = false) =>
         <use href="#i-${SHAPES[name] ?? name}"></use>
     </svg>`;
 
-/** Names are isolated, so that one written from right to left does not turn the words around it. */
+/** Isolates a name, so that right-to-left text does not reorder the words around it. */
 export const name = text => html`<bdi>${text}</bdi>`;
 
 async function copy(text) {
@@ -32,7 +32,7 @@ async function copy(text) {
         await navigator.clipboard.writeText(text);
         say('Copied.');
     } catch {
-        say('The browser does not let this page copy. Select the text instead.');
+        say('The browser does not allow copying. Select the text instead.');
     }
 }
 
@@ -63,15 +63,15 @@ export const crumbs = (page, path, leaf = false) => {
     </nav>`;
 };
 
-/** Offers something only to those who may change files. */
+/** Shows a template only if the user may change files. */
 export const ifWriting = (template, role) => (mayChange(role) ? template : nothing);
 
 export const ifAdministrator = template => (has('admin') ? template : nothing);
 
-/** Why nothing can be changed now. */
+/** Explains why files cannot be changed now. */
 export const whyNot = () =>
     hasMajority()
         ? nothing
         : html`<p class="why-not">
-              ${state.contact === 'here' ? 'Nothing can be changed from here until more nodes answer. Reading goes on.' : 'Nothing can be changed until the node answers.'}
+              ${state.contact === 'here' ? 'Nothing can be changed here until more nodes answer. You can still read files.' : 'Nothing can be changed until the node answers.'}
           </p>`;

@@ -1,4 +1,4 @@
-// Says why the chosen file is not on every server.
+// Explains why the open file has not been replicated to every server.
 import { html, nothing } from './lit-html.js';
 import { draw } from './state.js';
 import { nameOf } from './format.js';
@@ -8,7 +8,7 @@ import { url } from './folder.js';
 
 const ASK_AGAIN_MILLIS = 2000;
 
-/** A server in one of these states has nothing to explain by itself. */
+/** The states that need no explanation. If all servers are in these states, nothing is shown. */
 const QUIET = ['there', 'not there', 'unknown'];
 
 let path = null;
@@ -17,7 +17,7 @@ let timer = 0;
 
 const isPending = () => servers.some(server => !QUIET.includes(server.state));
 
-/** @param chosen the path in the address; null if there is none */
+/** @param chosen the path of the open file, or null if no file is open */
 export function follow(chosen) {
     if (chosen !== path) servers = [];
     path = chosen;

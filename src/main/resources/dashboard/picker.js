@@ -1,4 +1,4 @@
-// Asks for a directory.
+// A dialog that asks for a directory.
 import { html, nothing } from './lit-html.js';
 import { directoryOf, named } from './format.js';
 import { attempt, close, drawDialog, open } from './dialog.js';
@@ -9,8 +9,8 @@ import { Listing } from './listing.js';
 const SHOWN_MAX = 200;
 
 /**
- * @param isPossible whether a directory may be entered
- * @param then gets the directory, with a slash behind it unless it is the folder itself
+ * @param isPossible tests whether a directory may be entered
+ * @param then gets the path, which is empty or ends in a slash
  */
 export function askDirectory(question, answer, start, isPossible, then) {
     let listing = null;
@@ -45,13 +45,13 @@ export function askDirectory(question, answer, start, isPossible, then) {
         const isNew = typed() && entries && !below.some(entry => entry.name === typed());
         return html`<h2 id="dialog-title">${question}</h2>
             <form @submit=${submit}>
-                <input id="within" class="text" aria-label="Directory" placeholder="Find or make a directory" autocomplete="off" @input=${filter} autofocus />
+                <input id="within" class="text" aria-label="Directory" placeholder="Find or create a directory" autocomplete="off" @input=${filter} autofocus />
                 <ol class="directories">
-                    ${directory ? line(directoryOf(directory.slice(0, -1)), 'The directory above', 'before') : nothing}
+                    ${directory ? line(directoryOf(directory.slice(0, -1)), 'Parent directory', 'before') : nothing}
                     ${below.slice(0, SHOWN_MAX).map(entry => line(`${directory}${entry.name}/`, name(entry.name), 'files'))}
                 </ol>
-                ${below.length > SHOWN_MAX ? html`<p class="soft">There are more: type a part of the name.</p>` : nothing}
-                <p class="filename">To <b>${name(target() || state.cluster.folder)}</b>${isNew ? ', which is made if it is not there' : ''}</p>
+                ${below.length > SHOWN_MAX ? html`<p class="soft">There are more directories. Type a part of the name.</p>` : nothing}
+                <p class="filename">To <b>${name(target() || state.cluster.folder)}</b>${isNew ? ', which is created if needed' : ''}</p>
                 <p class="acts"><button class="main">${answer}</button><button type="button" @click=${close}>Cancel</button></p>
             </form>`;
     };

@@ -1,4 +1,4 @@
-// The contents of a file as a table, a picture, a film, a document or a text.
+// Draws a file as a table, picture, video, document or text.
 import { html, nothing } from './lit-html.js';
 import { attempt } from './dialog.js';
 import { size } from './format.js';
@@ -7,17 +7,17 @@ import { draw } from './state.js';
 import * as folder from './folder.js';
 
 const ROWS_MAX = 1_000;
-/** Longer texts are read part by part. */
+/** Longer texts are read in parts. */
 const TEXT_BYTES_MAX = 256 << 10;
 const NUMBER = /^[-+]?[\d.,\s\u202f]*\d\s?[%€$£]?$/;
 
-/** The separator that the first line has most often. */
+/** Returns the most frequent separator in the first line. */
 function separatorOf(text) {
     const [line] = text.split('\n', 1);
     return [',', ';', '\t'].reduce((best, one) => (line.split(one).length > line.split(best).length ? one : best));
 }
 
-/** The cells of a table (RFC 4180), or null if the text is none. */
+/** Parses CSV (RFC 4180). Returns null if the text is not CSV. */
 function cells(text) {
     const named = text.match(/^\ufeff?(?:sep=([,;\t|])\r?\n)?/);
     const separator = named[1] ?? separatorOf(text);
@@ -51,13 +51,13 @@ function table([head, ...rows]) {
                 )}
             </tbody>
         </table>
-        ${rows.length >= ROWS_MAX - 1 ? html`<p class="hint">These are the first rows. Download the file for all.</p>` : nothing}
+        ${rows.length >= ROWS_MAX - 1 ? html`<p class="hint">These are the first rows. Download the file to see all rows.</p>` : nothing}
     </div>`;
 }
 
 const text = parts => html`<pre class="paper" tabindex="0">${parts}</pre>`;
 
-/** @param next reads more */
+/** @param next reads the next part of the text */
 function long(content, bytes, next) {
     const more = () =>
         attempt(async () => {
@@ -71,20 +71,17 @@ function long(content, bytes, next) {
 
 function streamed(path, address) {
     const kind = kindOf(path);
-    // An element of its own: a frame that changed its address would add to the history of the browser.
+    // Create a new element, because changing the URL of a frame adds to the browser history.
     const element = document.createElement(kind === 'pdf' ? 'iframe' : kind);
     const said = document.createElement('p');
-    Object.assign(said, { className: 'hint', textContent: 'This browser cannot play it. Download it to open it.' });
+    Object.assign(said, { className: 'hint', textContent: 'This browser cannot play this file. Download it to open it.' });
     element.onerror = () => element.replaceWith(said);
     const holder = Object.assign(document.createElement('div'), { className: `paper ${kind}` });
     holder.append(Object.assign(element, { src: address, title: path, controls: true, preload: 'metadata' }));
     return holder;
 }
 
-/**
- * @param past the log index of an earlier moment, or null
- * @return a function that draws the contents
- */
+/** Returns a function that draws the file. `past` is the log index of an earlier time, or null. */
 export async function preview(path, { type, revision, size: bytes }, past) {
     const hint = why => () => html`<p class="hint">${why}</p>`;
     const address = folder.download(path, !past && revision, past, isStreamed(path) && { show: true });

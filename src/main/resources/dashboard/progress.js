@@ -1,16 +1,16 @@
-// Work that takes a while, shown in a corner of every page.
+// Shows the progress of long operations.
 import { html } from './lit-html.js';
 import { nameOf } from './format.js';
 import { draw, drawSoon } from './state.js';
 
-/** Each is `{title, path, done, of}`. */
+/** The running operations, as `{title, path, done, of}`. */
 const going = new Set();
 
 export const isBusy = () => going.size > 0;
 
 /**
- * @param shown `{title, path, of}`; false to show nothing
- * @param work gets a function that takes how much is done, and of how much
+ * @param shown `{title, path, of}`, or false to show nothing
+ * @param work gets a function to call with the finished count and the total
  */
 export async function showing(shown, work) {
     if (!shown) return work(() => {});

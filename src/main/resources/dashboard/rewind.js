@@ -1,4 +1,4 @@
-// A directory as it was: when did what change, and what comes back?
+// The History screen for a directory, which shows when files changed and can rewind the directory.
 import { html, nothing } from './lit-html.js';
 import { count, day, link, many, minute, moment, versionsLink } from './format.js';
 import { crumbs, name, whyNot } from './parts.js';
@@ -20,19 +20,19 @@ const TRIES_MAX = 20;
 const PAUSE_MILLIS = 500;
 
 let directory = '';
-/** The chosen moment as the address has it: a log index or a time; null for now. */
+/** The selected point in time as it appears in the URL: a log index, a time, or null for the present. */
 let at = null;
-/** Where the handle is while it moves. */
+/** The time under the slider's handle while the user drags it. */
 let moving = null;
 let line = null;
 let range = WEEK;
 let deleted = null;
 let problem = null;
-/** What the rewind would do. */
+/** The plan of the rewind, which lists the changes that it would make. */
 let plan = null;
 let node = '';
 let keepNew = true;
-/** The rewind that was made here: `{text, left, undo}`. */
+/** The result of the last rewind performed on this screen, as `{text, left, undo}`. */
 let made = null;
 
 const iso = millis => new Date(millis).toISOString();
@@ -53,7 +53,7 @@ export async function open(path, moment) {
     await Promise.all([isOther ? readLine(WEEK, true) : null, at ? readPlan() : readDeleted()]);
 }
 
-/** @param isFitting whether to take a shorter range if everything happened lately */
+/** Loads the timeline. With `isFitting`, it switches to a shorter range if all changes are recent. */
 async function readLine(other, isFitting) {
     const [, step, number] = RANGES[other];
     const to = now();
@@ -70,7 +70,7 @@ async function readLine(other, isFitting) {
         range = other;
         line = { ...found, from, to, range };
     } catch (refused) {
-        // Guests have no time line.
+        // Guests may not read the timeline, so a 403 is not shown as an error.
         if (refused.status !== FORBIDDEN) problem = sentence(refused.message);
     }
     draw();
@@ -90,7 +90,7 @@ async function readDeleted() {
 const wanted = () => at && JSON.stringify([directory, { to: at, node: node || null, keepNew: false, plan: true }]);
 let isPlanning = false;
 
-/** One at a time, as the node plans them: whoever moves the handle on gets the plan for where it is at last. */
+/** Loads the plan. The node plans one rewind at a time, so this repeats until it has the latest slider position. */
 async function readPlan() {
     if (isPlanning) return;
     isPlanning = true;
@@ -102,7 +102,7 @@ async function readPlan() {
             done = asked;
             if (asked === wanted()) [plan, problem] = [found, null];
         } catch (refused) {
-            // Somebody else may be planning.
+            // The node answers 409 while it plans a rewind for another user, so retry.
             const isBusy = refused.status === CONFLICT && tries++ < TRIES_MAX;
             if (isBusy) await new Promise(resolve => setTimeout(resolve, PAUSE_MILLIS));
             else [done, problem] = [asked, sentence(refused.message)];
@@ -115,7 +115,7 @@ async function readPlan() {
 const readAgain = calmly(() => !at && readDeleted());
 export const changed = () => readAgain();
 
-// ---- choosing a moment ----------------------------------------------------------------------------------------------
+// ---- choosing the time ----------------------------------------------------------------------------------------------
 
 const to = index => link(index ? `history@${index}` : 'history', directory);
 
@@ -125,14 +125,14 @@ function onMove(time, isThere, isNow) {
     else draw();
 }
 
-/** The time of the chosen moment, as far as it is known. */
+/** Returns the selected time in milliseconds, or null if none is selected or it is not known yet. */
 function chosenTime() {
     if (moving) return moving;
     if (!at) return null;
     return /^\d+$/.test(at) ? (plan?.last ? Date.parse(plan.last.time) : null) : Date.parse(at);
 }
 
-/** Moments that people remember. */
+/** Returns shortcuts to times that are easy to remember, such as yesterday evening. */
 function remembered() {
     const today = new Date(now()).setHours(0, 0, 0, 0);
     const monday = today - ((new Date(today).getDay() + 6) % 7) * 24 * HOUR;
@@ -165,12 +165,12 @@ const jumps = () =>
 // ---- what would change ----------------------------------------------------------------------------------------------
 
 const KINDS = [
-    ['back', 'comes back', 'deleted since then'],
-    ['older', 'older version', 'edited since then'],
-    ['moved', 'moves back', 'moved since then'],
-    ['gone', null, 'made since then'],
-    ['lost', 'stays away', 'no node has the bytes any more'],
-    ['disputed', 'stays', 'changed by other nodes later'],
+    ['back', 'restored', 'deleted since then'],
+    ['older', 'reverted', 'edited since then'],
+    ['moved', 'moved back', 'moved since then'],
+    ['gone', null, 'created since then'],
+    ['lost', 'not restored', 'no node has the data any more'],
+    ['disputed', 'kept', 'changed by other nodes later'],
 ];
 
 const place = key => path =>
@@ -191,7 +191,7 @@ const kind = ([key, then, since]) => {
     const isAll = some.length >= files || some.some(path => path.endsWith('/'));
     return html`<tr class=${key}>
         <td class="n">${count(files)}</td>
-        <td>${then ?? (keepNew ? 'stays' : 'goes')}</td>
+        <td>${then ?? (keepNew ? 'kept' : 'deleted')}</td>
         <td>${some.map(place(key))}${isAll ? nothing : html`<small>and more</small>`}</td>
         <td>${since}</td>
     </tr>`;
@@ -224,9 +224,9 @@ async function make() {
 
 const ask = () =>
     confirm(
-        `Bring back ${all()}?`,
-        `${directory ? `${directory} is` : 'The folder is'} then as it was ${moment(chosenTime())}, on all nodes.${keepNew ? ' Files made since then stay.' : ''} What is replaced stays in the history.`,
-        `Bring back ${all()}`,
+        `Restore ${all()}?`,
+        `${directory || 'The folder'} will be as it was ${moment(chosenTime())}, on all nodes.${keepNew ? ' Files created since then are kept.' : ''} Replaced files are kept in the history.`,
+        `Restore ${all()}`,
         make,
     );
 
@@ -247,7 +247,7 @@ const changes = () =>
             <h2 id="changes-title">What would change</h2>
             <select aria-label="Whose changes" .value=${node} @change=${chooseNode}>
                 <option value="">Changes of all nodes</option>
-                ${state.cluster?.nodes.map(one => html`<option value=${one.node}>Only those of ${one.node}</option>`)}
+                ${state.cluster?.nodes.map(one => html`<option value=${one.node}>Only changes of ${one.node}</option>`)}
             </select>
         </header>
         ${
@@ -257,7 +257,7 @@ const changes = () =>
                           <thead>
                               <tr>
                                   <th scope="col" class="n">Files</th>
-                                  <th scope="col">Then</th>
+                                  <th scope="col">Result</th>
                                   <th scope="col">Where</th>
                                   <th scope="col">Why</th>
                               </tr>
@@ -266,14 +266,14 @@ const changes = () =>
                               ${KINDS.map(kind)}
                           </tbody>
                       </table>
-                      ${isSame() && !plan.gone ? html`<p class="hint">Nothing: everything is as it was then.</p>` : nothing}
+                      ${isSame() && !plan.gone ? html`<p class="hint">Nothing has changed since that time.</p>` : nothing}
                       ${whyNot()}
                       <footer class="bar">
-                          ${plan.gone ? html`<label class="check"><input type="checkbox" .checked=${!keepNew} @change=${chooseKeep} /> Delete what was made since then</label>` : html`<span></span>`}
+                          ${plan.gone ? html`<label class="check"><input type="checkbox" .checked=${!keepNew} @change=${chooseKeep} /> Delete files created since then</label>` : html`<span></span>`}
                           <span class="acts"
-                              ><a class="button" href=${link(`files@${plan.at}`, directory)}>Look around in it</a
+                              ><a class="button" href=${link(`files@${plan.at}`, directory)}>Browse these files</a
                               ><button class="main" ?disabled=${isSame() || !hasMajority()} @click=${ask}>
-                                  Bring back ${all()}…
+                                  Restore ${all()}…
                               </button></span
                           >
                       </footer>`
@@ -296,23 +296,23 @@ function recent() {
 const lately = () =>
     html`<div class="halves">
         <section aria-labelledby="deleted-title">
-            <h2 id="deleted-title">Deleted, the newest first</h2>
+            <h2 id="deleted-title">Deleted, newest first</h2>
             ${deleted ? deletions(deleted, directory) : html`<p class="hint">${problem}</p>`}
         </section>
         <section aria-labelledby="recent-title">
-            <h2 id="recent-title">Changed lately</h2>
+            <h2 id="recent-title">Recently changed</h2>
             ${recent()}
         </section>
     </div>`;
 
-/** In the form of a field for local times. */
+/** Formats a time for a `datetime-local` input. */
 const local = time => iso(time - new Date(time).getTimezoneOffset() * 60_000).slice(0, 16);
 const chooseTime = event => event.target.value && onMove(Date.parse(event.target.value), true);
 
-/** Stays until one goes elsewhere: whoever looks whether all is right needs time. */
+/** Shows the result until the user navigates away, so that there is enough time to check it and to undo it. */
 const result = () =>
     html`<p class="past"><b>${made.text}</b><button @click=${() => attempt(made.undo)}>Undo</button></p>
-        ${made.left.length ? html`<p>These stay as they are:</p>` : nothing}
+        ${made.left.length ? html`<p>These files were not changed:</p>` : nothing}
         <ul class="met">
             ${made.left.map(one => html`<li>${name(one.path)}<small>${one.reason}</small></li>`)}
         </ul>`;
@@ -325,12 +325,12 @@ const inSentence = time => `${day(time).replace(/^(To|Yes)/, first => first.toLo
 
 function heading() {
     const time = chosenTime();
-    if (!at && !moving) return 'What do you want back?';
+    if (!at && !moving) return 'What do you want to restore?';
     return html`${called()} as it was
         <u>${time ? inSentence(time) : 'then'}</u>`;
 }
 
-/** Says how far back the history reaches, and which limit has shortened it. */
+/** Shows how far back the history reaches, and which limit has shortened it. */
 function reach() {
     const { completeSince, deletedSince, warnings } = state.cluster?.history ?? {};
     if (!completeSince) return nothing;
@@ -348,7 +348,7 @@ export const view = () =>
             ${crumbs('history', directory)}<span class="acts" ?hidden=${!mayChange()}
                 ><input
                     type="datetime-local"
-                    aria-label="Moment"
+                    aria-label="Point in time"
                     max=${local(now())}
                     .value=${local(chosenTime() ?? now())}
                     @change=${chooseTime}
@@ -359,7 +359,7 @@ export const view = () =>
         </header>
         <h1>${heading()}</h1>
         ${reach()}
-        ${state.me && !mayChange() ? html`<p class="soft">Single files have their versions below. Returning a whole directory to an earlier moment is for those who may change all files${state.me.readOnly ? ', on another node' : ''}.</p>` : nothing}
+        ${state.me && !mayChange() ? html`<p class="soft">The versions of single files are listed below. To rewind a whole directory, you need write access to all files${state.me.readOnly ? ' on another node' : ''}.</p>` : nothing}
         ${line && mayChange() ? html`${timeline(line, chosenTime(), onMove)}${jumps()}` : nothing} ${made ? result() : nothing}
         ${at && mayChange() ? changes() : lately()}
     </section>`;

@@ -1,4 +1,4 @@
-// The table of a directory. Only the rows near the window exist, so that 100 000 scroll like ten.
+// The table of a directory. Only the rows near the window are drawn (virtual scrolling).
 import { html, nothing } from './lit-html.js';
 import { many, moment, size } from './format.js';
 import { iconOf } from './kinds.js';
@@ -6,11 +6,11 @@ import { COLUMNS, order } from './listing.js';
 import { icon, name } from './parts.js';
 import { draw } from './state.js';
 
-/** As in style.css. */
+/** The row height in style.css. */
 const ROW_PIXELS = 40;
-/** Rows beyond each edge of the window; half as many are added at a time. */
+/** The number of extra rows beyond each edge of the window. */
 const SPARE = 20;
-/** The header of the page and the bar above the table cover so much of the window. */
+/** The height of the header and the toolbar, which cover the table. */
 const COVERED_PIXELS = 112;
 
 const body = () => document.querySelector('.entries tbody');
@@ -22,13 +22,13 @@ function firstRow() {
 }
 
 let first = 0;
-/** Whether the row of the cursor is to get the focus. */
+/** Whether to focus the row at the cursor after drawing. */
 let isFocusWanted = false;
 
 for (const event of ['scroll', 'resize'])
     addEventListener(event, () => body() && (event === 'resize' || firstRow() !== first) && draw());
 
-/** Puts the keys at a name, and brings its row into the window. */
+/** Moves the cursor to a name and scrolls to its row. */
 export function point(listing, to) {
     listing.cursor = to;
     isFocusWanted = true;
@@ -43,10 +43,10 @@ export function point(listing, to) {
     }
 }
 
-/** Elements show other rows after scrolling, so the focus has to follow the cursor. */
+/** Moves the focus to the cursor, because scrolling reuses the row elements. */
 export function drawn() {
     const table = document.querySelector('.entries');
-    // A click changes a box behind the back of the template.
+    // A click changes a checkbox without updating the template.
     table?.querySelectorAll('[data-chosen]').forEach(box => {
         Object.assign(box, { checked: box.dataset.chosen === 'true', indeterminate: box.dataset.chosen === 'some' });
     });
@@ -64,7 +64,7 @@ const STEPS = {
     End: () => Infinity,
 };
 
-/** @return whether the key moves in the list */
+/** Returns whether the key was handled. */
 export function move(listing, { key, shiftKey, target }) {
     const { shown, cursor } = listing;
     const isInside = target.closest('.entries');
@@ -88,7 +88,7 @@ function sortBy(listing, column) {
     draw();
 }
 
-/** Sizes and times begin with the largest. */
+/** Sizes and times are sorted in descending order first. */
 const direction = column =>
     column !== order.column
         ? nothing
@@ -129,7 +129,7 @@ function row(listing, entry, number, { linkOf, opened, onMenu }, isStop) {
                 ><input
                     type="checkbox"
                     tabindex="-1"
-                    aria-label="Choose ${entry.name}"
+                    aria-label="Select ${entry.name}"
                     data-chosen=${isChosen}
                     @click=${event => choose(listing, entry, event)}
             /></label>
@@ -157,14 +157,14 @@ function row(listing, entry, number, { linkOf, opened, onMenu }, isStop) {
 const gap = rows =>
     rows > 0 ? html`<tr aria-hidden="true" class="gap" .style=${`height: ${rows * ROW_PIXELS}px`}></tr>` : nothing;
 
-/** @param how `{linkOf, opened, onMenu}` */
+/** Draws the table. `how` is `{linkOf, opened, onMenu}`. */
 export function table(listing, how) {
     const { shown, chosen } = listing;
     isFocusWanted ||= !!document.activeElement?.closest('.entries tbody');
     first = firstRow();
     const from = Math.max(0, Math.min(first, shown.length - pageRows() - 2 * SPARE));
     const near = shown.slice(from, from + pageRows() + 3 * SPARE);
-    // One stop of the Tab key for the whole list.
+    // Only one row is a Tab stop.
     const stop = near.find(entry => entry.name === listing.cursor) ?? near[0];
     const all = event => {
         listing.chooseAll(event.target.checked);
@@ -177,7 +177,7 @@ export function table(listing, how) {
                     <label
                         ><input
                             type="checkbox"
-                            aria-label="Choose all"
+                            aria-label="Select all"
                             data-chosen=${chosen.size === shown.length ? !!chosen.size : chosen.size ? 'some' : false}
                             @click=${all}
                     /></label>

@@ -1,12 +1,12 @@
-// Sends one file, and continues where the connection broke.
+// Uploads one file, and resumes the upload if the connection breaks.
 import { ask, get } from './api.js';
 import * as folder from './folder.js';
 
 const AGAIN_MILLIS = 2_000;
-/** A dead connection reports no error. */
+/** An upload without progress for this long is retried, because a dead connection reports no error. */
 const STALLED_MILLIS = 30_000;
 const COMPARED_BYTES_MAX = 256 << 20;
-/** Attempts in a row that get no further although the node answers. */
+/** The maximum number of consecutive attempts that make no progress although the node answers. */
 const TRIES_MAX = 3;
 const UNDECIDED = [0, 502, 503, 504];
 const PRECONDITION_FAILED = 412;
@@ -17,8 +17,8 @@ const pause = () =>
     });
 
 /**
- * @param upload `{path, file, before, stop}`; its `sent` and `isBroken` are kept current
- * @return the new revision; null if it was stopped
+ * @param upload `{path, file, before, stop}`; this function updates its fields `sent` and `isBroken`
+ * @return the new revision, or null if the upload was cancelled
  */
 export async function send(upload, onChange) {
     const { path, file, stop } = upload;
@@ -50,7 +50,7 @@ async function attempt(upload, id, offset, onChange) {
     const onSent = bytes => {
         Object.assign(upload, { sent: offset + bytes, isBroken: false });
         clearTimeout(timer);
-        // After the last byte the nodes may take long to agree.
+        // There is no timeout after the last byte, because the commit can take a long time.
         if (upload.sent < file.size) timer = setTimeout(() => stalled.abort(), STALLED_MILLIS);
         onChange();
     };
@@ -66,7 +66,7 @@ async function attempt(upload, id, offset, onChange) {
     }
 }
 
-/** Waits until the node answers again. */
+/** Waits until the node answers again, and returns how many bytes it has received. */
 async function receivedOf(id, signal) {
     for (let wasAway = false; !signal.aborted; wasAway = true) {
         await pause();
@@ -85,7 +85,10 @@ const isReadable = file =>
         .arrayBuffer()
         .catch(() => false);
 
-/** The current revision, if it has the bytes of the file: only the answer to an earlier attempt was lost. */
+/**
+ * Returns the current revision if its content equals the file. An earlier attempt then succeeded, and only its response
+ * was lost.
+ */
 async function revisionOf(path, file) {
     const [latest] = (await folder.history(path, 1).catch(() => null))?.revisions ?? [];
     if (!latest?.current || latest.size !== file.size || file.size > COMPARED_BYTES_MAX) return null;

@@ -1,4 +1,4 @@
-// What this page knows of the cluster, from the events of its node, and when the page is drawn.
+// Keeps the state of the cluster up to date from events, and schedules redraws.
 import { get } from './api.js';
 import { insist, listen } from './events.js';
 import { directoryOf } from './format.js';
@@ -15,14 +15,14 @@ export const SECONDS = 60;
 
 export const state = {
     cluster: null,
-    /** `asking`, `here`, `lost` or `signed out`. */
+    /** The connection state: `asking`, `here`, `lost` or `signed out`. */
     contact: 'asking',
     heard: Date.now(),
-    /** `{name, role, readOnly}` of the person at this browser. */
+    /** The user, as `{name, role, readOnly}`. */
     me: null,
-    /** What changed, newest first. */
+    /** The recent changes, newest first. */
     lines: [],
-    /** Entries placed by each node, by second since 1970. */
+    /** The number of entries that each node wrote, by Unix second. */
     placed: new Map(),
 };
 
@@ -33,10 +33,10 @@ export const hasMajority = () => state.contact === 'here' && state.cluster?.verd
 
 const ROLES = ['read', 'guest', 'write', 'admin'];
 
-/** A guest is a user of the machine who may do as much as on the disk. */
+/** Returns whether the user has at least this role. */
 export const has = role => ROLES.indexOf(state.me?.role) >= ROLES.indexOf(role);
 
-/** Whether the person may change files through this node, with at least this role. */
+/** Returns whether the user has this role and the node can change files. */
 export const mayChange = (role = 'write') => has(role) && !state.me.readOnly;
 
 // ---- drawing --------------------------------------------------------------------------------------------------------
@@ -49,7 +49,7 @@ export const drawWith = how => {
     paint = how;
 };
 
-/** Draws at once: for what the user did. */
+/** Redraws immediately, after an action of the user. */
 export function draw() {
     clearTimeout(waiting);
     waiting = 0;
@@ -57,7 +57,7 @@ export function draw() {
     paint();
 }
 
-/** Draws soon, at most four times a second and never a hidden page: for what the node sent. */
+/** Redraws after an event, at most four times per second and only if the page is visible. */
 export function drawSoon() {
     if (!waiting && !document.hidden)
         waiting = setTimeout(draw, Math.max(0, painted + DRAW_EVERY_MILLIS - performance.now()));
@@ -66,15 +66,15 @@ export function drawSoon() {
 // ---- events ---------------------------------------------------------------------------------------------------------
 
 let listener = () => {};
-/** Calls back with the changes of each message. */
+/** Sets the listener for file changes. */
 export const onChanges = callback => {
     listener = callback;
 };
 
-/** What this page has changed itself is shown without waiting for the event. */
+/** Shows the user's own change without waiting for the event. */
 export const changedHere = path => listener([{ path }]);
 
-/** @return a function that calls back soon, but not more often than once a second */
+/** Throttles a callback to once per second. */
 export function calmly(callback) {
     let timer = 0;
     let last = -READ_EVERY_MILLIS;
@@ -114,7 +114,7 @@ function commits({ index, changes }) {
     heard();
 }
 
-/** Changes of one node in one directory, shortly after each other, are one line. */
+/** Adds a change. Similar recent changes in one directory share a line. */
 function add(change, index) {
     const directory = directoryOf(change.path);
     const line =
@@ -151,13 +151,13 @@ function add(change, index) {
 
 const SHOWN = ['created', 'edited', 'moved', 'deleted', 'conflict'];
 
-/** What changed before this page was opened. */
+/** Loads the changes from before the page was opened. */
 async function recall() {
     const { index, changes } = await get(`v1/changes?agreed=true&last=${LINES_MAX}`);
     const shown = changes.filter(change => change.type !== 'directory' && SHOWN.includes(change.what));
     for (const { index, time, node, what, path, from, size } of shown)
         add({ at: Date.parse(time), node, what, path, from, count: 1, bytes: size ?? 0 }, index);
-    // The oldest line may have begun before.
+    // The oldest line may be incomplete.
     if (changes.length >= LINES_MAX && state.lines.length) state.lines.at(-1).isCut = true;
     lastIndex = index;
 }
@@ -168,7 +168,7 @@ function pulse({ second, placed }) {
     heard();
 }
 
-/** Asks for the cluster now. */
+/** Requests the state of the cluster. */
 export async function check() {
     try {
         const options = { signal: AbortSignal.timeout(ANSWER_MILLIS) };

@@ -1,10 +1,10 @@
-// The changes of a directory over time, and the moment that somebody chooses in it.
+// Draws the changes of a directory over time, with a slider that selects a point in time.
 import { html, nothing, svg } from './lit-html.js';
 import { date, isToday, minute, weekday } from './format.js';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
-/** How far back the line goes: its name, the length of a bucket, their number, and the distance of the marks. */
+/** The ranges of the timeline. Each has a name, a bucket length, a bucket count and the distance between labels. */
 export const RANGES = [
     ['Last hour', 30_000, 120, 10 * 60_000],
     ['Last day', 600_000, 144, 4 * HOUR],
@@ -16,7 +16,7 @@ const MIDDLE = 76;
 const UP = 68;
 const DOWN = 44;
 
-/** Few changes are to be seen beside many. */
+/** Returns the height of a bar. The scale is logarithmic, so that small counts remain visible beside large counts. */
 const height = (number, most, room) => (number ? Math.max(3, (room * Math.log1p(number)) / Math.log1p(most)) : 0);
 
 const percent = part => `${(100 * part).toFixed(3)}%`;
@@ -36,13 +36,13 @@ function bars(buckets, isSince) {
     });
 }
 
-/** Of a day, narrow windows show the name alone. */
+/** Returns the label of a day. Narrow windows show only the weekday. */
 const dayMark = time =>
     isToday(time)
         ? 'today'
         : svg`${weekday(time).slice(0, 3)}<tspan class="wide-only"> ${new Date(time).getDate()}</tspan>`;
 
-/** Names round times of the day, as far as they are in the range. */
+/** Returns the axis labels for the round times within the range. */
 function marks(from, to, distance) {
     const found = [];
     for (let time = new Date(from).setHours(0, 0, 0, 0); time < to; time += distance)
@@ -56,9 +56,9 @@ function marks(from, to, distance) {
 }
 
 /**
- * @param line `{from, to, range, buckets}`, times in milliseconds since 1970
- * @param chosen a time, null for now
- * @param onMove gets the time while the handle moves, and whether it has arrived
+ * @param line `{from, to, range, buckets}`, with times in milliseconds since 1970
+ * @param chosen the selected time, or null for the present
+ * @param onMove gets the time while the handle moves, and whether the handle was released
  */
 export function timeline({ from, to, range, buckets }, chosen, onMove) {
     const [, step, number, distance] = RANGES[range];
@@ -79,7 +79,7 @@ export function timeline({ from, to, range, buckets }, chosen, onMove) {
             min="0"
             max=${number}
             .value=${String(Math.round(at * number))}
-            aria-label="The moment to look at"
+            aria-label="The point in time to show"
             aria-valuetext=${words}
             @input=${move(false)}
             @change=${move(true)}

@@ -1,4 +1,4 @@
-// Uploads, a few at a time. They replace only what the user has seen.
+// Uploads files, a few at a time. An upload replaces only a revision that the user has seen.
 import { html, nothing } from './lit-html.js';
 import { count, many, marked, moment, named, nameOf, directoryOf, size, span } from './format.js';
 import { attempt, close, open, say, sentence } from './dialog.js';
@@ -10,18 +10,18 @@ import * as folder from './folder.js';
 
 const SHOWN_MAX = 6;
 const SPEED_MILLIS = 3_000;
-/** Refusals after which the other files would be refused as well: signed out, no majority, no room. */
+/** The errors that affect all files: signed out, no quorum, disk full. */
 const FOR_ALL = [401, 503, 507];
 
-/** The revisions of the files that a listing has shown, by path. */
+/** The revisions that a listing has shown, by path. */
 export const seen = new Map();
 
-/** All uploads since there were none: `{waiting, sending, done, met, refusals, files, bytes, endedBytes, speed}`. */
+/** The current batch of uploads, or null. */
 let batch = null;
 
 export const isUploading = () => !!batch;
 
-/** Bytes per second, over the last moments. */
+/** Measures the recent rate in bytes per second. */
 class Speed {
     #samples = [];
 
@@ -33,7 +33,7 @@ class Speed {
     }
 }
 
-/** @param files `[{path, file}]` */
+/** Queues files, given as `[{path, file}]`. */
 function upload(files) {
     if (!files.length) return;
     batch ??= { waiting: [], sending: new Set(), done: [], met: [], refusals: [], files: 0, bytes: 0, endedBytes: 0, speed: new Speed() };
@@ -93,13 +93,13 @@ function end() {
 }
 
 async function takeBack(uploads) {
-    const result = await each('Taking back uploads', '', uploads, async ({ path, before, revision }) => {
+    const result = await each('Undoing uploads', '', uploads, async ({ path, before, revision }) => {
         await folder.undo(path, before, revision);
         seen.delete(path);
     });
     const { done } = result;
     const text =
-        done.length === 1 ? `The upload of ${nameOf(done[0].path)} was taken back.` : `${many(done.length, 'upload')} were taken back.`;
+        done.length === 1 ? `The upload of ${nameOf(done[0].path)} was undone.` : `${many(done.length, 'upload')} were undone.`;
     say(told(text, result));
 }
 
@@ -108,11 +108,11 @@ const perSecond = speed => (speed ? `${size(speed)}/s` : '');
 function line(one) {
     const { path, file, sent, isBroken } = one;
     const how = !batch.sending.has(one)
-        ? 'waits'
+        ? 'waiting'
         : isBroken
-          ? 'waits for the node'
+          ? 'waiting for the node'
           : sent === file.size
-            ? 'goes to the other nodes'
+            ? 'replicating'
             : `${Math.floor((100 * sent) / file.size)} % ${perSecond(one.speed.of(sent))}`;
     return html`<li>
         <span class="cut-off">${name(nameOf(path))}</span><small>${how}</small>
@@ -141,7 +141,7 @@ export function uploads() {
     </section>`;
 }
 
-/** What was there without the user's knowledge is shown first. */
+/** Asks whether to replace files that the user has not seen. */
 async function ask(met) {
     const there = [];
     for (const directory of new Set(met.map(({ path }) => directoryOf(path)))) {
@@ -162,7 +162,7 @@ async function ask(met) {
     open(
         () =>
             html`<h2 id="dialog-title">
-                    ${met.length === 1 ? 'A file of this name is there already' : `${met.length} files are there already`}
+                    ${met.length === 1 ? 'A file with this name already exists' : `${met.length} files already exist`}
                 </h2>
                 <ul class="met">
                     ${found.slice(0, 8).map(
@@ -170,13 +170,13 @@ async function ask(met) {
                             html`<li>
                                 <b class="filename">${nameOf(path)}</b>
                                 <small
-                                    >${entry ? html`there: ${entry.type === 'directory' ? 'a directory' : size(entry.size)}${entry.modified ? `, ${moment(Date.parse(entry.modified))}` : ''}; ` : nothing}yours:
+                                    >${entry ? html`existing: ${entry.type === 'directory' ? 'a directory' : size(entry.size)}${entry.modified ? `, ${moment(Date.parse(entry.modified))}` : ''}; ` : nothing}yours:
                                     ${size(file.size)}</small
                                 >
                             </li>`,
                     )}
                 </ul>
-                <p>What is replaced stays in the history.</p>
+                <p>Replaced files are kept in the history.</p>
                 <p class="acts">
                     <button class="main" @click=${keepBoth}>Keep both</button
                     >${files.length ? html`<button @click=${replace}>Replace</button>` : nothing}<button
@@ -210,7 +210,7 @@ const batchOf = reader =>
         reader.readEntries(resolve, reject);
     });
 
-/** A dropped directory comes with all that is in it. */
+/** Lists a dropped directory recursively. */
 async function filesIn(entry, directory) {
     const path = directory + named(entry.name);
     if (entry.isFile) return [{ path, file: await fileOf(entry) }];
@@ -222,7 +222,7 @@ async function filesIn(entry, directory) {
     return found;
 }
 
-/** @param directory gives the one that the page shows; null if the person may add nothing there */
+/** @param directory returns the open directory, or null if the user may not add files */
 export function acceptDrops(directory) {
     const mark = on => document.body.classList.toggle('dropping', on);
     const mayDrop = () => hasMajority() && directory() !== null;

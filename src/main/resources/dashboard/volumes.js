@@ -1,4 +1,4 @@
-// The volumes of containers: how large is each, and who has it mounted?
+// The Volumes screen, which shows the size of each container volume and which containers have mounted it.
 import { html, nothing } from './lit-html.js';
 import { link, many, moment, size } from './format.js';
 import { command, ifAdministrator, name } from './parts.js';
@@ -9,12 +9,12 @@ import * as folder from './folder.js';
 
 const RECORDS = 'volumes/.records/';
 const NOT_FOUND = 404;
-/** Anybody who may write to the folder can make a file among the records, and its name becomes part of a command. */
+/** Names are validated because they appear in a shell command, and anybody who may write can create a record. */
 const RECORD_NAME = /^([A-Za-z0-9][\w.-]*(?:\/[A-Za-z0-9][\w.-]*)?)\.json$/;
 
 let volumes = null;
 let problem = null;
-/** The records that were read, by revision and name. */
+/** A cache of the volume records that were read, keyed by revision and name. */
 let records = new Map();
 
 const orNothing = fallback => refused => {
@@ -24,7 +24,7 @@ const orNothing = fallback => refused => {
 
 const entriesOf = async path => (await folder.list(path).catch(orNothing({ entries: [] }))).entries;
 
-/** @return null for a file that is no record */
+/** Reads the record of a volume. Returns null if the file is not a valid record. */
 async function readRecord(volume) {
     const text = await ask(folder.download(`${RECORDS}${volume}.json`)).then(answer => answer.text(), orNothing(''));
     try {
@@ -36,8 +36,8 @@ async function readRecord(volume) {
 }
 
 /**
- * @param prefix empty for the volumes of Docker, or a namespace of Kubernetes with a slash
- * @param kept gets the records that are still there
+ * @param prefix empty for Docker volumes, or a Kubernetes namespace followed by a slash
+ * @param kept collects the records that still exist, which become the new cache
  */
 async function readBelow(prefix, kept) {
     const [files, directories] = await Promise.all([entriesOf(RECORDS + prefix), entriesOf(`volumes/${prefix}`)]);
@@ -90,7 +90,7 @@ const users = ({ state, uses }) =>
         ? html`<ol>${uses.map(use)}</ol>`
         : html`<span class="soft">${state === 'REMOVING' ? 'nobody; it is being removed' : 'nobody'}</span>`;
 
-/** The node counts the files of a directory only if that is quick. */
+/** The size can be missing, because the node counts the files of a directory only if that is quick. */
 const totalOf = total =>
     total?.size == null
         ? html`<span class="soft">not counted</span>`

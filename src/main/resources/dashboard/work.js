@@ -1,16 +1,13 @@
-// Does the same with many things, a few at a time, and says how it ended.
+// Runs an operation on many items, a few at a time.
 import { Refused } from './api.js';
 import { sentence } from './dialog.js';
 import { many } from './format.js';
 import { showing } from './progress.js';
 
-/** A browser has six connections to a node; the events and the page need the others. */
+/** A browser allows six connections to a node. Two are kept for events and other requests. */
 export const AT_ONCE = 4;
 
-/**
- * @param work gets each thing; a refusal concerns only that one
- * @return `{done, refusals}`
- */
+/** Calls `work` for each item, even if other items fail. Returns `{done, refusals}`. */
 export function each(title, path, things, work, atOnce = AT_ONCE) {
     return showing(things.length > 1 && { title, path, of: things.length }, async onDone => {
         const result = { done: [], refusals: [] };
@@ -32,8 +29,8 @@ export function each(title, path, things, work, atOnce = AT_ONCE) {
     });
 }
 
-/** @throws the first refusal if nothing was done */
+/** Adds the failures to a message. Throws the first error if all items failed. */
 export function told(text, { done, refusals }) {
     if (!done.length && refusals.length) throw refusals[0];
-    return refusals.length ? `${text} ${many(refusals.length, 'other')} not: ${sentence(refusals[0].message)}` : text;
+    return refusals.length ? `${text} ${many(refusals.length, 'other')} failed: ${sentence(refusals[0].message)}` : text;
 }

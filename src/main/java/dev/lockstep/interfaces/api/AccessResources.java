@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Answers requests for credentials, and signs browsers in.
+/// Handles the requests that manage API credentials, and signs browsers in.
 final class AccessResources {
     private final FolderPage own;
     private final Access access;
@@ -24,7 +24,7 @@ final class AccessResources {
     private final Supplier<String> home;
     private final DashboardFiles dashboard;
 
-    /// @param home URL of this node for browsers
+    /// @param home supplies the URL at which browsers reach this node
     AccessResources(FolderPage own, FolderBoard board, Supplier<String> home, DashboardFiles dashboard) {
         this.own = own;
         this.access = own.access();
@@ -52,7 +52,7 @@ final class AccessResources {
                 ApiCall.required("name", call.body(RequestBodies.Revoke.class).name());
         call.perform(() -> {
             if (!access.remove(name)) {
-                throw new IOException("there is no credential of " + name);
+                throw new IOException("there is no credential named " + name);
             }
         });
     }
@@ -69,7 +69,8 @@ final class AccessResources {
 
     private record OpenFolder(String folder, String url, boolean isOwn) {}
 
-    /// Lists the pages that the caller may use: all for a local user, else those that know the session or credential.
+    /// Lists the folders whose dashboard the caller may use. A local user gets all folders. Any other caller gets
+    /// only the folders that accept the caller's session or credential.
     void folders(ApiCall call) throws IOException {
         HttpServletRequest request = call.request();
         List<OpenFolder> folders = board.pages().stream()
@@ -84,9 +85,10 @@ final class AccessResources {
         call.json(Map.of("folders", folders));
     }
 
-    /// Signs in a browser by its link and redirects it to the dashboard, which a proxy may serve below a prefix. The
-    /// link may also have secrets of other folders. Each folder accepts only those that it has made, so the browser
-    /// gets no more than by opening their links one by one.
+    /// Signs a browser in with a one-time link and redirects it to the dashboard. The redirect is relative,
+    /// because a proxy may serve the dashboard under a URL prefix. The link may also contain secrets for other
+    /// folders. Each folder accepts only the secrets that it issued, so a combined link grants no more than the
+    /// separate links would.
     void signIn(ApiCall call) throws IOException {
         HttpServletRequest request = call.request();
         HttpServletResponse response = call.response();
@@ -106,7 +108,7 @@ final class AccessResources {
         response.setHeader("Location", "./");
     }
 
-    /// @return whether one of the links was valid there
+    /// Sets a session cookie if the folder of `access` accepts one of the links, and returns whether it did.
     private static boolean signIn(Access access, List<String> links, HttpServletResponse response) {
         Optional<String> session =
                 links.stream().flatMap(link -> access.signIn(link).stream()).findFirst();

@@ -24,7 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Answers requests for actions of the node: barrier, verification, deletions, members.
+/// Handles administrative requests: waiting for replication (`sync`), verification, halted deletions, settings
+/// and cluster membership.
 final class AdminResources {
     private static final Address MEMBER = new Address("10.0.0.1", 8001);
     private static final Pattern HOOK = Pattern.compile("[A-Za-z0-9_-]{1,64}");
@@ -72,7 +73,8 @@ final class AdminResources {
         call.perform(() -> node.acceptDisk(call.path()));
     }
 
-    /// The halt ends with the next scan. The answer waits for that, unless the folder is very large.
+    /// Fetches the missing files again. Deletions remain halted until the next scan, so the response waits up to
+    /// 5 seconds for that scan.
     void restoreMissing(ApiCall call) throws IOException, InterruptedException {
         call.perform(() -> {
             node.restoreMissing();
@@ -100,7 +102,7 @@ final class AdminResources {
     void hooks(ApiCall call) throws IOException {
         List<String> names = call.body(RequestBodies.HookReport.class).failing();
         if (names.size() > HOOKS_MAX || !names.stream().allMatch(HOOK.asMatchPredicate())) {
-            throw new IllegalArgumentException("failing is a list of names of hooks");
+            throw new IllegalArgumentException("the field 'failing' must be a list of valid hook names");
         }
         overview.hooksFail(names);
         call.json(Map.of());
@@ -112,7 +114,7 @@ final class AdminResources {
 
     void useOwnerNumbers(ApiCall call) throws IOException, InterruptedException {
         call.report(() -> {
-            // Asks the members for their builds: one may have been upgraded a moment ago.
+            // Refresh the versions of the members, because a member may have just been upgraded.
             var _ = overview.viewWithoutReasons();
             boolean isNew = node.editing().owners().agree();
             if (!call.body(RequestBodies.UseNumbers.class).convert()) {
@@ -129,7 +131,7 @@ final class AdminResources {
         } catch (InvalidConfiguration mistake) {
             call.error(
                     HttpServletResponse.SC_UNPROCESSABLE_CONTENT,
-                    mistake.getMessage() + "; all settings stay as they were");
+                    mistake.getMessage() + "; no settings were changed");
         }
     }
 

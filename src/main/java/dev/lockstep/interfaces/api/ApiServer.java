@@ -46,8 +46,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// The HTTP server of a node. Requests run on virtual threads.
 public final class ApiServer implements AutoCloseable {
     private static final int THREADS_MAX = 16;
-    /// Paths on Linux have up to 4095 bytes, of which each may be encoded as three characters. The rest is for
-    /// headers.
+    /// The maximum size of the request line and the headers. A Linux path has up to 4095 bytes, and
+    /// percent-encoding can triple its length. The remaining space is for the headers.
     private static final int HEADER_BYTES_MAX = 32 << 10;
 
     private static final int CONNECTIONS_MAX = 1024;
@@ -78,14 +78,18 @@ public final class ApiServer implements AutoCloseable {
         this.page = page;
     }
 
-    /// @param address on loopback
-    /// @param https   for other machines; null to disable
+    /// Starts the server for a process that runs a single node.
+    ///
+    /// @param address the loopback address for plain HTTP
+    /// @param https the HTTPS settings for access from other machines, or null to disable HTTPS
     /// @throws IOException if the server cannot listen on an address
     public static ApiServer start(Address address, @Nullable HttpsConfig https, Node node) throws IOException {
         return start(address, https, node, true, FolderBoard.ofOne());
     }
 
-    /// @param isFirst whether it is the node of the first folder of this process
+    /// Starts the server for one of the folders of this process.
+    ///
+    /// @param isFirst whether the node serves the first folder of this process
     public static ApiServer start(
             Address address, @Nullable HttpsConfig https, Node node, boolean isFirst, FolderBoard board)
             throws IOException {
@@ -97,12 +101,13 @@ public final class ApiServer implements AutoCloseable {
         HttpConfiguration configuration = new HttpConfiguration();
         configuration.setSendServerVersion(false);
         configuration.setSendDateHeader(false);
-        // `curl --data-binary` calls any file a form, and looking for a parameter would use its bytes up.
+        // Disable form parsing. `curl --data-binary` labels every file as a form, so reading a request parameter
+        // would consume the body of the upload.
         configuration.setFormEncodedMethods();
         configuration.setRequestHeaderSize(HEADER_BYTES_MAX);
-        // The cache would take 100 KB for each connection that is used twice.
+        // The header cache would use 100 KB for each connection that sends more than one request.
         configuration.setHeaderCacheSize(0);
-        // File names may be invalid as URIs. PathParameter decodes paths from the original request.
+        // File names are not always valid in a URI. PathParameter decodes the paths from the raw request instead.
         configuration.setUriCompliance(UriCompliance.UNSAFE);
         ServerConnector connector =
                 listen(server, address, new ServerConnector(server, 1, 1, new CountingConnections(configuration)));
@@ -110,7 +115,7 @@ public final class ApiServer implements AutoCloseable {
         connector.addEventListener(callers);
         ServerConnector secure =
                 https == null ? null : listen(server, https.address(), secure(server, configuration, https));
-        // Further connections wait, so that enough file descriptors remain for the folder.
+        // Connections above the limit have to wait, so that enough file descriptors remain for the folder.
         server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, server));
         ClusterOverview overview = new ClusterOverview(node, InstantSource.system());
         EventStream events = new EventStream(node, overview);
@@ -147,7 +152,7 @@ public final class ApiServer implements AutoCloseable {
         return connector;
     }
 
-    /// Listens on the Unix socket. A failure is only logged, because commands can use TCP.
+    /// Listens on the Unix socket. A failure is only logged, because the command line can fall back to TCP.
     private static void listenLocally(
             Server server, Path state, boolean isFirst, Callers callers, HttpConfiguration configuration) {
         try {
@@ -163,8 +168,8 @@ public final class ApiServer implements AutoCloseable {
             connector.addBean(new NetworkConnectionLimit(SOCKET_CONNECTIONS_MAX, connector));
             connector.start();
             server.addConnector(connector);
-            // Every user may connect: as on the loopback address, each request is checked against its user's
-            // rights.
+            // Every user may connect. As on the loopback address, each request is checked against the permissions
+            // of the user who sent it.
             Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw-rw-"));
         } catch (Exception refused) {
             log.atWarn().setCause(refused).log("the API's Unix socket could not be opened; commands will use TCP");
@@ -185,8 +190,8 @@ public final class ApiServer implements AutoCloseable {
         return new Address(connector.getHost(), Math.max(0, connector.getLocalPort()));
     }
 
-    /// Answers errors of the HTTP server and unexpected exceptions by a status and a short reason, without
-    /// internal details.
+    /// Responds to errors of the HTTP server and to unexpected exceptions with a status and a short reason. The
+    /// response contains no internal details.
     private static final class PlainErrors implements Request.Handler {
         @Override
         public boolean handle(Request request, Response response, Callback callback) {
@@ -200,8 +205,9 @@ public final class ApiServer implements AutoCloseable {
             boolean isTooLong =
                     status == HttpStatus.URI_TOO_LONG_414 || status == HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431;
             String reason = isTooLong
-                    ? "address and headers may have " + HEADER_BYTES_MAX + " bytes together, and "
-                            + CountingConnections.FIELDS_MAX + " fields"
+                    ? "the request is too large: the URL and the headers are limited to " + HEADER_BYTES_MAX
+                            + " bytes in total and to "
+                            + CountingConnections.FIELDS_MAX + " header fields"
                     : HttpStatus.getMessage(status);
             String body = JsonMapper.shared().writeValueAsString(new Responses.Failure(reason));
             Content.Sink.write(response, true, body, callback);
@@ -227,7 +233,7 @@ public final class ApiServer implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } catch (Exception failure) {
-            throw new IOException("stopping the API: " + failure.getMessage(), failure);
+            throw new IOException("cannot stop the API server: " + failure.getMessage(), failure);
         }
     }
 }

@@ -23,9 +23,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Takes each request to its [Route], past the [Authorizer] and the [AdmissionControl]. Only PUT, DELETE, and POST with
-/// a JSON
-/// content type change anything; browsers do not send these for other origins without a preflight request.
+/// Dispatches each request to its [Route], after the [Authorizer] and the [AdmissionControl] have accepted it.
+///
+/// Only PUT, DELETE, and POST with a JSON content type can change anything. This protects against cross-site
+/// request forgery, because browsers do not send such requests to another origin without a preflight request.
 final class ApiServlet extends HttpServlet {
     private static final int BODY_BYTES_MAX = 64 << 10;
     private static final Pattern JSON_TYPE = Pattern.compile("(?i)application/json\\s*(;.*)?");
@@ -58,9 +59,9 @@ final class ApiServlet extends HttpServlet {
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            fail(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, "stopping");
+            fail(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, "the node is shutting down");
         } catch (JacksonException malformed) {
-            fail(response, HttpServletResponse.SC_BAD_REQUEST, "the body is not JSON");
+            fail(response, HttpServletResponse.SC_BAD_REQUEST, "the request body is not valid JSON");
         } catch (IllegalArgumentException malformed) {
             fail(response, HttpServletResponse.SC_BAD_REQUEST, String.valueOf(malformed.getMessage()));
         } catch (CompletionException late) {
@@ -82,7 +83,8 @@ final class ApiServlet extends HttpServlet {
         response.setHeader("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'");
     }
 
-    /// Replaces the answer. One that is under way breaks off instead, so that nobody takes it for whole.
+    /// Replaces the response with an error. If part of the response has already been sent, this method aborts the
+    /// response instead, so that the client cannot mistake it for a complete response.
     private static void fail(HttpServletResponse response, int status, String reason) throws IOException {
         if (response.isCommitted()) {
             throw new IOException(reason);
@@ -95,7 +97,8 @@ final class ApiServlet extends HttpServlet {
         ApiCall.error(response, status, reason);
     }
 
-    /// An address or method that does not exist has a route, too: strangers do not learn which ones do.
+    /// Returns the route of the request. An unknown URL or method also gets a route and is authorized like any
+    /// other request, so that unauthenticated clients cannot discover which routes exist.
     private Route route(HttpServletRequest request) throws IOException {
         String uri = request.getRequestURI();
         String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
@@ -122,7 +125,7 @@ final class ApiServlet extends HttpServlet {
                 .collect(Collectors.joining(", "))
                 .replace("GET", "GET, HEAD");
         call.response().setHeader("Allow", allowed);
-        call.error(HttpServletResponse.SC_METHOD_NOT_ALLOWED, "only " + allowed);
+        call.error(HttpServletResponse.SC_METHOD_NOT_ALLOWED, "method not allowed; this resource supports " + allowed);
     }
 
     private void answer(Route route, Authorizer.Pass pass, HttpServletRequest request, HttpServletResponse response)
@@ -151,7 +154,7 @@ final class ApiServlet extends HttpServlet {
         }
     }
 
-    /// @return null if the request has been refused
+    /// Reads and parses the JSON body. Returns null if the body was rejected and an error response has been sent.
     private static @Nullable JsonNode body(
             HttpServletRequest request, HttpServletResponse response, AdmissionControl.Share share) throws IOException {
         String type = request.getContentType();
@@ -159,7 +162,7 @@ final class ApiServlet extends HttpServlet {
             ApiCall.error(
                     response,
                     HttpServletResponse.SC_UNSUPPORTED_MEDIA_TYPE,
-                    "POST needs Content-Type: application/json");
+                    "a POST request requires the header Content-Type: application/json");
             return null;
         }
         long length = request.getContentLengthLong();
@@ -168,7 +171,7 @@ final class ApiServlet extends HttpServlet {
         byte[] body = request.getInputStream()
                 .readNBytes(isChunked ? BODY_BYTES_MAX + 1 : Math.clamp(length, 0, BODY_BYTES_MAX + 1));
         if (body.length > BODY_BYTES_MAX) {
-            ApiCall.error(response, HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE, "the body is too large");
+            ApiCall.error(response, HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE, "the request body is too large");
             return null;
         }
         share.reserve((long) AdmissionControl.PARSED * body.length);

@@ -34,11 +34,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// Answers requests for the changes of the folder and for its current entries, one line for each entry.
+/// Handles the requests for the change feed of the folder (`/v1/changes`) and for the list of all its current
+/// entries (`/v1/entries`).
 final class ChangeResources {
     private static final int LIMIT = 1_000;
     static final int LIMIT_MAX = 10_000;
-    /// Idle connections are closed after this time.
+    /// The longest time that a request may wait for changes. It is shorter than the idle timeout of a connection.
     static final int WAIT_SECONDS_MAX = 50;
 
     private final Node node;
@@ -78,11 +79,13 @@ final class ChangeResources {
             case Answer.NoQuorum() ->
                 call.error(
                         HttpServletResponse.SC_SERVICE_UNAVAILABLE,
-                        "this node has not got so far, and no majority answers");
+                        "this node has not reached that log index, and no majority of the nodes is reachable");
         }
     }
 
-    /// Clients wait with the usual limit. One that wants more then needs a turn.
+    /// Waits for changes after a log index. The long poll uses at most the default limit. A client that asked for
+    /// more changes then has to acquire a turn from the admission control, and the query is repeated with the
+    /// full limit.
     private Answer after(ApiCall call, long index, ChangeFilter filter) throws IOException, InterruptedException {
         boolean isAgreed = call.isSet("agreed");
         int limit = (int) call.number("limit", LIMIT, 1, LIMIT_MAX);
@@ -103,11 +106,12 @@ final class ChangeResources {
         call.json(
                 HttpServletResponse.SC_GONE,
                 new Unknown(
-                        "changes are known from " + first + " on: get /v1/entries, then go on from its Lockstep-Index",
+                        "the requested changes are not available (the known changes start at log index " + first
+                                + "); get /v1/entries, then continue from its Lockstep-Index header",
                         first));
     }
 
-    /// Without the names that the sender may not see.
+    /// Converts changes for the response, and omits the paths that the caller may not see.
     static List<Responses.ChangeLine> shown(ApiCall call, List<Changes.AgreedChange> found) {
         return found.stream()
                 .flatMap(change -> shown(call.clearance(), change).stream())
@@ -126,7 +130,7 @@ final class ChangeResources {
             return Optional.empty();
         }
         if (from != null && (path == null || !isLeft)) {
-            // Moved from or to a path that the user may not see.
+            // The caller may see only one side of the move, so report the move as a deletion or a creation.
             what = path == null ? "deleted" : "created";
             path = path == null ? from : path;
             from = null;
@@ -170,7 +174,7 @@ final class ChangeResources {
 
     // --- entries ---
 
-    /// Sends one JSON object for each line; directories come before their entries.
+    /// Streams the entries as one JSON object per line. A directory is sent before the entries that it contains.
     void entries(ApiCall call) throws IOException {
         RelativePath top = call.path();
         call.load().reserve(AdmissionControl.STREAM_BYTES);
@@ -191,7 +195,7 @@ final class ChangeResources {
     private static void write(Catalog.View view, RelativePath top, ApiCall call) throws IOException {
         Optional<Entry> found = view.find(top);
         if (found.isEmpty() && !top.isRoot()) {
-            call.error(HttpServletResponse.SC_NOT_FOUND, "nothing is at " + top);
+            call.error(HttpServletResponse.SC_NOT_FOUND, top + " does not exist");
             return;
         }
         call.response().setHeader(ApiCall.INDEX, Long.toString(view.appliedIndex()));

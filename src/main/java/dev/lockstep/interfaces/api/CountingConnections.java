@@ -11,8 +11,9 @@ import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.internal.HttpConnection;
 
-/// HTTP connections that refuse a request with very many header fields. Jetty limits only their bytes, and each field
-/// of four bytes takes over a hundred in the heap for as long as the client delays the rest.
+/// Creates HTTP connections that reject a request with too many header fields. Jetty limits only the total size
+/// of the headers. A 4-byte field uses over 100 bytes of heap, and a slow client could hold that memory for as
+/// long as it delays the rest of the request.
 final class CountingConnections extends HttpConnectionFactory {
     static final int FIELDS_MAX = 100;
 

@@ -14,9 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the files of the dashboard, which are part of the program. Any thread.
+/// Serves the static files of the dashboard, which are bundled with the program. Thread-safe.
 final class DashboardFiles {
-    /// Shown when a sign-in link has been used or has expired.
+    /// The page that is shown when a sign-in link has already been used or has expired.
     static final String USED_LINK = "/used-link.html";
 
     private static final String ROOT = "dashboard";
@@ -32,7 +32,7 @@ final class DashboardFiles {
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob:;"
                     + " connect-src 'self'; media-src 'self'; frame-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    /// Files are kept in memory after their first request: they are few and small.
+    /// Caches each file after its first request. The cache needs no limit, because the files are few and small.
     private final Map<String, Page> pages = new ConcurrentHashMap<>();
 
     private record Page(String type, String tag, Bytes bytes) {}
@@ -45,7 +45,9 @@ final class DashboardFiles {
         send(call.request().getRequestURI(), call);
     }
 
-    /// @param uri of an existing file, which may differ from the request's
+    /// Sends a file of the dashboard.
+    ///
+    /// @param uri the URI of an existing file, which may differ from the URI of the request
     void send(String uri, ApiCall call) throws IOException {
         HttpServletResponse response = call.response();
         Page page = Objects.requireNonNull(page(uri));

@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// Answers requests to erase the old versions of a path.
+/// Handles the requests to erase the old versions of a path.
 final class EraseResources {
     private final Eraser eraser;
     private final Changes changes;
@@ -26,7 +26,8 @@ final class EraseResources {
         this.changes = node.queries().changes();
     }
 
-    /// Answers with the plan, or orders the erasure. The status says when the members have finished.
+    /// Responds with the erasure plan, or starts the erasure. The response does not wait for the members to
+    /// finish. Clients follow the progress in the node's status.
     void erase(ApiCall call) throws IOException, InterruptedException {
         RelativePath path = call.path();
         RequestBodies.Erase asked = call.body(RequestBodies.Erase.class);
@@ -41,7 +42,8 @@ final class EraseResources {
         }
         if (asked.now() == null || asked.now() < 0) {
             throw new IllegalArgumentException(
-                    "now is missing: ask for the plan first, and send its 'now' to confirm it");
+                    "the field 'now' is missing; request the plan first, then confirm it by sending its value of"
+                            + " 'now'");
         }
         Long index = found(
                 eraser.order(
@@ -60,12 +62,12 @@ final class EraseResources {
                         .orElseGet(() -> eraser.supersededBefore(Instant.parse(olderThan)));
     }
 
-    /// Sends the response for every result except a found one.
+    /// Returns the value of a successful result. For any other result, sends an error response and returns null.
     private static <T> @Nullable T found(ReadResult<T> result, ApiCall call) throws IOException {
         if (result instanceof ReadResult.NoQuorum<T>) {
             call.error(
                     HttpServletResponse.SC_SERVICE_UNAVAILABLE,
-                    "no majority of the servers answers; try again when it does");
+                    "no majority of the servers is reachable; try again when enough servers are online");
             return null;
         }
         ReadResult.Found<T> found = HistoryResources.found(result, call);

@@ -15,9 +15,11 @@ import java.util.Optional;
 import org.eclipse.jetty.http.ByteRange;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the bytes of a file: all or one range of them (RFC 9110, section 14), for download or for display.
+/// Sends the content of a file, either completely or as one byte range (RFC 9110, section 14). The file is sent
+/// as a download or for display in the browser.
 final class FileAnswer {
-    /// Types that browsers display without running a script of the file in the name of this node.
+    /// The media types, by file extension, that are safe to display inline. Browsers do not run scripts from such
+    /// files with the origin of this node.
     private static final Map<String, String> DISPLAYED = Map.ofEntries(
             Map.entry("pdf", "application/pdf"),
             Map.entry("png", "image/png"),
@@ -38,13 +40,15 @@ final class FileAnswer {
 
     private FileAnswer() {}
 
-    /// Evaluates the conditions of the request first, because they need none of the bytes.
+    /// Sends the file. The conditional headers are evaluated first, because they do not require reading the file.
     static void send(FileRevision file, ApiCall call) throws IOException {
         String tag = ETags.of(file.revision());
         call.response().setHeader("ETag", tag);
         call.response().setHeader("Lockstep-Kind", file.isSymlink() ? "symlink" : "file");
         if (!ETags.isWanted(call.request(), Optional.of(tag))) {
-            call.error(HttpServletResponse.SC_PRECONDITION_FAILED, "this is revision " + file.revision());
+            call.error(
+                    HttpServletResponse.SC_PRECONDITION_FAILED,
+                    "If-Match does not match: the file has revision " + file.revision());
         } else if (ETags.isKnown(call.request(), tag)) {
             call.response().setStatus(HttpServletResponse.SC_NOT_MODIFIED);
         } else {
@@ -77,7 +81,8 @@ final class FileAnswer {
         response.setContentType(type == null ? "application/octet-stream" : type);
         response.setHeader("Content-Disposition", type == null ? "attachment" : "inline");
         if (type != null) {
-            // The dashboard puts it into a frame, and the viewers of browsers are pages themselves.
+            // Allow framing, because the dashboard shows the file in a frame and a browser's viewer is itself a
+            // page.
             response.setHeader("Content-Security-Policy", "frame-ancestors 'self'");
         }
         response.setHeader("Accept-Ranges", "bytes");
@@ -87,7 +92,8 @@ final class FileAnswer {
         }
     }
 
-    /// @return null to send everything, also if several ranges were requested
+    /// Returns the requested byte range, or null to send the whole file. A request for several ranges also gets
+    /// the whole file.
     private static @Nullable List<ByteRange> ranges(FileRevision file, HttpServletRequest request) {
         String range = request.getHeader("Range");
         String ifSame = request.getHeader("If-Range");

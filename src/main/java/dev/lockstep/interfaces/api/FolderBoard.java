@@ -11,10 +11,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The last status of each folder of this process, for the metrics, and its dashboard. Each node puts its own, so that
-/// a node that hangs or is closing holds up no request to another one. Thread-safe.
+/// A registry of the folders of this process, with the latest status (for the metrics) and the dashboard address
+/// of each folder. Each node publishes its own status here, so that a node that hangs or is shutting down cannot
+/// block requests to another node. Thread-safe.
 public final class FolderBoard {
-    /// A node whose last status is older counts as down.
+    /// A node is reported as down if its latest status is older than this.
     private static final Duration AGE_MAX = Duration.ofSeconds(30);
 
     private final Supplier<List<Listed>> configured;
@@ -22,23 +23,25 @@ public final class FolderBoard {
     private final Map<String, Posted> posted = new ConcurrentHashMap<>();
     private final Map<String, FolderPage> pages = new ConcurrentSkipListMap<>();
 
-    /// A folder that this machine has a configuration for.
+    /// A folder that is configured on this machine.
     ///
-    /// @param isStopped whether an administrator has stopped it
+    /// @param isStopped whether an administrator has stopped the folder
     public record Listed(String folder, boolean isStopped) {}
 
-    /// @param status null if its node does not run or does not answer
+    /// The state of one folder, for the metrics.
+    ///
+    /// @param status the latest status, or null if the folder's node is not running or does not respond
     record Row(String folder, boolean isStopped, @Nullable NodeStatus status) {}
 
     private record Posted(NodeStatus status, long nanos) {}
 
-    /// @param configured gives the folders, beginning with the first
+    /// @param configured supplies the configured folders in order, beginning with the first folder of the server
     public FolderBoard(Supplier<List<Listed>> configured, LongSupplier nanos) {
         this.configured = configured;
         this.nanos = nanos;
     }
 
-    /// For a process that runs one node.
+    /// Returns a registry for a process that runs a single node.
     public static FolderBoard ofOne() {
         return new FolderBoard(List::of, System::nanoTime);
     }
@@ -59,12 +62,13 @@ public final class FolderBoard {
         pages.remove(page.folder(), page);
     }
 
-    /// Of the nodes that run, sorted by folder.
+    /// Returns the dashboards of the running nodes, sorted by folder path.
     List<FolderPage> pages() {
         return List.copyOf(pages.values());
     }
 
-    /// All folders if the asked node is the first one that runs, else none: no series is on two ports.
+    /// Returns the state of all folders if `asked` belongs to the first running folder, and an empty list
+    /// otherwise. This ensures that each metric series is exported on only one port.
     List<Row> rows(NodeStatus asked) {
         Map<String, Row> rows = new LinkedHashMap<>();
         for (Listed one : configured.get()) {

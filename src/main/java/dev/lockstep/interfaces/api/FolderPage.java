@@ -7,16 +7,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// The dashboard of one folder of this process, for the links and the sign-in that lead there from another folder's.
+/// The addresses and the access control of one folder's dashboard. The dashboards of the other folders in this
+/// process use it to link to this folder and to sign browsers in.
 ///
-/// @param plain  gives the address on loopback, as it is bound
-/// @param secure gives the address for other machines, if there is one
+/// @param plain supplies the bound loopback address
+/// @param secure supplies the bound HTTPS address for other machines, if HTTPS is configured
 record FolderPage(String folder, Access access, Supplier<Address> plain, Supplier<Optional<Address>> secure) {
     private static final Set<String> EVERYWHERE = Set.of("0.0.0.0", "::");
 
-    /// The URL for browsers.
+    /// Returns the URL at which browsers reach this dashboard.
     ///
-    /// @param host of this node, for an address that is bound to all interfaces
+    /// @param host the host name of this node, which is used if the address is bound to all interfaces
     String home(String host) {
         return secure.get()
                         .map(bound -> "https://"
@@ -25,14 +26,16 @@ record FolderPage(String folder, Access access, Supplier<Address> plain, Supplie
                 + "/";
     }
 
-    /// The URL for the browser that has sent a request to `asked`, by the same scheme.
+    /// Returns the URL of this dashboard for a browser that has sent `request` to the dashboard `asked`. The URL
+    /// has the same scheme as the request.
     Optional<String> url(HttpServletRequest request, FolderPage asked) {
         return bound(request)
                 .map(bound -> request.getScheme() + "://"
                         + (sharesHost(request, asked) ? request.getServerName() + ":" + bound.port() : bound) + "/");
     }
 
-    /// Whether that browser reaches both pages by one host name, and so sends them the same cookies.
+    /// Returns whether the browser reaches this dashboard and `asked` under the same host name, and therefore
+    /// sends the same cookies to both.
     boolean sharesHost(HttpServletRequest request, FolderPage asked) {
         return bound(request)
                 .map(Address::host)

@@ -25,8 +25,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Answers requests for a path in the folder: contents, archives, listings and histories. Reads are
-/// linearizable, or local with `?consistency=local`; both return their log index.
+/// Handles the requests that read a path in the folder: file contents, archives, listings and histories. Reads
+/// are linearizable by default, and local with `?consistency=local`. In both cases the response names the log
+/// index at which the data was read.
 final class HistoryResources {
     private final FolderHistory history;
     private final Archives archives;
@@ -43,18 +44,18 @@ final class HistoryResources {
     private static boolean isLocal(ApiCall call) {
         String consistency = call.request().getParameter("consistency");
         if (consistency != null && !consistency.equals("local") && !consistency.equals("linearizable")) {
-            throw new IllegalArgumentException("consistency is 'linearizable' (the default) or 'local'");
+            throw new IllegalArgumentException("consistency must be 'linearizable' (the default) or 'local'");
         }
         return "local".equals(consistency);
     }
 
-    /// The log index of an earlier moment; -1 if it is no longer known.
+    /// Returns the log index for the `at` parameter, or -1 if the history does not reach back to that time.
     private Optional<Long> at(ApiCall call) {
         return call.parameter("at")
                 .map(text -> MomentParameter.logIndex(changes, "at", text).orElse(-1));
     }
 
-    /// Sends the response for every result except a found one, which is returned.
+    /// Returns a successful result. For any other result, sends an error response and returns null.
     static <T> ReadResult.@Nullable Found<T> found(ReadResult<T> looked, ApiCall call) throws IOException {
         switch (looked) {
             case ReadResult.Found<T> found -> {
@@ -67,7 +68,7 @@ final class HistoryResources {
             case ReadResult.NoQuorum<T>() ->
                 call.error(
                         HttpServletResponse.SC_SERVICE_UNAVAILABLE,
-                        "no quorum; ?consistency=local tells what this node knows");
+                        "no quorum; add ?consistency=local to read this node's data, which may be stale");
         }
         return null;
     }
@@ -75,7 +76,8 @@ final class HistoryResources {
     private static boolean refuseIfMoved(ApiCall call) throws IOException {
         boolean isMoved = !call.clearance().isAsChecked();
         if (isMoved) {
-            call.error(HttpServletResponse.SC_CONFLICT, "the path is being changed: ask again");
+            call.error(HttpServletResponse.SC_CONFLICT,
+                    "the path changed while the request was being processed; try again");
         }
         return isMoved;
     }
@@ -103,7 +105,8 @@ final class HistoryResources {
                 new FolderHistory.Excerpt(call.parameter("after").map(HistoryResources::name), (int)
                         call.number("limit", FolderHistory.ENTRIES_MAX, 1, FolderHistory.ENTRIES_MAX));
         if (at.isPresent() && withDeleted) {
-            throw new IllegalArgumentException("deleted paths are listed as of now: leave out 'at' or 'deleted'");
+            throw new IllegalArgumentException("'at' and 'deleted' cannot be combined, because deleted paths are"
+                    + " listed only for the current state");
         }
         call.load().awaitTurn();
         ReadResult.Found<Listing> found = found(
@@ -141,7 +144,7 @@ final class HistoryResources {
     private static Name name(String shown) {
         RelativePath path = PathParameter.shown(shown);
         if (path.depth() != 1) {
-            throw new IllegalArgumentException("a name has no slash: " + shown);
+            throw new IllegalArgumentException("a name must not contain a slash: " + shown);
         }
         return path.name();
     }

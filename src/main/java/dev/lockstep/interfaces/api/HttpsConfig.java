@@ -27,31 +27,32 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The API's address for other machines, and its certificate.
+/// The HTTPS address of the API for other machines, with its certificate.
 ///
-/// @param certificate PEM, with the chain
-/// @param key         PEM, PKCS #8 without a password
-/// @param keys        contents of the two files: one key with its certificates
+/// @param certificate the PEM file that contains the certificate and its chain
+/// @param key the PEM file that contains the unencrypted private key in PKCS #8 format
+/// @param keys a key store with the key and the certificates from the two files
 public record HttpsConfig(Address address, Path certificate, Path key, KeyStore keys) {
-    /// Required by the API but without effect on security: the key store exists only in memory.
+    /// The `KeyStore` API requires a password. It does not affect security, because the key store exists only in
+    /// memory.
     static final String PASSWORD = "lockstep";
 
     private static final String ALIAS = "https";
     private static final Pattern PEM_KEY =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
 
-    /// Reads the two files.
+    /// Reads the certificate file and the key file, and checks that the key matches the certificate.
     public static HttpsConfig of(Address address, Path certificate, Path key) throws InvalidConfiguration {
         try (InputStream in = certificates(certificate)) {
             List<? extends Certificate> chain =
                     List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(in));
             if (chain.isEmpty()) {
-                throw new InvalidConfiguration("no certificate is in " + certificate);
+                throw new InvalidConfiguration("no certificate was found in " + certificate);
             }
             Matcher found = PEM_KEY.matcher(pem(Files.readAllBytes(key)));
             if (!found.find()) {
-                throw new InvalidConfiguration("no private key in PKCS #8 is in " + key
-                        + "; convert it: openssl pkcs8 -topk8 -nocrypt -in " + key);
+                throw new InvalidConfiguration("no private key in PKCS #8 format was found in " + key
+                        + "; convert the key with: openssl pkcs8 -topk8 -nocrypt -in " + key);
             }
             byte[] encoded = Base64.getMimeDecoder().decode(found.group(1));
             PrivateKey parsed = KeyFactory.getInstance(
@@ -68,7 +69,8 @@ public record HttpsConfig(Address address, Path certificate, Path key, KeyStore 
         }
     }
 
-    /// A file that is not PEM may have a certificate in DER.
+    /// Opens the certificate file. A file that is not PEM is passed on unchanged, because it may be in DER
+    /// format.
     private static InputStream certificates(Path file) throws IOException {
         byte[] saved = Files.readAllBytes(file);
         String text = pem(saved);
@@ -79,12 +81,12 @@ public record HttpsConfig(Address address, Path certificate, Path key, KeyStore 
         return String.join("\n", SavedText.of(Bytes.wrap(saved)).lines()) + "\n";
     }
 
-    /// Reads the files again.
+    /// Reads the certificate file and the key file again.
     HttpsConfig renewed() throws InvalidConfiguration {
         return of(address, certificate, key);
     }
 
-    /// Whether both have the same certificates.
+    /// Returns whether both configurations have the same certificate chain.
     boolean isSame(HttpsConfig other) throws KeyStoreException {
         return Arrays.equals(keys.getCertificateChain(ALIAS), other.keys.getCertificateChain(ALIAS));
     }

@@ -23,7 +23,7 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Answers requests for past changes, newest first.
+/// Handles the requests for past changes: the journal (newest change first) and the timeline.
 final class JournalResources {
     private static final int LIMIT = 100;
     private static final int BUCKETS = 60;
@@ -43,7 +43,8 @@ final class JournalResources {
         Changes.Answer.Told found = changes.latest(after, before, limit, filter(call));
         List<JournalLine> lines =
                 found.changes().stream().map(Changes.AgreedChange::line).toList();
-        // The next page begins before the oldest line of this one.
+        // If the page is full, it includes erasures only back to its oldest change. Older erasures are on later
+        // pages.
         long pageAfter = JournalLine.isFull(lines, limit) ? lines.getFirst().logIndex() : after;
         call.json(new Responses.JournalPage(
                 found.index(),
@@ -57,7 +58,8 @@ final class JournalResources {
                         .toList()));
     }
 
-    /// Erasures have no path, so they are only in the journal of the whole folder.
+    /// Returns the erasures in a range of log indexes. An erasure has no recorded path, so it appears only in the
+    /// journal of the whole folder.
     private Stream<Responses.ChangeLine> erasures(ApiCall call, long after, long before) {
         if (!call.path().isRoot() || !call.parameters("only").isEmpty()) {
             return Stream.empty();
@@ -84,7 +86,7 @@ final class JournalResources {
         Instant from = time(call, "from", to.minus(Duration.ofDays(1)));
         int buckets = (int) call.number("buckets", BUCKETS, 1, BUCKETS_MAX);
         if (!from.isBefore(to)) {
-            throw new IllegalArgumentException("from is a time before to");
+            throw new IllegalArgumentException("'from' must be earlier than 'to'");
         }
         Timeline timeline = changes.timeline(from, to, buckets, filter(call));
         call.json(new Shown(
@@ -100,7 +102,7 @@ final class JournalResources {
         try {
             return given == null ? usual : Instant.parse(given);
         } catch (DateTimeParseException malformed) {
-            throw new IllegalArgumentException(name + " is a time such as 2026-12-21T13:00:00Z", malformed);
+            throw new IllegalArgumentException(name + " must be a time such as 2026-12-21T13:00:00Z", malformed);
         }
     }
 
@@ -114,7 +116,7 @@ final class JournalResources {
         return shown;
     }
 
-    /// @return 0 for a time before the journal begins
+    /// Returns the log index for a parameter, or 0 if the parameter names a time before the start of the journal.
     private long logIndex(ApiCall call, String name, long usual) {
         String given = call.request().getParameter(name);
         return given == null
@@ -144,7 +146,7 @@ final class JournalResources {
         return Arrays.stream(JournalLine.What.values())
                 .filter(each -> ChangeResources.name(each).equals(given))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("what is one of "
+                .orElseThrow(() -> new IllegalArgumentException("the parameter 'what' must be one of "
                         + String.join(
                                 ", ",
                                 Arrays.stream(JournalLine.What.values())

@@ -21,18 +21,22 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/// Formats a status as Prometheus text. Labels never contain the paths of files.
+/// Formats the status of a node in the Prometheus text format. Labels never contain the paths of files.
 final class MetricsText {
     private MetricsText() {}
 
     private record Figure(String name, String help, Labels labels, double value) {
-        /// The same figure in the series that has one sample for each folder.
+        /// Returns this sample for the per-folder series, which has the prefix `lockstep_folder_` and a `folder`
+        /// label.
         Figure of(String folder) {
             return new Figure(name.replace("lockstep_", "lockstep_folder_"), help, labels.add("folder", folder), value);
         }
     }
 
-    /// @param folders of this machine; empty if another node reports them
+    /// Returns the text of all metrics.
+    ///
+    /// @param folders the folders of this machine, or an empty list if another node exports the per-folder
+    ///     metrics
     static String of(
             NodeStatus status,
             Members members,
@@ -44,28 +48,29 @@ final class MetricsText {
         List<Figure> figures = figures(status);
         figures.add(gauge(
                 "lockstep_loop_longest_task_seconds",
-                "Longest task of the control loop in the last 5 to 10 minutes",
+                "Duration of the longest task of the control loop in the last 5 to 10 minutes",
                 longestTask));
         figures.add(gauge(
                 "lockstep_servers",
-                "Voters that have the folder",
+                "Number of voters that store the folder",
                 members.servers().size()));
         figures.add(flag(
                 "lockstep_witnesses",
-                "Voters without a folder",
+                "Number of voters that do not store the folder",
                 members.witness().isPresent()));
         figures.add(gauge(
                 "lockstep_readers",
-                "Members that have the folder and never vote",
+                "Number of members that store the folder and never vote",
                 members.readers().size()));
         figures.add(gauge(
                 "lockstep_stream_fallbacks",
-                "Transfers since the start that used calls because a stream failed",
+                "Number of file transfers since startup that fell back to remote procedure calls"
+                        + " because their connection failed",
                 streamFallbacks));
         for (FolderBoard.Row row : folders) {
             List<Figure> own = row.status() == null ? new ArrayList<>() : figures(row.status());
-            own.add(flag("lockstep_up", "1 while the node of this folder runs and answers", row.status() != null));
-            own.add(flag("lockstep_stopped", "1 while an administrator has stopped this folder", row.isStopped()));
+            own.add(flag("lockstep_up", "1 while the node of this folder is up and responds", row.status() != null));
+            own.add(flag("lockstep_stopped", "1 if an administrator has stopped this folder", row.isStopped()));
             own.forEach(figure -> figures.add(figure.of(row.folder())));
         }
         List<MetricSnapshot> all = new ArrayList<>(List.of(stages(times)));
@@ -87,58 +92,80 @@ final class MetricsText {
 
     private static List<Figure> log(NodeStatus status) {
         return List.of(
-                flag("lockstep_leader", "1 while this node leads", status.role().equals("leader")),
-                flag("lockstep_quorum", "1 while this node sees a quorum", status.hasQuorum()),
-                gauge("lockstep_term", "Leadership number", status.term()),
-                gauge("lockstep_commit_index", "Last agreed log index", status.commitIndex()),
-                gauge("lockstep_applied_index", "Last log index in the catalog", status.appliedIndex()),
-                gauge("lockstep_placed_index", "Last log index in the folder", status.placedIndex()),
-                gauge("lockstep_snapshot_index", "Last log index in a snapshot", status.snapshotIndex()));
+                flag("lockstep_leader", "1 while this node is the leader", status.role().equals("leader")),
+                flag("lockstep_quorum", "1 while this node can reach a majority of the voters", status.hasQuorum()),
+                gauge("lockstep_term", "Current Raft term", status.term()),
+                gauge("lockstep_commit_index", "Log index of the last committed change", status.commitIndex()),
+                gauge(
+                        "lockstep_applied_index",
+                        "Log index of the last change applied to the catalog",
+                        status.appliedIndex()),
+                gauge(
+                        "lockstep_placed_index",
+                        "Log index of the last change written to the folder",
+                        status.placedIndex()),
+                gauge(
+                        "lockstep_snapshot_index",
+                        "Log index of the last change included in a snapshot",
+                        status.snapshotIndex()));
     }
 
     private static List<Figure> folder(NodeStatus status) {
         return List.of(
-                flag("lockstep_in_sync", "1 while folder and catalog agree", status.inSync()),
-                gauge("lockstep_entries", "Entries in the folder", status.entries()),
-                gauge("lockstep_pending_changes", "Local changes not committed yet", status.pending()),
-                gauge("lockstep_entries_to_place", "Entries of the catalog not placed yet", status.toPlace()),
+                flag("lockstep_in_sync", "1 while the folder matches the catalog", status.inSync()),
+                gauge("lockstep_entries", "Number of entries in the folder", status.entries()),
+                gauge(
+                        "lockstep_pending_changes",
+                        "Number of local changes that are not committed yet",
+                        status.pending()),
+                gauge(
+                        "lockstep_entries_to_place",
+                        "Number of committed entries that are not written to the folder yet",
+                        status.toPlace()),
                 gauge(
                         "lockstep_unplaceable_entries",
-                        "Entries that cannot be placed",
+                        "Number of entries that cannot be written to the folder",
                         status.unplaceable().size()),
                 gauge(
                         "lockstep_unreadable_entries",
-                        "Entries that cannot be read",
+                        "Number of entries that cannot be read from the folder",
                         status.unreadable().size()),
                 gauge(
                         "lockstep_unsupported_entries",
-                        "Entries of a kind that is not replicated",
+                        "Number of entries whose type is not replicated",
                         status.unsupported().size()),
                 gauge(
                         "lockstep_files_without_room",
-                        "Local files that do not fit on a majority",
+                        "Number of local files that a majority of the servers has no free space for",
                         status.noRoom().size()),
                 gauge(
                         "lockstep_contents_with_too_few_holders",
-                        "Contents that this server lacks and less than a majority holds; sum over the servers",
+                        "Number of file versions that this server lacks and that fewer than a"
+                                + " majority of the servers store; sum this metric over all servers",
                         status.holders().tooFew()),
                 gauge(
                         "lockstep_files_without_holder",
-                        "Files whose bytes no server has",
+                        "Number of files whose data is not stored on any server",
                         status.holders().none()),
-                gauge("lockstep_conflict_copies", "Conflict copies in the catalog", status.conflicts()),
+                gauge("lockstep_conflict_copies", "Number of conflict copies in the catalog", status.conflicts()),
                 gauge(
                         "lockstep_loose_places",
-                        "Places that are not replicated",
+                        "Number of directories added with lockstep place that are not replicated",
                         status.loosePlaces().size()),
-                flag("lockstep_deletions_halted", "1 while no deletion is proposed", status.deletionsHalted() != null),
+                flag(
+                        "lockstep_deletions_halted",
+                        "1 while this node has stopped replicating deletions",
+                        status.deletionsHalted() != null),
                 flag(
                         "lockstep_watch_degraded",
-                        "1 while events are missed",
+                        "1 while inotify does not watch the whole folder",
                         !status.watch().equals("ok")),
-                gauge("lockstep_watched_directories", "Directories with a watch", status.watchedDirectories()),
+                gauge(
+                        "lockstep_watched_directories",
+                        "Number of directories that inotify watches",
+                        status.watchedDirectories()),
                 gauge("lockstep_disk_bytes", "Size of the folder's file system", status.diskBytes()),
-                gauge("lockstep_free_bytes", "Bytes free on the folder's file system", status.freeBytes()));
+                gauge("lockstep_free_bytes", "Free space on the folder's file system", status.freeBytes()));
     }
 
     private static List<Figure> history(HistoryStatus history, long bytes) {
@@ -147,7 +174,7 @@ final class MetricsText {
                 gauge("lockstep_history_bytes", "Disk usage of the old versions on this node", bytes),
                 gauge(
                         "lockstep_history_complete_seconds",
-                        "How far back a complete rewind reaches",
+                        "How far back a complete rewind is possible",
                         Duration.ofMillis(nowMillis - history.completeSince())),
                 gauge(
                         "lockstep_history_deleted_seconds",
@@ -155,22 +182,31 @@ final class MetricsText {
                         Duration.ofMillis(nowMillis - history.deletedSince())),
                 new Figure(
                         "lockstep_history_pruned_early",
-                        "1 if a limit has pruned the last version of a file before history-age",
+                        "1 if a limit caused the last version of a file to be pruned before history-age",
                         Labels.of("limit", Objects.requireNonNullElse(history.prunedEarlyBy(), "none")),
                         history.prunedEarlyBy() == null ? 0 : 1),
                 gauge(
                         "lockstep_erasing_members",
-                        "Members that have not finished an erasure",
+                        "Number of members that have not finished an erasure",
                         history.erasing().size()));
     }
 
     private static List<Figure> undone(UndoneStatus undone) {
         return List.of(
-                gauge("lockstep_undone_changes", "Local changes undone since the start", undone.changes()),
-                gauge("lockstep_undone_files", "Copies of undone files", undone.files()),
-                gauge("lockstep_undone_bytes", "Size of the copies of undone files", undone.bytes()),
-                gauge("lockstep_undone_unsent", "Undone versions not in the history yet", undone.unsent()),
-                flag("lockstep_undone_large", "1 while the copies of undone files take much room", undone.isLarge()));
+                gauge(
+                        "lockstep_undone_changes",
+                        "Number of local changes that this reader has reverted since startup",
+                        undone.changes()),
+                gauge("lockstep_undone_files", "Number of saved copies of reverted files", undone.files()),
+                gauge("lockstep_undone_bytes", "Total size of the saved copies of reverted files", undone.bytes()),
+                gauge(
+                        "lockstep_undone_unsent",
+                        "Number of reverted versions that are not in the history yet",
+                        undone.unsent()),
+                flag(
+                        "lockstep_undone_large",
+                        "1 while the saved copies of reverted files exceed 100,000 files or 1 GiB",
+                        undone.isLarge()));
     }
 
     private static List<Figure> lag(NodeStatus status) {
@@ -178,7 +214,7 @@ final class MetricsText {
                 .filter(peer -> peer.lag() >= 0)
                 .map(peer -> new Figure(
                         "lockstep_peer_lag",
-                        "Commits that a peer does not hold yet; told by the leader only",
+                        "Number of commits that a peer has not received yet; reported only by the leader",
                         Labels.of("peer", peer.node()),
                         (double) peer.lag()))
                 .toList();
@@ -187,7 +223,7 @@ final class MetricsText {
     private static MetricSnapshot stages(List<StageTime> times) {
         HistogramSnapshot.Builder stages = HistogramSnapshot.builder()
                 .name("lockstep_stage_seconds")
-                .help("How long the stages of edits take: read, agreed, placed");
+                .help("Latency of each stage in the replication of an edit, such as read, agreed and placed");
         for (StageTime one : times) {
             stages.dataPoint(HistogramSnapshot.HistogramDataPointSnapshot.builder()
                     .labels(Labels.of("stage", one.stage()))
@@ -210,7 +246,7 @@ final class MetricsText {
         return new Figure(name, help, Labels.EMPTY, value.toNanos() / 1e9);
     }
 
-    /// @param figures of one name
+    /// Builds one gauge from samples that all have the same metric name.
     private static GaugeSnapshot series(List<Figure> figures) {
         GaugeSnapshot.Builder series = GaugeSnapshot.builder()
                 .name(figures.getFirst().name())

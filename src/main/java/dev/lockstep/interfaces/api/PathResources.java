@@ -18,10 +18,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/// Answers requests that rename or copy files and directories, or create and delete directories.
+/// Handles the requests that rename or copy files and directories, and that create or delete directories.
 final class PathResources {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    /// After this time the client is asked to send the same request again.
+    /// How long one request spends deleting a directory. After this time, the client is asked to repeat the
+    /// request.
     private static final Duration DELETES_FOR = Duration.ofSeconds(5);
 
     private final Node node;
@@ -57,7 +58,8 @@ final class PathResources {
     void delete(ApiCall call) throws IOException, InterruptedException {
         RelativePath directory = call.path();
         if (directory.isRoot()) {
-            throw new IllegalArgumentException("the folder itself cannot be deleted; name a directory in it");
+            throw new IllegalArgumentException(
+                    "the folder itself cannot be deleted; specify a directory inside the folder");
         }
         Optional<Revision> current = node.folderAccess().entry(directory).map(Entry::revision);
         if (!ETags.condition(call.request()).test(current)) {

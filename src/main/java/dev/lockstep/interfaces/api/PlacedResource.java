@@ -20,7 +20,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Answers 204 once this node's folder has all commits up to a log index, or those of some paths.
+/// Handles `/v1/placed`, which responds with 204 when all commits up to a log index have been written to this
+/// node's folder. The request can restrict the wait to specific paths.
 final class PlacedResource {
     private static final String UNPLACED = "Lockstep-Unplaced";
     private static final int PATHS_MAX = 100;
@@ -35,32 +36,38 @@ final class PlacedResource {
     void placed(ApiCall call) throws IOException, InterruptedException {
         String given = call.path().toString();
         if (!ApiCall.isNumber(given)) {
-            throw new IllegalArgumentException("/v1/placed/INDEX takes a log index, as /v1/sync answers it");
+            throw new IllegalArgumentException(
+                    "INDEX in /v1/placed/INDEX must be a log index, such as the index that /v1/sync returns");
         }
         long index = Long.parseLong(given);
         List<RelativePath> paths = call.parameters("path").stream()
                 .map(path -> path.isEmpty() ? RelativePath.ROOT : PathParameter.shown(path))
                 .toList();
         if (paths.size() > PATHS_MAX) {
-            throw new IllegalArgumentException("at most " + PATHS_MAX + " paths can be named: name their directory");
+            throw new IllegalArgumentException("at most " + PATHS_MAX
+                    + " paths are allowed; specify their parent directory instead");
         }
         long deadline = System.nanoTime()
                 + TimeUnit.SECONDS.toNanos(call.number("wait", 0, 0, ChangeResources.WAIT_SECONDS_MAX));
         Optional<String> missing = node.queries().progress().await(index, Polling.left(deadline))
                 ? missing(call, index, paths.isEmpty() ? List.of(RelativePath.ROOT) : paths, deadline)
-                : Optional.of(node.id() + " has the log up to "
-                        + node.queries().changes().known().last() + " of " + index);
+                : Optional.of(node.id() + " has the log only up to index "
+                        + node.queries().changes().known().last() + ", but the request needs index " + index);
         if (missing.isEmpty()) {
             call.response().setStatus(HttpServletResponse.SC_NO_CONTENT);
         } else {
             call.error(
                     HttpServletResponse.SC_GATEWAY_TIMEOUT,
-                    call.clearance().isGuest() ? "not everything is placed up to " + index : missing.get());
+                    call.clearance().isGuest() ? "some changes are not written to the folder yet; the request needs"
+                            + " log index " + index : missing.get());
         }
     }
 
-    /// Entries that this node cannot place are counted in a header. They are a failure at once if the caller names
-    /// only files, and with `strict` when the time is over.
+    /// Waits until the commits are written to the folder. Returns the reason for a failure, or empty on success.
+    ///
+    /// A response header counts the entries that this node cannot write. If the caller named only files, such an
+    /// entry fails the request immediately. Otherwise it fails the request only with `strict`, when the timeout
+    /// expires.
     private Optional<String> missing(ApiCall call, long index, List<RelativePath> paths, long deadline)
             throws InterruptedException {
         Set<EntryId> files = node.read(view -> filesAt(view, paths));
@@ -84,9 +91,8 @@ final class PlacedResource {
         return paths.stream().anyMatch(path -> problem.path().startsWith(path) || path.startsWith(problem.path()));
     }
 
-    /// The files and symlinks, and the directories above them.
-    ///
-    /// @return empty if one of the paths has none
+    /// Returns the ids of the files and symlinks at the paths, together with the ids of their parent directories.
+    /// The result is empty if any of the paths is a directory or does not exist.
     private static Set<EntryId> filesAt(Catalog.View view, List<RelativePath> paths) {
         Set<EntryId> entries = new HashSet<>();
         for (RelativePath path : paths) {

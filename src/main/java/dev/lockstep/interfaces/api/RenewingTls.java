@@ -7,13 +7,14 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// TLS with a certificate that is read from its files again when it was renewed. If the files cannot be used, for
-/// example during a renewal, the previous certificate remains. Any thread.
+/// A TLS configuration that reloads the certificate from its files after a renewal. If the files cannot be used,
+/// for example in the middle of a renewal, the previous certificate remains in use. Thread-safe.
 final class RenewingTls extends SslContextFactory.Server {
     private static final Logger log = LoggerFactory.getLogger(RenewingTls.class);
 
     private HttpsConfig shown;
-    /// The last logged problem of the files; empty if there is none.
+    /// The last problem with the files that was logged, or empty. It prevents logging the same problem
+    /// repeatedly.
     private String problem = "";
 
     RenewingTls(HttpsConfig first) {
@@ -47,7 +48,7 @@ final class RenewingTls extends SslContextFactory.Server {
                 problem = now;
             }
         } catch (Exception unexpected) {
-            throw new IllegalStateException("a certificate that was checked cannot be used", unexpected);
+            throw new IllegalStateException("cannot load a certificate that has already passed validation", unexpected);
         }
     }
 }

@@ -26,10 +26,11 @@ import java.util.OptionalLong;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Answers requests to return a directory or the whole folder to an earlier moment.
+/// Handles the requests to rewind a directory or the whole folder to an earlier point in time.
 final class RewindResources {
     private static final int INSUFFICIENT_STORAGE = 507;
-    /// The moment before a directory was deleted. Only deleted entries come back.
+    /// The value of `to` that selects the point in time just before a directory was deleted. Such a rewind
+    /// restores only deleted entries.
     private static final String DELETION = "deletion";
 
     private final Rewinder rewinder;
@@ -42,7 +43,7 @@ final class RewindResources {
         this.overview = overview;
     }
 
-    /// Answers with the plan, or makes the rewind and sends a line whenever it has got further.
+    /// Responds with the rewind plan, or performs the rewind and streams its progress as JSON lines.
     void rewind(ApiCall call) throws IOException, InterruptedException {
         RelativePath path = call.path();
         RequestBodies.Revert asked = call.body(RequestBodies.Revert.class);
@@ -53,8 +54,8 @@ final class RewindResources {
             call.error(
                     isDeletion ? HttpServletResponse.SC_NOT_FOUND : HttpServletResponse.SC_GONE,
                     isDeletion
-                            ? "no directory is known to have been deleted at " + path
-                            : "changes are only known from log index " + changes.firstInJournal() + " on");
+                            ? "the journal has no record of a deleted directory at " + path
+                            : "cannot rewind that far: the journal starts at log index " + changes.firstInJournal());
             return;
         }
         Rewinder.Wish wish = new Rewinder.Wish(
@@ -66,7 +67,7 @@ final class RewindResources {
                 isDeletion);
         boolean isPlan = asked.plan() == null || asked.plan();
         if (!isPlan && wish.now().isPresent()) {
-            // Somebody has agreed to the plan.
+            // The caller has already seen and confirmed the plan.
             make(wish, call);
             return;
         }
@@ -99,7 +100,8 @@ final class RewindResources {
                 send(call, new Responses.Rewound(done, done + leftCount, shown, undo, null));
             }
             case RewindResult.Interrupted(int done, int of) -> {
-                String error = "no majority answers; send the same request again to go on";
+                String error =
+                        "no majority of the nodes is reachable; send the same request again to continue the rewind";
                 send(call, new Responses.Rewound(done, of, null, null, error));
             }
             case RewindResult.Planned _,
@@ -121,19 +123,21 @@ final class RewindResources {
             case RewindResult.Gone(String reason) -> call.error(HttpServletResponse.SC_GONE, reason);
             case RewindResult.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
             case RewindResult.NoQuorum() ->
-                call.error(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "no quorum; nothing was done");
+                call.error(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "no quorum; nothing was changed");
             case RewindResult.Planned _, RewindResult.Made _, RewindResult.Interrupted _ ->
-                throw new IllegalStateException("not a refusal");
+                throw new IllegalStateException("the rewind result is not a refusal");
         }
     }
 
-    /// A member whose disk is too small, even without its history.
+    /// Returns an error message if a member has too little disk space for the rewind, even after pruning its
+    /// whole history. Returns null otherwise.
     private @Nullable String full(long growth) {
         for (ClusterView.Row row : overview.view().nodes()) {
             if (row.answers() && row.freeBytes() != null && row.historyBytes() != null) {
-                long room = row.freeBytes() + row.historyBytes();
-                if (growth > room) {
-                    return row.node() + " has room for " + (room >> 20) + " MB, but the folder would grow by "
+                long available = row.freeBytes() + row.historyBytes();
+                if (growth > available) {
+                    return row.node() + " has only " + (available >> 20)
+                            + " MB of disk space available, but the folder would grow by "
                             + (growth >> 20) + " MB";
                 }
             }

@@ -25,14 +25,15 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The table of all routes: who may use each, and which fields of its answer a guest gets. Immutable.
+/// The table of all API routes. It defines who may use each route, and which fields of the response a guest (a
+/// local user who is not an administrator) may see. Immutable.
 final class Routes {
     private static final Pattern WITH_PATH = Pattern.compile("(/v1/[a-z]+)(/.*)?");
 
     private static final GuestRule REFUSED = new GuestRule.Refused();
     private static final GuestRule ALLOWED = allowed("");
 
-    // The fields of the answers, in the syntax of Fields.
+    // The response fields that guests may see, in the syntax that the class Fields parses.
     private static final String WRITTEN = "path revision restored";
     private static final String LISTING = """
             path index deleted deletedFiles{path size time node} isWhole
@@ -177,12 +178,13 @@ final class Routes {
         byPath.computeIfAbsent(path, _ -> new ArrayList<>()).add(new Route(method, path, role, needs, guests, handler));
     }
 
-    /// Without the files of the dashboard.
+    /// Returns all API routes. The static files of the dashboard are not included.
     List<Route> all() {
         return byPath.values().stream().flatMap(List::stream).toList();
     }
 
-    /// The routes of an address, one for each method; empty if it has no resource.
+    /// Returns the routes for a URI, with one route for each method. The list is empty if the resource does not
+    /// exist.
     List<Route> at(String uri) throws IOException {
         List<Route> named = byPath.get(uri);
         if (named != null) {

@@ -12,8 +12,8 @@ import dev.lockstep.interfaces.node.Node;
 import java.io.IOException;
 import java.util.List;
 
-/// Answers requests for files whose paths the caller does not know: by a part of the name, or deleted ones. Reads
-/// the catalog of this node.
+/// Handles the requests that search for files by a part of their name, and that list deleted files. Both kinds of
+/// request read the local catalog of this node.
 final class SearchResources {
     private static final int LIMIT = 50;
     private static final int LIMIT_MAX = 1_000;
@@ -24,16 +24,20 @@ final class SearchResources {
         this.node = node;
     }
 
-    /// @param index the log index at which it was read
+    /// The response of `/v1/deleted`.
+    ///
+    /// @param index the log index at which the deletions were read
     private record Deleted(long index, List<Deletions.Deletion> deletions) {}
 
     void search(ApiCall call) throws IOException, InterruptedException {
         String text = call.parameter("q").orElse("");
         if (text.isBlank()) {
-            throw new IllegalArgumentException("q is missing: a part of a name, as in /v1/search?q=price");
+            throw new IllegalArgumentException(
+                    "the parameter 'q' is missing; set it to a part of a file name, as in /v1/search?q=price");
         }
         if (text.length() > Limits.PATH_BYTES_MAX) {
-            throw new IllegalArgumentException("q has at most " + Limits.PATH_BYTES_MAX + " letters, as a path does");
+            throw new IllegalArgumentException("the parameter 'q' must not be longer than " + Limits.PATH_BYTES_MAX
+                    + " characters");
         }
         int limit = (int) call.number("limit", LIMIT, 1, LIMIT_MAX);
         Clearance sender = call.clearance();

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Answers requests for the state of this node and of the cluster.
+/// Handles the requests for the state of this node and of the cluster.
 final class StateResources {
     private static final RelativePath IGNORE_FILE = RelativePath.ROOT.child(Change.Release.RULES_FILE);
 
@@ -51,7 +51,7 @@ final class StateResources {
         } else {
             call.text(
                     HttpServletResponse.SC_SERVICE_UNAVAILABLE,
-                    "not ready: no quorum, behind the others, or the first scan is not done\n");
+                    "not ready: the node has no quorum, is catching up, or has not finished its first scan\n");
         }
     }
 
@@ -86,13 +86,14 @@ final class StateResources {
         call.json(call.clearance().isGuest() ? overview.viewWithoutReasons() : overview.view());
     }
 
-    /// Returns when the client disconnects or is too slow, or the node stops.
+    /// Streams server-sent events. Returns when the client disconnects or is too slow, or when the node stops.
     void events(ApiCall call) throws IOException, InterruptedException {
         String last = Objects.toString(call.request().getHeader("Last-Event-ID"), "");
         try (EventStream.Subscription subscription = events.subscribe(
                 ApiCall.isNumber(last) ? OptionalLong.of(Long.parseLong(last)) : OptionalLong.empty())) {
             if (subscription == null) {
-                call.error(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "too many listeners");
+                call.error(HttpServletResponse.SC_SERVICE_UNAVAILABLE,
+                        "too many clients are subscribed to events; try again later");
             } else if (call.beginStream("text/event-stream;charset=utf-8")) {
                 for (EventStream.Message next = subscription.next(); next != null; next = subscription.next()) {
                     send(next, call);
@@ -133,9 +134,11 @@ final class StateResources {
                 build.commit());
     }
 
-    /// @param role     `guest` for a local user who may do as much as on the disk
-    /// @param mayAdd   whether the person may create files in the directory
-    /// @param readOnly why nobody can change files through this node; null if they can
+    /// The response of `/v1/me`, which describes the caller.
+    ///
+    /// @param role the caller's role, or `guest` for a local user who is limited by the file permissions
+    /// @param mayAdd whether the caller may create files in the requested directory
+    /// @param readOnly the reason why files cannot be changed through this node, or null if they can be changed
     private record Me(
             String name,
             String role,
@@ -163,7 +166,8 @@ final class StateResources {
     void path(ApiCall call) throws IOException, InterruptedException {
         RelativePath path = call.path();
         if (path.isRoot()) {
-            call.error(HttpServletResponse.SC_BAD_REQUEST, "name a file or directory in the folder");
+            call.error(HttpServletResponse.SC_BAD_REQUEST,
+                    "the path is missing; specify a file or directory in the folder");
             return;
         }
         call.json(new Responses.OnServers(

@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Answers requests that change files: uploads, deletions, restores and conflicts.
+/// Handles the requests that upload, delete or restore files, and that list or resolve conflicts.
 final class WriteResources {
     private static final int INSUFFICIENT_STORAGE = 507;
     private static final Pattern UPLOAD = Pattern.compile("[A-Za-z0-9-]{16,64}");
@@ -52,7 +52,7 @@ final class WriteResources {
         HttpServletRequest request = call.request();
         String upload = request.getHeader("Lockstep-Upload");
         long length = request.getContentLengthLong();
-        // A short body needs its own bytes and a copy.
+        // A small upload needs memory only for its body and a copy of the body, so it reserves less.
         call.load()
                 .reserve(
                         length < 0
@@ -70,7 +70,7 @@ final class WriteResources {
                 call);
     }
 
-    /// `curl -C` says by `Content-Range` where the rest of an upload begins.
+    /// Returns the offset at which a resumed upload continues. `curl -C` sends the offset in `Content-Range`.
     private static long offset(HttpServletRequest request) {
         String given = request.getHeader("Lockstep-Offset");
         long offset = ApiCall.number("Lockstep-Offset", given, 0, 0, Long.MAX_VALUE);
@@ -83,11 +83,12 @@ final class WriteResources {
                 || !rest.matches()
                 || Long.parseLong(rest.group(2)) + 1 != Long.parseLong(rest.group(3))) {
             throw new IllegalArgumentException(
-                    "a file is written as a whole; Content-Range can only name the rest of a Lockstep-Upload");
+                    "partial writes are not supported; Content-Range is allowed only with Lockstep-Upload, and must"
+                            + " extend to the end of the file");
         }
         if (given != null && offset != Long.parseLong(rest.group(1))) {
             throw new IllegalArgumentException(
-                    "Content-Range and Lockstep-Offset name different offsets: send one of them");
+                    "Content-Range and Lockstep-Offset specify different offsets; send only one of these headers");
         }
         return Long.parseLong(rest.group(1));
     }
@@ -96,11 +97,12 @@ final class WriteResources {
         return call.clearance().condition(ETags.condition(call.request()));
     }
 
-    /// Nobody continues or cancels the upload of somebody else.
+    /// Returns the key of an upload. The key includes the caller's name, so that a user cannot resume or cancel
+    /// another user's upload.
     private static String upload(String name, ApiCall call) {
         if (!UPLOAD.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "an upload is named by 16 to 64 letters, digits and hyphens, such as a UUID");
+                    "an upload id must consist of 16 to 64 letters, digits and hyphens, for example a UUID");
         }
         return name + " " + call.person().name();
     }
@@ -161,7 +163,7 @@ final class WriteResources {
             case "file" -> Conflicts.Keep.FILE;
             case "copy" -> Conflicts.Keep.COPY;
             case "both" -> Conflicts.Keep.BOTH;
-            default -> throw new IllegalArgumentException("keep is 'file', 'copy' or 'both'");
+            default -> throw new IllegalArgumentException("the field 'keep' must be 'file', 'copy' or 'both'");
         };
     }
 
@@ -186,16 +188,19 @@ final class WriteResources {
             case WriteResult.Stale(RelativePath path, Optional<Revision> current) ->
                 call.error(
                         HttpServletResponse.SC_PRECONDITION_FAILED,
-                        current.map(revision -> path + " has revision " + revision + " now")
-                                .orElse("nothing is at " + path + " now"));
+                        current.map(revision -> path + " has revision " + revision
+                                + ", which is not what the request expected")
+                                .orElse(path + " does not exist, but the request expected an existing file"));
             case WriteResult.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
             case WriteResult.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
             case WriteResult.NoRoom() ->
-                call.error(INSUFFICIENT_STORAGE, "the disk of this node has no room for the file");
+                call.error(INSUFFICIENT_STORAGE, "this node does not have enough free disk space for the file");
             case WriteResult.NotInTime(boolean mayHappen) ->
                 call.error(
                         HttpServletResponse.SC_SERVICE_UNAVAILABLE,
-                        mayHappen ? "not decided in time; it may still take effect" : "no quorum; nothing was done");
+                        mayHappen
+                                ? "the change was not committed in time, but it may still take effect"
+                                : "no quorum; nothing was changed");
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Groups changes into a few lines: one for each node and directory.
+/// Summarizes file changes for the event stream, with one line for each node, kind of change and directory.
 final class Activity {
     static final int LINES_MAX = 40;
 
@@ -18,10 +18,10 @@ final class Activity {
 
     /// A change to one file.
     ///
-    /// @param at    milliseconds since 1970, by the clock of the node that proposed it
-    /// @param what  `created`, `edited`, `moved`, `deleted` or `conflict`
-    /// @param from  previous path of a moved file
-    /// @param bytes current size
+    /// @param at the time in milliseconds since 1970, by the clock of the node that proposed the change
+    /// @param what the kind of change: `created`, `edited`, `moved`, `deleted` or `conflict`
+    /// @param from the previous path if the file was moved, otherwise null
+    /// @param bytes the current size of the file
     record Happening(
             long at,
             String node,
@@ -30,10 +30,10 @@ final class Activity {
             @Nullable RelativePath from,
             long bytes) {}
 
-    /// One line of the event stream.
+    /// One line of the event stream, which describes a single change or a group of similar changes.
     ///
-    /// @param path of a single file, or of the directory with a trailing slash
-    /// @param from previous path; only for a single file
+    /// @param path the path of the single file, or the path of the group's directory with a trailing slash
+    /// @param from the previous path of a single moved file, otherwise null
     record Line(
             long at,
             String node,
@@ -45,8 +45,9 @@ final class Activity {
 
     private record Group(String node, String what, RelativePath directory) {}
 
-    /// @return at most [#LINES_MAX]. If more directories have changes, the subdirectories of each top-level
-    ///     directory share a line; if that is still too much, the lines with the fewest changes are dropped.
+    /// Groups the changes into at most [#LINES_MAX] lines. If too many directories have changes, all
+    /// subdirectories of a top-level directory share one line. If there are still too many lines, the lines with
+    /// the fewest changes are dropped.
     static List<Line> lines(List<Happening> happenings) {
         Collection<List<Happening>> groups = groups(happenings, RelativePath::parent);
         if (groups.size() > LINES_MAX) {

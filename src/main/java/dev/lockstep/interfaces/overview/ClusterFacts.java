@@ -7,17 +7,17 @@ import java.util.function.Predicate;
 
 /// The state of the cluster as one member sees it.
 ///
-/// @param node         the member
-/// @param nowMillis    since 1970
-/// @param folder       its path on that member
-/// @param fileBytes    total size of all files
-/// @param conflicts    number of conflict copies
-/// @param burstChanges number of changes since all nodes were last idle
-/// @param misfits      members whose version of Lockstep is incompatible with this one's, a sentence for each
-/// @param members      voters first
-/// @param witness      the voter without a folder
-/// @param readers      the members that never vote
-/// @param erasing      the members that have not finished an erasure
+/// @param node the name of the member that collected these facts
+/// @param nowMillis the current time in milliseconds since 1970
+/// @param folder the path of the folder on that member
+/// @param fileBytes the total size of all files
+/// @param conflicts the number of conflict copies
+/// @param burstChanges the number of changes since all nodes were last idle
+/// @param misfits one sentence for each member whose Lockstep version is incompatible with this node's version
+/// @param members all members, with the voters first
+/// @param witness the name of the voter that has no folder, if the cluster has such a voter
+/// @param readers the names of the members that never vote
+/// @param erasing the names of the members that have not finished an erasure
 record ClusterFacts(
         String node,
         long nowMillis,
@@ -49,12 +49,12 @@ record ClusterFacts(
         return readers.contains(member.node());
     }
 
-    /// See [MemberFacts#withoutReasons].
+    /// Returns a copy without the texts that could reveal file names. See [MemberFacts#withoutReasons].
     ClusterFacts withoutReasons() {
         return with(members.stream().map(MemberFacts::withoutReasons).toList());
     }
 
-    /// Without the readers that do not answer: they may be off for weeks.
+    /// Returns a copy without the readers that do not respond, because a reader may be offline for weeks.
     ClusterFacts present() {
         return with(those(member -> member.isAnswering() || !isReader(member)));
     }
@@ -91,19 +91,21 @@ record ClusterFacts(
         return answeringVoters() >= majority();
     }
 
-    /// How many more members may fail before changes have to wait.
+    /// Returns how many more voters can fail before the cluster loses its quorum.
     int spare() {
         return Math.max(0, answeringVoters() - majority());
     }
 
-    /// The number of contents, current and old, that fewer than a majority of the servers hold.
+    /// Returns the number of file versions, current and old, that are stored on fewer than a majority of the
+    /// servers.
     long tooFewHolders() {
         return those(member -> member.votes() && member.isAnswering()).stream()
                 .mapToLong(member -> member.report().getFewHolders())
                 .sum();
     }
 
-    /// Whether every server has counted, and found no content with too few holders.
+    /// Returns whether every responding voter has finished counting, and has found no file version that is stored
+    /// on too few servers.
     boolean areAllHeld() {
         return tooFewHolders() == 0
                 && those(member -> member.votes()
@@ -112,14 +114,14 @@ record ClusterFacts(
                         .isEmpty();
     }
 
-    /// Whether this member is in contact with a leader that has a majority.
+    /// Returns whether this member is in contact with a leader that has a majority.
     boolean hasQuorum() {
         return members.stream()
                 .anyMatch(
                         member -> member.node().equals(node) && member.report().getHasQuorum());
     }
 
-    /// The highest commit index that any member reports.
+    /// Returns the highest commit index that any member reports.
     long committed() {
         return members.stream()
                 .mapToLong(member -> member.report().getCommittedIndex())
@@ -127,8 +129,9 @@ record ClusterFacts(
                 .orElse(0);
     }
 
-    /// Whether changes have waited on a member for a minute while no byte has moved. A file that waits for its writer
-    /// does not count, nor do calls that are lost because a member is away.
+    /// Returns whether changes have been pending on a member for a minute without any data being transferred. A
+    /// file that waits because an application is writing to it is not a stall. Calls that time out because a
+    /// member is offline are not a stall either.
     boolean isStalled(MemberFacts member) {
         boolean isSending = members.stream()
                 .flatMap(other -> other.report().getIncomingList().stream())
@@ -142,9 +145,10 @@ record ClusterFacts(
                 && (member.report().getAppliedIndex() < committed() || losesCalls);
     }
 
-    /// Members that count as answering but missed the last call.
+    /// Returns the members that are treated as responding, but did not answer the latest status request in time.
     List<MemberFacts> late() {
-        // A view that has waited for one member is late itself.
+        // Compare with the time of this node's own report, because waiting for a slow member delays the whole
+        // view.
         long askedMillis = those(member -> member.node().equals(node)).stream()
                 .mapToLong(MemberFacts::heardMillis)
                 .findFirst()
@@ -153,12 +157,12 @@ record ClusterFacts(
                 member.isAnswering() && (member.motion().isSlow() || askedMillis - member.heardMillis() > LATE_MILLIS));
     }
 
-    /// Whether every member has just reported that its folder has every commit and no other changes.
+    /// Returns whether every member has just reported that its folder has all commits and no local changes.
     boolean isSameEverywhere() {
         return late().isEmpty() && members.stream().allMatch(member -> member.isInStep(committed()));
     }
 
-    /// Number of changes that the busiest node still has to process.
+    /// Returns the number of changes that the busiest node still has to process.
     long left() {
         return members.stream().mapToLong(MemberFacts::left).max().orElse(0);
     }

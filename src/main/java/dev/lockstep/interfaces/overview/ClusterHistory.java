@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// How far back the history reaches on all servers, as the API returns it. One of them may have older versions.
-/// Times are milliseconds since 1970, or 0 if no server has reported them.
+/// How far back the history reaches on all servers, in the form that the API returns. An individual server may
+/// keep older versions. Times are in milliseconds since 1970, or 0 if no server has reported a time.
 ///
-/// @param completeSince a rewind to this time or a later one lacks no pruned version
-/// @param deletedSince  the last versions of the files that were deleted or overwritten since then are kept
-/// @param warnings      a sentence or two about each early pruning, and about unfinished erasures
+/// @param completeSince the earliest time to which a rewind is not affected by pruned versions
+/// @param deletedSince the time since which the last version of every deleted or overwritten file is kept
+/// @param warnings one warning for each limit that caused early pruning, and one for unfinished erasures
 public record ClusterHistory(long completeSince, long deletedSince, List<String> warnings) {
     public ClusterHistory {
         warnings = List.copyOf(warnings);
@@ -37,7 +37,7 @@ public record ClusterHistory(long completeSince, long deletedSince, List<String>
                         + Words.list(nodes) + ", because " + cause(limit)));
         if (!facts.erasing().isEmpty()) {
             warnings.add("An erasure is not finished on " + Words.list(facts.erasing())
-                    + ". A member that is off erases when it returns.");
+                    + ". A member that is offline finishes the erasure when it reconnects.");
         }
         return new ClusterHistory(completeSince, deletedSince, warnings);
     }
@@ -46,8 +46,9 @@ public record ClusterHistory(long completeSince, long deletedSince, List<String>
         return switch (limit) {
             case "disk" -> "the disk had too little free space. lockstep usage shows the largest files.";
             case "records" ->
-                "the catalog reached its limit of records. Ignore directories in which many files come and go.";
-            default -> "the limit " + limit + " was reached. Raise it to keep more.";
+                "the catalog reached its record limit. Add ignore rules for directories in which many files are"
+                        + " created and deleted.";
+            default -> "the limit " + limit + " was reached. Raise the limit to keep more versions.";
         };
     }
 }

@@ -32,24 +32,26 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Collects reports from all members and keeps the last one of each. The members are called at most once a second,
-/// however many clients ask. Thread-safe.
+/// Collects status reports from all members and keeps the latest report of each member. The members are asked at
+/// most once per second, regardless of the number of clients. Thread-safe.
 public final class ClusterOverview implements AutoCloseable {
     private static final String PREFIX = "overview.";
     private static final String REPORT = PeerQuestions.REPORT;
 
     private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
-    /// Time that a view waits for missing answers. Until their calls fail, these members keep their previous
-    /// state.
+    /// How long a view waits for the reports of the members. A member that has not answered by then keeps its
+    /// previous state until the call to it fails.
     private static final Duration PATIENCE = Duration.ofMillis(700);
-    /// The same if the last view is old: wait until the calls of unreachable members have failed.
+    /// Replaces [#PATIENCE] if the previous view is stale. It is long enough for calls to unreachable members to
+    /// fail.
     private static final Duration FIRST_PATIENCE = CALL_TIMEOUT.plusMillis(200);
 
     private static final long OLD_NANOS = Duration.ofSeconds(5).toNanos();
-    /// A member that answered within this time is not shown as silent because of one failed call.
+    /// If a member has answered within this time, a single failed call does not mark the member as unresponsive.
     private static final long HEARD_LATELY_MILLIS = 2_500;
-    /// Interval of calls without any client, so that the time since which a member is silent is known.
+    /// The interval at which the members are asked when no client requests a view. This polling records when each
+    /// member stopped responding.
     private static final Duration IDLE_EVERY = Duration.ofSeconds(15);
 
     private static final long HOOKS_KEPT_MILLIS = 60_000;
@@ -63,10 +65,10 @@ public final class ClusterOverview implements AutoCloseable {
     private Duration idlePause = Duration.ofMillis(100);
 
     private final Map<NodeId, Heard> heard = new HashMap<>();
-    /// Members whose last call failed.
+    /// The members whose latest call failed.
     private final Set<NodeId> silent = new HashSet<>();
 
-    /// Those among them whose call has not failed at once, but has had no answer in time.
+    /// The members whose latest call timed out instead of failing immediately. This is a subset of `silent`.
     private final Set<NodeId> overdue = new HashSet<>();
 
     private final StallDetector standstills = new StallDetector();
@@ -81,9 +83,9 @@ public final class ClusterOverview implements AutoCloseable {
     private CompletableFuture<ClusterFacts> latest = new CompletableFuture<>();
     private long latestNanos = System.nanoTime() - 2 * OLD_NANOS;
 
-    /// The last report of a member.
+    /// The latest report of a member.
     ///
-    /// @param calmMillis time of its last idle report, or of its first report
+    /// @param calmMillis the time when the member was last known to be idle, or the time of its first report
     private record Heard(Wire.NodeReport report, long atMillis, Speed pace, long calmMillis) {
         static boolean isCalm(Wire.NodeReport report) {
             return report.getPending() == 0
@@ -94,7 +96,7 @@ public final class ClusterOverview implements AutoCloseable {
 
         Heard next(Wire.NodeReport newer, long nowMillis) {
             long millis = nowMillis - atMillis;
-            // The first busy report starts the period: the idle one before it may be old.
+            // A busy period starts with the first busy report, because the preceding idle report may be old.
             long calm = isCalm(newer) || isCalm(report) ? nowMillis : calmMillis;
             boolean isSameRun = newer.getStartedMillis() == report.getStartedMillis();
             if (millis <= 0 || !isSameRun) {
@@ -133,8 +135,8 @@ public final class ClusterOverview implements AutoCloseable {
                 .build();
     }
 
-    /// Takes the names of this server's hooks that fail. They are forgotten unless they are said again within a
-    /// minute.
+    /// Records the names of the hooks that are failing on this server. The names expire unless they are reported
+    /// again within a minute.
     public void hooksFail(List<String> names) {
         hooks = new FailingHooks(List.copyOf(names), clock.millis());
     }
@@ -144,21 +146,21 @@ public final class ClusterOverview implements AutoCloseable {
         return clock.millis() - last.atMillis() > HOOKS_KEPT_MILLIS ? List.of() : last.names();
     }
 
-    /// The build of a member by its last report; nobody is called for it.
+    /// Returns the program version that a member named in its latest report. This method makes no network call.
     public synchronized MemberBuild build(NodeId member) {
         Heard last = heard.get(member);
         Wire.NodeReport report = last == null ? Wire.NodeReport.getDefaultInstance() : last.report();
         return MemberBuild.of(member.value(), member.equals(node.id()) ? OwnReport.BUILD : report);
     }
 
-    /// The state of the cluster, less than a second old.
+    /// Returns the state of the cluster, which is less than a second old.
     ///
-    /// @throws CompletionException if this node's own report fails
+    /// @throws CompletionException if this node cannot produce its own report
     public ClusterView view() {
         return ClusterView.of(freshFacts());
     }
 
-    /// Like [#view], without the reasons that the members give for their troubles.
+    /// Like [#view], but hides the error details that the members report, because they may contain file names.
     public ClusterView viewWithoutReasons() {
         return ClusterView.of(freshFacts().withoutReasons());
     }
@@ -183,14 +185,14 @@ public final class ClusterOverview implements AutoCloseable {
             } catch (RuntimeException failed) {
                 answer.completeExceptionally(failed);
             } finally {
-                // Never leave a client waiting.
+                // If an Error was thrown, release the other clients that are waiting for this result.
                 answer.cancel(false);
             }
         }
         return answer.join();
     }
 
-    /// Empty if this node is too busy to give its own report in time.
+    /// Returns the current facts, or empty if this node is too busy to produce its own report in time.
     Optional<ClusterFacts> factsInTime() {
         try {
             return Optional.of(freshFacts());
@@ -202,10 +204,11 @@ public final class ClusterOverview implements AutoCloseable {
         }
     }
 
-    /// After a start the pauses are short: until the formats of the members are known, proposals have no marks.
+    /// Polls the members in the background, and returns the pause until the next poll. The pauses are short after
+    /// startup, because proposals cannot carry marks until this node knows which log format each member can read.
     private Optional<Duration> askUnprompted() {
         List<Member> behind = node.members().formats().behind();
-        // Else every reader would call every other one.
+        // Readers do not poll all members, because every reader would then call every other reader.
         if (idlePause.equals(IDLE_EVERY) && !node.members().isReader(node.id())) {
             var _ = factsInTime();
         } else {
@@ -258,7 +261,7 @@ public final class ClusterOverview implements AutoCloseable {
         try {
             Futures.await(CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)), patience);
         } catch (IOException silent) {
-            // The view shows these members as not answering.
+            // This is not an error. The view shows the missing members as not responding.
             log.atTrace().log("not all members have answered");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -5,13 +5,14 @@ import dev.lockstep.base.wire.Wire;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The state of the cluster, as the API returns it.
+/// The state of the cluster, in the form that the API returns.
 ///
-/// @param node      that answered the request
-/// @param now       milliseconds since 1970
-/// @param bytes     total size of all files
-/// @param tooFewHolders contents, current and old, that fewer than a majority of the servers hold
-/// @param committed highest commit index that any member reports
+/// @param node the name of the node that answered the request
+/// @param now the current time in milliseconds since 1970
+/// @param bytes the total size of all files
+/// @param tooFewHolders the number of file versions, current and old, that are stored on fewer than a majority of
+///     the servers
+/// @param committed the highest commit index that any member reports
 public record ClusterView(
         String node,
         String version,
@@ -28,7 +29,7 @@ public record ClusterView(
         List<LargeTransfer> transfers,
         List<OfferedPlace> offeredPlaces,
         List<Row> nodes) {
-    /// Replaces a text that may contain the names of files.
+    /// The placeholder that non-administrators get instead of a text that may contain file names.
     public static final String HIDDEN = "only administrators see this";
 
     public ClusterView {
@@ -37,15 +38,15 @@ public record ClusterView(
         nodes = List.copyOf(nodes);
     }
 
-    /// One member. The fields of its own report are null until the first one has arrived; its role is null while
-    /// it does not answer.
+    /// The state of one member. The fields that come from the member's report are null until its first report has
+    /// arrived. The role is null while the member does not respond.
     ///
-    /// @param commit   that its program was built from; null also if it does not say
-    /// @param halted   whether its deletions are halted
-    /// @param heard    time of its last report, milliseconds since 1970
-    /// @param behind   number of commits that its folder lacks
-    /// @param watching `all`, or `some` if only rescans find some changes
-    /// @param placedEntries number of entries placed since its start
+    /// @param commit the Git commit that the member's program was built from, or null if it is unknown
+    /// @param halted whether the member has stopped replicating deletions
+    /// @param heard the time of the member's latest report, in milliseconds since 1970
+    /// @param behind the number of commits that have not been written to the member's folder
+    /// @param watching `all` if inotify reports all changes, or `some` if some changes are found only by rescans
+    /// @param placedEntries the number of entries that the member has written to its folder since it started
     public record Row(
             String node,
             String address,
@@ -97,7 +98,7 @@ public record ClusterView(
     }
 
     private static Row row(MemberFacts member, ClusterFacts facts) {
-        MemberCondition standing = MemberCondition.of(member, facts);
+        MemberCondition condition = MemberCondition.of(member, facts);
         Wire.@Nullable NodeReport told = member.hasReported() ? member.report() : null;
         return new Row(
                 member.node(),
@@ -107,9 +108,9 @@ public record ClusterView(
                 facts.isWitness(member),
                 facts.isReader(member),
                 member.isHalted(),
-                standing.tone().text(),
-                standing.why(),
-                standing.note(),
+                condition.tone().text(),
+                condition.why(),
+                condition.note(),
                 member.isAnswering(),
                 member.heardMillis(),
                 told == null ? null : told.getVersion(),

@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Records which entries the commits touch, and later reads from the catalog how they have changed. Costs nothing
-/// while it is off. Thread-safe.
+/// Records which entries are affected by commits, and later reads from the catalog how these entries changed. The
+/// feed does no work while it is turned off. Thread-safe.
 final class CommitFeed {
-    /// Further changes are dropped until the next [#take].
+    /// The maximum number of recorded entries. Further changes are dropped until the next [#take].
     private static final int NOTED_MAX = 20_000;
 
     private final Node node;
@@ -33,10 +33,13 @@ final class CommitFeed {
         node.listens(this::applied);
     }
 
-    /// @param lastIndex log index of the last commit included
+    /// The changes that one call of [#take] returns.
+    ///
+    /// @param lastIndex the log index of the last commit that is included
     record Taken(long lastIndex, List<Happening> happenings) {}
 
-    /// @return the log index of the last commit before recording
+    /// Starts recording, and returns the log index of the last commit that was applied before the recording
+    /// started.
     synchronized long turnOn() {
         touched.clear();
         isOn = true;
@@ -107,7 +110,8 @@ final class CommitFeed {
             case MOVED -> "moved";
             case CONFLICT_COPY -> "conflict";
             case DELETED, RELEASED -> "deleted";
-            case DROPPED, UNDONE -> throw new IllegalStateException("a loser changes no entry: " + line);
+            case DROPPED, UNDONE -> throw new IllegalStateException(
+                    "a dropped or reverted change cannot have modified an entry: " + line);
         };
         return new Happening(
                 line.by().clockMillis(),

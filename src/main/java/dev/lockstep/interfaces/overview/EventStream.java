@@ -18,19 +18,21 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Sends events to subscribers (server-sent events), at most four messages a second: two with changes, one with
-/// the number of placed entries, one with the state of the cluster. Stops shortly after the last subscriber has
-/// left. Thread-safe.
+/// Sends server-sent events to subscribers. It sends at most four messages per second: two with file changes, one
+/// with the number of entries written to the folders, and one with the state of the cluster. The stream stops a
+/// minute after the last subscriber has disconnected. Thread-safe.
 public final class EventStream implements AutoCloseable {
     private static final Duration COMMITS_EVERY = Duration.ofMillis(500);
     private static final Duration CLUSTER_EVERY = Duration.ofSeconds(1);
-    /// Longest interval between two messages with the state of the cluster; they also keep the connection open.
+    /// The maximum interval between two messages with the cluster state. These messages also serve as a
+    /// keepalive.
     private static final long CLUSTER_EVERY_NANOS = Duration.ofSeconds(15).toNanos();
-    /// Time without subscribers before the stream stops, so that a reconnecting one misses nothing.
+    /// How long the stream keeps running without subscribers, so that a subscriber that reconnects misses no
+    /// events.
     private static final long LINGER_NANOS = Duration.ofMinutes(1).toNanos();
 
     private static final int SUBSCRIBERS_MAX = 256;
-    /// Number of unsent messages at which a slow subscriber is dropped.
+    /// The number of queued messages at which a slow subscriber is disconnected.
     private static final int WAITING_MAX = 64;
 
     private static final int REMEMBERED_MAX = 64;
@@ -41,27 +43,31 @@ public final class EventStream implements AutoCloseable {
 
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final Deque<Message> remembered = new ArrayDeque<>();
-    /// `remembered` has all commits after this log index.
+    /// The buffer `remembered` contains all commits after this log index.
     private long rememberedAfter;
     private long lastIndex;
     private long leftNanos;
-    /// Number of the current run. Threads of earlier runs stop.
+    /// Incremented each time the stream starts. A thread from an earlier start sees the new number and exits.
     private int run;
     private List<Periodic> loops = List.of();
     private boolean isRunning;
     private boolean isClosed;
 
-    // Used only by the thread that sends the state of the cluster.
+    // Only the thread that sends the cluster state uses the following fields.
     private @Nullable Gist sentGist;
     private long sentNanos;
     private Map<String, Long> placedBefore = Map.of();
 
-    /// @param id        log index of the last commit that the subscriber has received with this message
-    /// @param forGuests the data for users who may not see all files; null if they do not get the message
+    /// One server-sent event.
+    ///
+    /// @param id the log index of the last commit that the subscriber knows after receiving this message
+    /// @param forGuests supplies the data for users who may not see all files, or null if they do not get the
+    ///     message
     public record Message(
             long id, String event, Object data, @Nullable Supplier<Object> forGuests) {}
 
-    /// The parts of the cluster's state whose change causes a message; running counters are left out.
+    /// The parts of the cluster state that trigger a message when they change. Constantly changing counters are
+    /// omitted.
     private record Gist(
             String kind,
             String tone,
@@ -83,7 +89,7 @@ public final class EventStream implements AutoCloseable {
         }
     }
 
-    /// One subscriber, which must close it.
+    /// The message queue of one subscriber. The subscriber must close the subscription when it is done.
     public final class Subscription implements AutoCloseable {
         private final BlockingQueue<Message> waiting = new LinkedBlockingQueue<>(REMEMBERED_MAX + WAITING_MAX);
         private volatile boolean isEnded;
@@ -118,9 +124,12 @@ public final class EventStream implements AutoCloseable {
         this.failed = node::fail;
     }
 
-    /// @param after id of the last message that the subscriber received. It gets the changes since then, or if
-    ///     those are no longer remembered, the state of the cluster and the remembered changes
-    /// @return null if there are too many subscribers
+    /// Adds a subscriber.
+    ///
+    /// @param after the id of the last message that the subscriber received. If all changes since that message
+    ///     are still buffered, the subscriber gets them. Otherwise it gets the cluster state and all buffered
+    ///     changes.
+    /// @return the subscription, or null if there are too many subscribers or the stream is closed
     public @Nullable Subscription subscribe(OptionalLong after) {
         Subscription subscription = new Subscription();
         ClusterFacts facts = overview.freshFacts();
@@ -156,18 +165,18 @@ public final class EventStream implements AutoCloseable {
         lastIndex = feed.turnOn();
         rememberedAfter = lastIndex;
         loops = List.of(
-                loop("events-commits", thisRun, COMMITS_EVERY, this::tellCommits),
+                loop("events-commits", thisRun, COMMITS_EVERY, this::sendCommits),
                 loop(
                         "events-cluster",
                         thisRun,
                         CLUSTER_EVERY,
-                        () -> overview.factsInTime().ifPresent(this::tellCluster)));
+                        () -> overview.factsInTime().ifPresent(this::sendCluster)));
         loops.forEach(Periodic::start);
     }
 
     private Periodic loop(String name, int thisRun, Duration every, Runnable work) {
         Periodic.Round round = () -> {
-            if (!goesOn(thisRun)) {
+            if (!shouldContinue(thisRun)) {
                 return Optional.empty();
             }
             work.run();
@@ -176,7 +185,7 @@ public final class EventStream implements AutoCloseable {
         return Periodic.paced(name, round, failed);
     }
 
-    private synchronized boolean goesOn(int thisRun) {
+    private synchronized boolean shouldContinue(int thisRun) {
         boolean isLeft = subscriptions.isEmpty() && System.nanoTime() - leftNanos > LINGER_NANOS;
         if (isRunning && isLeft) {
             isRunning = false;
@@ -187,12 +196,14 @@ public final class EventStream implements AutoCloseable {
 
     // --- messages ---
 
-    /// @param index log index of the last commit included
+    /// The data of a `commits` event.
+    ///
+    /// @param index the log index of the last commit that is included
     private record Commits(long index, List<Activity.Line> changes) {}
 
     private record Pulse(long second, Map<String, Long> placed) {}
 
-    private void tellCommits() {
+    private void sendCommits() {
         CommitFeed.Taken taken = feed.take();
         List<Activity.Line> lines = Activity.lines(taken.happenings());
         synchronized (this) {
@@ -209,7 +220,7 @@ public final class EventStream implements AutoCloseable {
         }
     }
 
-    private void tellCluster(ClusterFacts facts) {
+    private void sendCluster(ClusterFacts facts) {
         ClusterView view = ClusterView.of(facts);
         Map<String, Long> placed = placed(view);
         Gist gist = Gist.of(view);
@@ -227,7 +238,7 @@ public final class EventStream implements AutoCloseable {
         }
     }
 
-    /// Number of entries that each node has placed since the last call, without zeros.
+    /// Returns how many entries each node has written to its folder since the last call. Idle nodes are omitted.
     private Map<String, Long> placed(ClusterView view) {
         Map<String, Long> now = new TreeMap<>();
         Map<String, Long> placed = new TreeMap<>();

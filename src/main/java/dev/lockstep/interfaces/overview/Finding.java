@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the parts of a [Verdict].
+/// One observation about the cluster, such as a full disk. The most urgent finding becomes the [Verdict].
 final class Finding {
     static final String CAN_WAIT = "This can wait until morning.";
 

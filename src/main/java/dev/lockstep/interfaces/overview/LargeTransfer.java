@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A large or slow file that is being copied to some of the nodes.
+/// A large or slow file transfer from one node to one or more other nodes.
 ///
-/// @param path  null if no node knows it
-/// @param bytes size of the file
-/// @param from  the sending node
-/// @param to    the receiving nodes
+/// @param path the path of the file, or null if no receiving node knows the path
+/// @param bytes the size of the file
+/// @param from the name of the sending node
+/// @param to the progress of each receiving node
 public record LargeTransfer(@Nullable String path, long bytes, String from, List<Share> to) {
     static final int LISTED_MAX = 5;
 
@@ -22,8 +22,11 @@ public record LargeTransfer(@Nullable String path, long bytes, String from, List
         to = List.copyOf(to);
     }
 
-    /// @param bytes received so far
-    /// @param bytesPerSecond null if the node does not report it, as `secondsLeft`
+    /// The progress of one receiving node.
+    ///
+    /// @param bytes the number of bytes received so far
+    /// @param bytesPerSecond the transfer rate, or null if the node reports no rate
+    /// @param secondsLeft the estimated remaining time, or null if the node reports no rate
     public record Share(
             String node,
             long bytes,

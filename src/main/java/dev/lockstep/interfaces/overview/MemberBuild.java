@@ -3,10 +3,10 @@ package dev.lockstep.interfaces.overview;
 import dev.lockstep.base.wire.Wire;
 import org.jspecify.annotations.Nullable;
 
-/// The build that a member runs, by its last report.
+/// The program version that a member runs, according to its latest report.
 ///
-/// @param version null before its first report
-/// @param commit  null also if the build does not say it
+/// @param version the version number, or null before the member's first report
+/// @param commit the Git commit that the program was built from, or null if it is unknown
 public record MemberBuild(
         String node, @Nullable String version, @Nullable String commit) {
     static MemberBuild of(String node, Wire.NodeReport report) {

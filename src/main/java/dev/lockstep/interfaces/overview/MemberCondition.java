@@ -3,10 +3,10 @@ package dev.lockstep.interfaces.overview;
 import dev.lockstep.base.wire.Wire;
 import org.jspecify.annotations.Nullable;
 
-/// The state of one member in a few words.
+/// A short description of the state of one member, for the node tables of `lockstep status` and the dashboard.
 ///
-/// @param why  reason for the tone
-/// @param note further details
+/// @param why a few words that explain the severity, such as `disk full`
+/// @param note further details, or null if there are none
 record MemberCondition(Severity tone, String why, @Nullable String note) {
     private static final int MANY = 1_000;
     private static final long JUST_MILLIS = 600_000;
@@ -24,27 +24,30 @@ record MemberCondition(Severity tone, String why, @Nullable String note) {
         if (cluster.isStalled(member)) {
             return new MemberCondition(
                     Severity.LATER,
-                    "changes wait",
-                    "no byte has moved for " + Words.duration(member.motion().stillMillis()));
+                    "replication stalled",
+                    "no data transferred for " + Words.duration(member.motion().stillMillis()));
         }
         if (member.motion().isSlow()) {
-            return new MemberCondition(Severity.BUSY, "slow", "its line or its machine is busy");
+            return new MemberCondition(Severity.BUSY, "slow", "its network link or its machine is busy");
         }
         if (!report.getHasQuorum()) {
             String what =
-                    report.getPending() == 0 ? "waits" : Words.count(report.getPending(), "change") + " to agree on";
+                    report.getPending() == 0 ? "waiting" : Words.count(report.getPending(), "change") + " to commit";
             return new MemberCondition(
-                    Severity.BUSY, what, cluster.hasMajority() ? "no leader yet" : "no majority answers");
+                    Severity.BUSY, what, cluster.hasMajority() ? "no leader yet" : "no majority is reachable");
         }
         if (member.isFull()) {
-            return new MemberCondition(Severity.LATER, "disk full", entries(report.getToPlace()) + " wait");
+            return new MemberCondition(Severity.LATER, "disk full", entries(report.getToPlace()) + " pending");
         }
         if (member.isNearlyFull()) {
             return new MemberCondition(
                     Severity.LATER, "disk nearly full", Words.bytes(report.getFreeBytes()) + " free");
         }
         if (member.hasLoosePlace()) {
-            return new MemberCondition(Severity.LATER, Words.count(report.getLoosePlaces(), "loose place"), null);
+            int loose = report.getLoosePlaces();
+            String directories = Words.digits(loose) + (loose == 1 ? " directory" : " directories");
+            return new MemberCondition(
+                    Severity.LATER, "not replicating " + directories + " added with lockstep place", null);
         }
         if (member.isHalted()) {
             return new MemberCondition(
@@ -58,15 +61,15 @@ record MemberCondition(Severity tone, String why, @Nullable String note) {
         }
         if (member.isRefused()) {
             return new MemberCondition(
-                    Severity.LATER, entries(report.getRefused()) + " cannot be placed", report.getRefusal());
+                    Severity.LATER, entries(report.getRefused()) + " cannot be written", report.getRefusal());
         }
         if (member.hearsLate()) {
-            return new MemberCondition(Severity.LATER, "finds some changes late", report.getWatchProblem());
+            return new MemberCondition(Severity.LATER, "detects some changes late", report.getWatchProblem());
         }
         if (report.getFailingHooksCount() > 0) {
             String names = String.join(", ", report.getFailingHooksList());
             return new MemberCondition(
-                    Severity.LATER, "a hook fails", names + "; lockstep hooks on that server says why");
+                    Severity.LATER, "a hook fails", names + "; run lockstep hooks on that server for details");
         }
         return working(member, cluster, behind);
     }
@@ -79,24 +82,24 @@ record MemberCondition(Severity tone, String why, @Nullable String note) {
         if (member.isFindingMore()) {
             return new MemberCondition(
                     Severity.BUSY,
-                    "reading its folder",
+                    "scanning its folder",
                     report.getPending() == 0
                             ? null
-                            : "at least " + Words.count(report.getPending(), "change") + " to propose");
+                            : "at least " + Words.count(report.getPending(), "change") + " to commit");
         }
         if (report.getPending() > MANY) {
-            return new MemberCondition(Severity.BUSY, Words.count(report.getPending(), "change") + " to propose", null);
+            return new MemberCondition(Severity.BUSY, Words.count(report.getPending(), "change") + " to commit", null);
         }
         if (report.getToPlace() > MANY && member.pace().entries() > 0) {
             return new MemberCondition(
                     Severity.BUSY,
-                    "placing " + Words.count(member.pace().entries(), "file") + " a second",
+                    "writing " + Words.count(member.pace().entries(), "file") + " per second",
                     Words.digits(report.getToPlace()) + " left");
         }
         if (member.isBehind(cluster.committed())) {
             long upMillis = cluster.nowMillis() - report.getStartedMillis();
             String why = behind == 0
-                    ? entries(report.getToPlace()) + " to place"
+                    ? entries(report.getToPlace()) + " to write"
                     : Words.count(behind, "change") + " behind";
             return new MemberCondition(
                     Severity.BUSY, why, upMillis < JUST_MILLIS ? "started " + Words.duration(upMillis) + " ago" : null);
@@ -112,7 +115,7 @@ record MemberCondition(Severity tone, String why, @Nullable String note) {
                     Severity.OK,
                     "in step",
                     cluster.isWitness(member)
-                            ? "a witness: votes, and has no folder"
+                            ? "a witness: votes but stores no folder"
                             : cluster.isReader(member) ? "a reader: never votes" : null);
         }
         long left = Math.max(behind, member.left());

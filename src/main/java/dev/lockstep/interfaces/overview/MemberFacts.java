@@ -8,15 +8,15 @@ import dev.lockstep.interfaces.node.status.NodeStatus;
 import java.util.List;
 import java.util.Set;
 
-/// One member, as another one sees it.
+/// The state of one member, as this node sees it.
 ///
-/// @param votes       whether it is a voter
-/// @param isAnswering whether it answered the last call, or is merely slow
-/// @param heardMillis time of its last report, since 1970
-/// @param report      the last one; the default instance if there is none
-/// @param pace        between its last two reports
-/// @param busyMillis  how long all its reports have said that it is busy
-/// @param motion      whether it is slow, or stuck
+/// @param votes whether the member is a voter
+/// @param isAnswering whether the member answered the latest call, or is reachable but slow
+/// @param heardMillis the time of the member's latest report, in milliseconds since 1970
+/// @param report the member's latest report, or the default instance if no report has arrived
+/// @param pace the member's throughput between its last two reports
+/// @param busyMillis how long the member has been continuously busy, according to its reports
+/// @param motion whether the member is slow or stalled
 record MemberFacts(
         String node,
         Address address,
@@ -27,7 +27,7 @@ record MemberFacts(
         Speed pace,
         long busyMillis,
         Motion motion) {
-    /// A busy node always lags by a few commits. Only a larger or lasting lag counts.
+    /// The number of commits by which a busy node may lag without being reported as behind. Some lag is normal.
     private static final int LAG_MIN = 100;
 
     private static final int LAG_MANY = 2_000;
@@ -36,27 +36,33 @@ record MemberFacts(
 
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1", "localhost");
 
-    /// The texts of a report that never contain the name of a file.
+    /// The names of the text fields of a report that never contain a file name.
     private static final Set<String> HARMLESS =
             Set.of("version", "commit", "role", "leader", "folder", "failing_hooks");
 
-    /// @param commits placed per second
-    /// @param entries placed per second
+    /// The rate at which a member writes to its folder.
+    ///
+    /// @param commits the number of commits written per second
+    /// @param entries the number of entries written per second
     record Speed(long commits, long entries) {
         static final Speed NONE = new Speed(0, 0);
     }
 
-    /// @param isSlow      whether its last report was too late, although other bytes of it arrive
-    /// @param stillMillis for how long its reports have shown work and no progress
+    /// Describes whether a member is slow or stalled.
+    ///
+    /// @param isSlow whether the member's latest report timed out although other data from the member still
+    ///     arrives
+    /// @param stillMillis how long the member has reported pending work without making progress
     record Motion(boolean isSlow, long stillMillis) {}
 
-    /// Whether it has had work and made no progress for a minute, for no reason that it knows.
+    /// Returns whether the member has had pending work for a minute without progress, and has reported no cause.
     boolean isStill() {
         boolean isExplained = isFull() || isRefused() || isHalted() || report.getNoRoom() > 0;
         return isAnswering && hasReported() && !isExplained && motion.stillMillis() > STALLED_MILLIS;
     }
 
-    /// With all other texts of the report replaced, because the verdict quotes them.
+    /// Returns a copy in which all texts of the report that could contain file names are hidden. The verdict
+    /// quotes these texts, so they have to be hidden before the verdict is built.
     MemberFacts withoutReasons() {
         Wire.NodeReport.Builder shown = report.toBuilder();
         for (FieldDescriptor field : report.getAllFields().keySet()) {
@@ -71,7 +77,8 @@ record MemberFacts(
         return !report.getVersion().isEmpty();
     }
 
-    /// Whether all members run on one machine, so that commands need no `ssh`.
+    /// Returns whether the member has a loopback address. All members then run on one machine, so the suggested
+    /// commands do not need `ssh`.
     boolean isOnLoopback() {
         return LOOPBACK.contains(address.host());
     }
@@ -80,7 +87,7 @@ record MemberFacts(
         return isAnswering && report.getIsDiskFull();
     }
 
-    /// Whether the disk is nearly full, although old versions have been removed.
+    /// Returns whether the disk is nearly full, even after old versions have been pruned.
     boolean isNearlyFull() {
         return isAnswering && !isFull() && NodeStatus.isNearlyFull(report.getDiskBytes(), report.getFreeBytes());
     }
@@ -93,7 +100,7 @@ record MemberFacts(
         return isAnswering && !report.getDeletionsHalted().isEmpty();
     }
 
-    /// Whether entries cannot be placed although the disk has room.
+    /// Returns whether entries cannot be written to the folder for a reason other than a full disk.
     boolean isRefused() {
         return isAnswering && !report.getIsDiskFull() && report.getRefused() > 0;
     }
@@ -102,7 +109,7 @@ record MemberFacts(
         return isAnswering && !report.getWatchProblem().isEmpty();
     }
 
-    /// Number of commits that the folder lacks.
+    /// Returns the number of commits that have not been written to the member's folder.
     ///
     /// @param committed the highest known commit index
     long behind(long committed) {
@@ -115,7 +122,8 @@ record MemberFacts(
         return isAnswering && !isExplained && lag > (busyMillis > LASTS_MILLIS ? LAG_MIN : LAG_MANY);
     }
 
-    /// Whether the folder still lacks files from before the node's start, for no reason that needs attention.
+    /// Returns whether the member is still fetching files that were committed before it started. The result is
+    /// false if a problem that needs attention, such as a full disk, explains the missing files.
     boolean isCatchingUp() {
         return isAnswering
                 && report.getHasQuorum()
@@ -125,7 +133,8 @@ record MemberFacts(
                 && progress().isIncomplete();
     }
 
-    /// All zero if the node is not catching up, or runs an older build.
+    /// Returns the catch-up progress. All numbers are zero if the member is not catching up or runs an older
+    /// version.
     CatchUpStatus progress() {
         Wire.NodeReport.CatchingUp one = report.getCatchingUp();
         return new CatchUpStatus(
@@ -140,17 +149,18 @@ record MemberFacts(
         return isAnswering && report.getHasQuorum() && report.getChanging() > 0;
     }
 
-    /// Whether the folder has every commit and no other changes.
+    /// Returns whether the member's folder has all commits and no local changes.
     boolean isInStep(long committed) {
         return isAnswering && !report.getIsUnsettled() && left() == 0 && behind(committed) == 0;
     }
 
-    /// Whether the node has been reading directories with changes for a while: nobody knows how many will come.
+    /// Returns whether the member has been scanning changed directories for a while, so that the total number of
+    /// its changes is not known yet.
     boolean isFindingMore() {
         return isAnswering && report.getIsFindingMore() && (report.getPending() > LAG_MIN || busyMillis > LASTS_MILLIS);
     }
 
-    /// Number of changes that the node still has to process.
+    /// Returns the number of changes that the member still has to commit or write to its folder.
     long left() {
         return isAnswering ? (long) report.getPending() + report.getToPlace() : 0;
     }

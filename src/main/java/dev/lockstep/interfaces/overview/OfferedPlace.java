@@ -8,21 +8,22 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// A place that other members have and this one lacks. It is advice only: a member must not choose the paths of
-/// another.
+/// A directory that other members have added with `lockstep place` and that this member has not added. It is only
+/// a suggestion to the administrator, because a member must not choose paths on another member's machine.
 ///
-/// @param directory an absolute path on those members; any text otherwise
-/// @param name      at the top of the folder
-/// @param nodes     the members that have it at this directory, by their last reports
+/// @param directory the absolute path on the other members. Apart from the leading slash, it is unvalidated text.
+/// @param name the name of the directory at the top level of the folder
+/// @param nodes the members that use this path, according to their latest reports
 public record OfferedPlace(String directory, String name, List<String> nodes) {
-    /// Further places of one member are not offered.
+    /// The maximum number of directories that are suggested from the report of one member.
     private static final int PLACES_MAX = 100;
 
     public OfferedPlace {
         nodes = List.copyOf(nodes);
     }
 
-    /// A member that has the name at another directory lacks nothing, and neither does a witness.
+    /// Returns the suggestions for this member. A name that this member has already added with a different path
+    /// is not suggested. A witness gets no suggestions.
     static List<OfferedPlace> of(ClusterFacts facts) {
         List<MemberFacts> self = facts.those(member -> member.node().equals(facts.node()) && !facts.isWitness(member));
         if (self.isEmpty()) {

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/// A node's report about itself to the other members.
+/// Builds the status report that this node sends to the other members.
 final class OwnReport {
-    /// The fields that are the same in every report of this build.
+    /// The fields that identify the program version and are the same in every report.
     static final Wire.NodeReport BUILD = Wire.NodeReport.newBuilder()
             .setVersion(Build.VERSION)
             .setCommit(Build.COMMIT)
@@ -26,7 +26,8 @@ final class OwnReport {
     private OwnReport() {}
 
     static Wire.NodeReport of(NodeStatus status, List<String> failingHooks) {
-        // Directories that remain because of ignored files are in this list too, but need no attention.
+        // The list also has directories that were kept because they contain ignored files. They need no
+        // attention.
         List<PathProblem> refused = status.toPlace() == 0 ? List.of() : status.unplaceable();
         Wire.NodeReport.Builder report = BUILD.toBuilder()
                 .setStartedMillis(status.startedMillis())

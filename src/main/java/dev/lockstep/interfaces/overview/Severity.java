@@ -1,16 +1,16 @@
 package dev.lockstep.interfaces.overview;
 
-/// How urgently a state needs attention, in rising order.
+/// How urgently a state needs attention. The constants are in order of increasing urgency.
 public enum Severity {
-    /// Nothing to do.
+    /// Everything is healthy, and no action is needed.
     OK,
-    /// In progress; nothing to do.
+    /// Work is in progress, and no action is needed.
     BUSY,
-    /// The node does not answer. Only for members, never for the verdict.
+    /// The node does not respond. This value is used only for individual members, never for the verdict.
     OFF,
-    /// Needs attention later.
+    /// The state needs attention, but not immediately.
     LATER,
-    /// Needs attention now.
+    /// The state needs attention immediately.
     NOW;
 
     String text() {

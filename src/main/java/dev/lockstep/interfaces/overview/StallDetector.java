@@ -7,20 +7,25 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// For how long each member has had work and has made no progress, by its reports. Used by one thread at a time.
+/// Measures how long each member has reported pending work without making progress. Not thread-safe.
 final class StallDetector {
     private final Map<NodeId, Since> byMember = new HashMap<>();
 
-    /// @param progress the figures that change when the member gets on
+    /// The time since which a member has made no progress.
+    ///
+    /// @param progress the counters that change when the member makes progress
     private record Since(List<Long> progress, long millis) {}
 
+    /// Returns how long the member has made no progress, or 0 if it has no pending work.
+    ///
     /// @param committed the highest commit index that any member reports
     long stillMillis(NodeId member, Wire.NodeReport report, long committed, long nowMillis) {
         if (report.getAppliedIndex() >= committed && report.getPending() == 0 && report.getToPlace() == 0) {
             byMember.remove(member);
             return 0;
         }
-        // Small changes may pass while a file waits. They count only for a member that lacks commits.
+        // Small changes can still be committed while a file transfer is stuck. If the member's file transfers
+        // time out, a rising applied index therefore counts as progress only while the member is missing commits.
         List<Long> progress = List.of(
                 report.getStartedMillis(),
                 report.getFetchedBytes(),

@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// The findings about room on the disks, and about contents with too few holders.
+/// Creates the findings about free disk space, and about file versions that are stored on too few servers.
 final class StorageFindings {
 
     private StorageFindings() {}
 
-    /// The most important one first.
+    /// Returns the findings, with the most important finding first.
     static List<Finding> of(ClusterFacts facts) {
         List<Finding> found = new ArrayList<>();
         facts.those(member -> member.isAnswering() && member.report().getNoHolders() > 0).stream()
@@ -19,7 +19,7 @@ final class StorageFindings {
                 .ifPresent(member -> found.add(noHolder(member)));
         facts.those(MemberFacts::isFull).forEach(member -> found.add(full(member)));
         facts.those(member -> member.isAnswering() && member.report().getNoRoom() > 0)
-                .forEach(member -> found.add(noRoom(member)));
+                .forEach(member -> found.add(insufficientSpace(member)));
         facts.those(MemberFacts::isNearlyFull).forEach(member -> found.add(nearlyFull(member, facts)));
         if (facts.tooFewHolders() > 0) {
             found.add(fewHolders(facts));
@@ -31,12 +31,15 @@ final class StorageFindings {
         Finding draft = new Finding(
                 "lost",
                 Severity.LATER,
-                "No server has the bytes of " + Words.count(member.report().getNoHolders(), "file") + ".",
-                "Only servers that are no members any more had them. All other files are replicated as usual.");
+                "No server has the data of " + Words.count(member.report().getNoHolders(), "file") + ".",
+                "The data was stored only on servers that have left the cluster. All other files are replicated as"
+                        + " usual.");
         draft.node = member.node();
-        draft.steps.add(new Advice("This names them, on " + member.node() + ":", "lockstep status", null));
+        draft.steps.add(new Advice("To list the affected files, run this on " + member.node() + ":",
+                "lockstep status", null));
         draft.steps.add(
-                Advice.of("Copy each from the folder of a former server, restore an older version, or delete it."));
+                Advice.of("Copy each file from the folder of a former server, restore an older version, or delete"
+                        + " the file."));
         return draft;
     }
 
@@ -50,27 +53,31 @@ final class StorageFindings {
                 "holders",
                 isLasting ? Severity.LATER : Severity.BUSY,
                 Words.count(count, "version") + (count == 1 ? " of a file is" : " of files are")
-                        + " on too few servers.",
-                "The servers copy until a majority holds each. Until then, the loss of one disk may take the last copy.");
+                        + " stored on too few servers.",
+                "The servers are copying each version to a majority. Until they finish, a single disk failure can"
+                        + " destroy the last copy.");
         if (isLasting) {
             draft.steps.add(Advice.of(
-                    "Unless a large file is on its way, see whether the servers have room and reach each other."));
+                    "Unless a large file is being transferred, check that the servers have free space and can reach"
+                            + " each other."));
         }
-        draft.warning = "Do not take a server away meanwhile.";
+        draft.warning = "Do not remove a server until the copying has finished.";
         return draft;
     }
 
-    private static Finding noRoom(MemberFacts member) {
+    private static Finding insufficientSpace(MemberFacts member) {
         long count = member.report().getNoRoom();
         Finding draft = new Finding(
                 "full",
                 Severity.LATER,
-                Words.count(count, "file") + " on " + member.node() + (count == 1 ? " waits" : " wait") + " for room.",
-                "Until a majority of the servers can store it, a file is on its own server only. The reason: "
+                Words.count(count, "file") + " on " + member.node() + (count == 1 ? " is" : " are")
+                        + " waiting for disk space.",
+                "A file is not replicated until a majority of the servers can store it. Reason: "
                         + member.report().getNoRoomReason() + ".");
         draft.node = member.node();
         draft.steps.add(
-                Advice.of("Free some room, or take the file out of the folder. It goes on by itself within seconds."));
+                Advice.of("Free some disk space, or move the file out of the folder. Replication resumes"
+                        + " automatically within seconds."));
         return draft;
     }
 
@@ -81,10 +88,11 @@ final class StorageFindings {
                 Severity.LATER,
                 "The disk of " + member.node() + " is full.",
                 MemberCondition.entries(report.getToPlace())
-                        + " cannot be placed there. The other nodes have them, and " + member.node()
-                        + " still takes part in every decision.");
+                        + " cannot be written to that disk. The other nodes have these entries, and " + member.node()
+                        + " still takes part in the cluster.");
         draft.node = member.node();
-        draft.steps.add(Advice.of("Free some room on " + member.node() + ". It goes on by itself within seconds."));
+        draft.steps.add(Advice.of("Free some disk space on " + member.node()
+                + ". Replication resumes automatically within seconds."));
         return draft;
     }
 
@@ -95,10 +103,12 @@ final class StorageFindings {
                 "The disk of " + member.node() + " is nearly full.",
                 Words.bytes(member.report().getFreeBytes())
                         + (facts.isWitness(member)
-                                ? " are free. While a server is away, large files that do not fit there wait."
-                                : " are free, and old versions have given way already. Soon new files cannot be placed there."));
+                                ? " are free. While a server is offline, large files that do not fit on the witness"
+                                        + " cannot be committed."
+                                : " are free, and old versions have already been pruned. The disk will soon be too"
+                                        + " full for new files."));
         draft.node = member.node();
-        draft.steps.add(Advice.of("Free some room on " + member.node() + ", or give it a larger disk."));
+        draft.steps.add(Advice.of("Free some disk space on " + member.node() + ", or give it a larger disk."));
         return draft;
     }
 }

@@ -6,15 +6,16 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One sentence about the state of the cluster and the recommended steps. Depends on [ClusterFacts] alone.
+/// A one-sentence summary of the state of the cluster, with the recommended steps. The verdict is computed from
+/// [ClusterFacts] alone.
 ///
-/// @param kind    names the situation, for programs
-/// @param node    concerned node; null if there are several or none
-/// @param since   milliseconds since 1970; null if irrelevant
-/// @param when    whether the steps can wait; null without steps
-/// @param warning against a harmful step
-/// @param done    number of processed changes, of `total`; null if a progress bar would not help
-/// @param also    further findings, one sentence each
+/// @param kind a machine-readable name for the situation
+/// @param node the affected node, or null if no node or several nodes are affected
+/// @param since when the situation began, in milliseconds since 1970, or null if the time is irrelevant
+/// @param when a sentence that says how urgent the steps are, or null if no action is needed
+/// @param warning a warning against a harmful action, or null
+/// @param done how many of the `total` changes have been processed, or null if no progress bar is to be shown
+/// @param also the less urgent findings, with one sentence for each
 public record Verdict(
         String kind,
         String tone,
@@ -40,8 +41,10 @@ public record Verdict(
         also = List.copyOf(also);
     }
 
-    /// @param command to copy; null without one
-    /// @param page    of the dashboard for this step; null without one
+    /// One recommended step.
+    ///
+    /// @param command a shell command that the user can copy, or null
+    /// @param page the dashboard page on which the user can perform the step, or null
     public record Advice(
             String text, @Nullable String command, @Nullable String page) {
         static Advice of(String text) {
@@ -58,13 +61,13 @@ public record Verdict(
                         misfit,
                         Severity.NOW,
                         why + ".",
-                        "Before the upgrade these two exchange nothing. Nothing is lost.")));
+                        "The two nodes do not exchange data until the upgrade is done. No data is lost.")));
         if (facts.voters() == 0) {
             found.add(new Finding(
                     "behind",
                     Severity.BUSY,
                     facts.node() + " is joining the cluster.",
-                    "It has not received the list of members yet. Its log says why, if that lasts."));
+                    "The node has not received the list of members yet. If this persists, check its log."));
         } else if (!facts.hasMajority()) {
             found.add(
                     facts.voters() == 2
@@ -86,7 +89,7 @@ public record Verdict(
         working(facts, found);
         facts.those(MemberFacts::hasChangingFiles).forEach(member -> found.add(changing(member)));
         found.add(calm(facts));
-        // The sort is stable: among equally urgent findings the first one wins.
+        // The sort is stable, so the finding that was added first wins among equally urgent findings.
         found.sort(Comparator.comparing((Finding draft) -> draft.tone).reversed());
         List<String> also = new ArrayList<>();
         found.stream().skip(1).filter(draft -> draft.tone != Severity.OK).forEach(draft -> also.add(draft.title));
@@ -96,7 +99,7 @@ public record Verdict(
         if (facts.conflicts() > 0) {
             also.add(Words.count(facts.conflicts(), "file")
                     + (facts.conflicts() == 1 ? " was" : " were")
-                    + " changed in two places at once.");
+                    + " changed on two nodes at the same time.");
         }
         return found.getFirst().verdict(also);
     }
@@ -107,11 +110,11 @@ public record Verdict(
         int all = facts.readers().size();
         return answering == all
                 ? Words.count(all, "reader") + (all == 1 ? " receives" : " receive") + " the folder."
-                : answering + " of " + Words.count(all, "reader") + (answering == 1 ? " answers" : " answer")
-                        + "; the others catch up when they are back.";
+                : answering + " of " + Words.count(all, "reader") + (answering == 1 ? " is" : " are")
+                        + " online. Offline readers catch up when they reconnect.";
     }
 
-    // --- members that do not answer ---
+    // --- members that do not respond ---
 
     private static Finding oneOfTwo(ClusterFacts facts) {
         MemberFacts away =
@@ -119,13 +122,15 @@ public record Verdict(
         Finding draft = new Finding(
                 "minority",
                 Severity.LATER,
-                away.node() + " is away. Work on; this server keeps the changes for it.",
-                "Until it is back, new files are on this server only, and history, hooks and uploads over HTTP wait.");
-        draft.when = "Bring it back soon.";
+                away.node() + " is offline. You can keep working, and your changes are replicated when it returns.",
+                "Until then, new files are stored only on this server, and the history, hooks and HTTP uploads are"
+                        + " paused.");
+        draft.when = "Bring it back online soon.";
         draft.node = away.node();
         draft.since = away.heardMillis();
-        draft.steps.add(start("See whether the machine runs and is connected. If it is, start Lockstep there", away));
-        draft.steps.add(Advice.of("If it stays away for weeks, go on alone: see docs/two-servers.md."));
+        draft.steps.add(start("Check that the machine is running and reachable. If it is, start Lockstep on it", away));
+        draft.steps.add(Advice.of(
+                "If it will be offline for weeks, continue with one server (see docs/two-servers.md)."));
         return draft;
     }
 
@@ -136,23 +141,25 @@ public record Verdict(
         Finding draft = new Finding(
                 "minority",
                 Severity.NOW,
-                "Changes wait: " + answering + " of " + facts.voters() + " nodes answer" + (answering == 1 ? "s" : "")
-                        + ", " + facts.majority() + " are needed.",
-                "Files can be read and saved on every node as usual. What is saved now is agreed as soon as "
-                        + Words.number(lacking) + " more " + (lacking == 1 ? "node answers" : "nodes answer")
-                        + "; nothing is lost.");
+                "Replication is paused: " + answering + " of " + facts.voters() + " nodes "
+                        + (answering == 1 ? "is" : "are") + " reachable, but " + facts.majority() + " are needed.",
+                "You can read and save files on every node as usual. New changes are committed as soon as "
+                        + Words.number(lacking) + " more " + (lacking == 1 ? "node is" : "nodes are")
+                        + " reachable. No data is lost.");
         draft.when = "Act now.";
         draft.since = silent.stream().mapToLong(MemberFacts::heardMillis).max().orElse(facts.nowMillis());
         long first = silent.stream().mapToLong(MemberFacts::heardMillis).min().orElse(0);
         if (silent.size() > 1 && draft.since - first < SAME_MOMENT_MILLIS) {
             draft.steps.add(
-                    Advice.of(Words.list(names(silent)) + " fell silent at the same moment: check the network first."));
+                    Advice.of(Words.list(names(silent))
+                            + " stopped responding at the same time. Check the network first."));
         }
         String which = silent.size() == 1
                 ? silent.getFirst().node()
                 : "any " + Words.number(lacking) + " of the " + Words.number(silent.size());
         draft.steps.add(start("If the machines have failed, start " + which, silent.getFirst()));
-        draft.warning = "Do not found a new cluster and do not empty a state directory: this would split the folder.";
+        draft.warning = "Do not create a new cluster or empty a state directory. Either would cause a split brain,"
+                + " in which the copies of the folder diverge.";
         return draft;
     }
 
@@ -168,8 +175,8 @@ public record Verdict(
         boolean isOne = silent.size() == 1;
         String names = Words.list(names(silent));
         String others = facts.answeringVoters() == 1
-                ? "The other one goes on"
-                : "The other " + Words.number(facts.answeringVoters()) + " go on";
+                ? "The other node keeps working"
+                : "The other " + Words.number(facts.answeringVoters()) + " nodes keep working";
         Finding draft = new Finding(
                 "down",
                 silentMillis < RESTART_MILLIS ? Severity.BUSY : Severity.LATER,
@@ -177,20 +184,21 @@ public record Verdict(
                 others
                         + (facts.spare() == 0 || !facts.areAllHeld()
                                 ? ". "
-                                : ", and " + Words.number(facts.spare()) + " more may fail. ")
+                                : ", and " + Words.number(facts.spare()) + " more can fail. ")
                         + names
                         + (isOne
-                                ? " brings itself up to date when it is back."
-                                : " bring themselves up to date when they are back."));
+                                ? " catches up automatically when it reconnects."
+                                : " catch up automatically when they reconnect."));
         draft.since = first.heardMillis();
         draft.node = isOne ? first.node() : null;
         if (draft.tone == Severity.LATER) {
             draft.when = facts.spare() == 0
-                    ? "No other node may fail until " + (isOne ? names + " is" : "they are") + " back."
+                    ? "The cluster cannot tolerate another failure until " + (isOne ? names + " is" : "they are")
+                            + " back."
                     : Finding.CAN_WAIT;
             draft.steps.add(
-                    start("See whether the machine runs and is connected. If it is, start Lockstep there", first));
-            draft.steps.add(new Advice("If its disk is lost, give it a new one.", null, "nodes/" + first.node()));
+                    start("Check that the machine is running and reachable. If it is, start Lockstep on it", first));
+            draft.steps.add(new Advice("If its disk is lost, replace the node.", null, "nodes/" + first.node()));
         }
         found.add(draft);
     }
@@ -201,17 +209,19 @@ public record Verdict(
                 : new Advice(text + ":", "ssh " + member.address().host() + " " + RESTART, null);
     }
 
-    // --- members that need help ---
+    // --- members that need attention ---
 
     private static Finding loose(MemberFacts member, ClusterFacts facts) {
         Finding draft = new Finding(
                 "place",
                 Severity.LATER,
-                "A place on " + member.node() + " has come loose.",
-                "Its directory is not in the folder, so it neither sends nor receives changes.");
+                "A directory added with lockstep place on " + member.node() + " is no longer replicated.",
+                "The directory is not mounted into the folder, so it neither sends nor receives changes.");
         draft.node = member.node();
         draft.steps.add(new Advice(
-                "This names it, and the command that mends it:", on(member, facts, "sudo lockstep doctor"), null));
+                "To see the directory and the command that fixes it, run:",
+                on(member, facts, "sudo lockstep doctor"),
+                null));
         return draft;
     }
 
@@ -225,29 +235,30 @@ public record Verdict(
                 "halted",
                 Severity.LATER,
                 isMissing
-                        ? member.node() + " misses " + Words.digits(report.getMissing()) + " of its "
+                        ? member.node() + " is missing " + Words.digits(report.getMissing()) + " of its "
                                 + Words.count(Math.max(report.getMissing(), report.getEntries()), "file") + "."
-                        : member.node() + " does not see all of its folder.",
+                        : member.node() + " cannot see part of its folder.",
                 isMissing
-                        ? "Nothing was deleted on the other nodes. Most often a disk is not mounted."
-                        : "Nothing of it is deleted on the other nodes: " + report.getDeletionsHalted() + ".");
+                        ? "Nothing was deleted on the other nodes. The most common cause is a disk that is not mounted."
+                        : "Nothing is deleted on the other nodes. Reason: " + report.getDeletionsHalted() + ".");
         draft.node = member.node();
         draft.steps.add(new Advice(
                 isMissing
-                        ? "If the files are to be there, bring them back: mount the disk on " + member.node() + "."
-                        : "Mount the disk on " + member.node() + ", or move the folder back to its place.",
+                        ? "If the files should still exist, mount their disk on " + member.node() + "."
+                        : "Mount the disk on " + member.node() + ", or move the folder back to its original path.",
                 on(member, facts, "findmnt -T " + report.getFolder()),
                 null));
         if (isMissing) {
             draft.steps.add(new Advice(
-                    "If they are lost, take them again from the other nodes. On " + member.node() + ":",
+                    "If the files are lost, fetch them from the other nodes by running this on " + member.node() + ":",
                     on(member, facts, "lockstep resume --restore"),
                     null));
         }
-        // The disk may have been removed for good.
+        // The disk may have been removed permanently, so also offer to replicate the deletions.
         if (isMissing || report.getDeletionsHalted().endsWith(RESUME)) {
             draft.steps.add(new Advice(
-                    "If they were deleted on purpose, say so on " + member.node() + ". They stay in the history.",
+                    "If the files were deleted on purpose, confirm the deletion on " + member.node()
+                            + ". The files are kept in the history.",
                     on(member, facts, RESUME),
                     null));
         }
@@ -259,14 +270,15 @@ public record Verdict(
                 "older",
                 Severity.NOW,
                 "The folder of " + member.node() + " was restored to an older state.",
-                "It has outdated files, and no change on " + member.node() + " is replicated until you decide.");
+                "The folder has outdated files. Changes on " + member.node()
+                        + " are not replicated until you choose one of these steps.");
         draft.node = member.node();
         draft.steps.add(new Advice(
-                "To bring it up to date and keep its edits, run this on " + member.node() + ":",
+                "To bring the folder up to date and keep its local edits, run this on " + member.node() + ":",
                 on(member, facts, "lockstep resume --restore"),
                 null));
         draft.steps.add(new Advice(
-                "To roll all nodes back to it, run this instead. The newer files stay in the history.",
+                "To roll all nodes back to the older state, run this instead. The newer files are kept in the history.",
                 on(member, facts, "lockstep resume --rollback"),
                 null));
         return draft;
@@ -277,10 +289,11 @@ public record Verdict(
         Finding draft = new Finding(
                 "stuck",
                 Severity.LATER,
-                MemberCondition.entries(report.getRefused()) + " cannot be placed on " + member.node() + ".",
-                "The other nodes have them. The reason: " + report.getRefusal() + ".");
+                MemberCondition.entries(report.getRefused()) + " cannot be written on " + member.node() + ".",
+                "The other nodes have these entries. Reason: " + report.getRefusal() + ".");
         draft.node = member.node();
-        draft.steps.add(Advice.of("Remove the reason on " + member.node() + ". It goes on by itself within seconds."));
+        draft.steps.add(Advice.of("Fix the cause on " + member.node()
+                + ". Replication resumes automatically within seconds."));
         return draft;
     }
 
@@ -289,16 +302,18 @@ public record Verdict(
         Finding draft = new Finding(
                 "watch",
                 Severity.LATER,
-                member.node() + " finds some changes late.",
-                "What is changed in its folder reaches the other nodes within a minute instead of at once.");
+                member.node() + " detects some changes late.",
+                "Some changes in its folder are found only by the periodic rescan, so they can take 1 to 10 minutes"
+                        + " to reach the other nodes.");
         draft.node = member.node();
         String limit = problem.contains("max_user_instances")
                 ? "fs.inotify.max_user_instances=1024"
                 : "fs.inotify.max_user_watches=1048576";
         draft.steps.add(
                 problem.contains("fs.inotify")
-                        ? new Advice("Raise a limit of its kernel:", on(member, facts, "sysctl -w " + limit), null)
-                        : Advice.of("The reason: " + problem + "."));
+                        ? new Advice("Raise the inotify limit on that machine:", on(member, facts, "sysctl -w "
+                                + limit), null)
+                        : Advice.of("Reason: " + problem + "."));
         return draft;
     }
 
@@ -307,21 +322,23 @@ public record Verdict(
         Finding draft = new Finding(
                 "stalled",
                 Severity.LATER,
-                "Changes wait on " + member.node() + ": no byte has moved for " + Words.duration(millis) + ".",
-                "The node is connected, but files do not get through. Often a tunnel loses large packets.");
+                "Replication is stalled on " + member.node() + ": no data has been transferred for "
+                        + Words.duration(millis) + ".",
+                "The node is connected, but its file transfers make no progress. A common cause is a tunnel that"
+                        + " drops large packets (an MTU problem).");
         draft.node = member.node();
         draft.since = facts.nowMillis() - millis;
-        draft.steps.add(new Advice("This measures its lines:", on(member, facts, "sudo lockstep doctor"), null));
+        draft.steps.add(new Advice("To test its network links, run:", on(member, facts, "sudo lockstep doctor"), null));
         return draft;
     }
 
-    /// A command to run on a member's machine.
+    /// Returns the command, prefixed with `ssh HOST` if the member runs on another machine.
     private static String on(MemberFacts member, ClusterFacts facts, String command) {
         boolean isHere = member.isOnLoopback() || member.node().equals(facts.node());
         return isHere ? command : "ssh " + member.address().host() + " " + command;
     }
 
-    // --- members at work ---
+    // --- busy members ---
 
     private static void working(ClusterFacts facts, List<Finding> found) {
         if (!facts.hasMajority()) {
@@ -331,8 +348,8 @@ public record Verdict(
             found.add(new Finding(
                     "behind",
                     Severity.BUSY,
-                    "The nodes are choosing a leader. Nothing to do.",
-                    "Changes wait for a moment and go on by themselves."));
+                    "The nodes are electing a leader. No action is needed.",
+                    "Replication pauses briefly and resumes automatically."));
         } else if (!facts.those(MemberFacts::isCatchingUp).isEmpty()) {
             found.add(catchingUp(facts.those(MemberFacts::isCatchingUp)));
         } else if (!facts.those(MemberFacts::isFindingMore).isEmpty()) {
@@ -355,7 +372,7 @@ public record Verdict(
         Finding draft = new Finding(
                 "behind",
                 Severity.BUSY,
-                Words.list(names(members)) + (isOne ? " is" : " are") + " catching up. Nothing to do.",
+                Words.list(names(members)) + (isOne ? " is" : " are") + " catching up. No action is needed.",
                 (isOne ? "It" : last.node()) + " has " + new CatchUpText(last.progress()).line() + ".");
         draft.node = isOne ? last.node() : null;
         draft.done = last.progress().files();
@@ -369,8 +386,9 @@ public record Verdict(
                 Severity.BUSY,
                 "On " + member.node() + ", "
                         + MemberCondition.changing(member.report().getChanging()) + ".",
-                "Such a file is replicated when its program pauses or ends. Other files are not delayed. lockstep status on "
-                        + member.node() + " has the names.");
+                "Such a file is replicated when the application that writes it pauses or exits. Other files are not"
+                        + " delayed. Run lockstep status on "
+                        + member.node() + " to see the file names.");
         draft.node = member.node();
         return draft;
     }
@@ -384,9 +402,10 @@ public record Verdict(
                                 ? "More changes may be"
                                 : "At least " + Words.count(facts.left(), "change")
                                         + (facts.left() == 1 ? " is" : " are"))
-                        + " on the way. Nothing to do.",
+                        + " pending. No action is needed.",
                 Words.list(names(reading)) + (reading.size() == 1 ? " has" : " have")
-                        + " not read all directories yet. Until then the other nodes may lack any number of files.");
+                        + " not finished scanning. Until the scan is complete, the other nodes may be missing any"
+                        + " number of files.");
     }
 
     private static Finding burst(ClusterFacts facts) {
@@ -403,12 +422,13 @@ public record Verdict(
         Finding draft = new Finding(
                 "burst",
                 Severity.BUSY,
-                Words.count(total, "change") + " are on their way. Nothing to do.",
-                from + Words.digits(total - left) + " are on every node"
+                Words.count(total, "change") + " are being replicated. No action is needed.",
+                from + Words.digits(total - left) + " have reached every node"
                         + (pace == 0
                                 ? "."
-                                : "; about " + Words.duration(1000 * left / pace) + " are left at " + Words.digits(pace)
-                                        + " a second."));
+                                : ". The rest will take about " + Words.duration(1000 * left / pace) + " at "
+                                        + Words.digits(pace)
+                                        + " per second."));
         draft.done = total - left;
         draft.total = total;
         return draft;
@@ -422,15 +442,15 @@ public record Verdict(
         long lacking = last.behind(facts.committed());
         long upMillis = facts.nowMillis() - last.report().getStartedMillis();
         String lacks = lacking == 0
-                ? "has " + MemberCondition.entries(last.report().getToPlace()) + " to place"
-                : "lacks " + Words.digits(lacking) + " of " + Words.count(facts.committed(), "change");
+                ? "has " + MemberCondition.entries(last.report().getToPlace()) + " left to write"
+                : "is missing " + Words.digits(lacking) + " of " + Words.count(facts.committed(), "change");
         String time = last.pace().commits() == 0 || lacking == 0
                 ? "."
-                : ": about " + Words.duration(1000 * lacking / last.pace().commits()) + ".";
+                : ". Catching up will take about " + Words.duration(1000 * lacking / last.pace().commits()) + ".";
         Finding draft = new Finding(
                 "behind",
                 Severity.BUSY,
-                Words.list(names(behind)) + (isOne ? " is" : " are") + " catching up. Nothing to do.",
+                Words.list(names(behind)) + (isOne ? " is" : " are") + " catching up. No action is needed.",
                 (isOne ? "It" : last.node())
                         + (upMillis < JUST_MILLIS ? " was started " + Words.duration(upMillis) + " ago and " : " ")
                         + lacks
@@ -439,7 +459,7 @@ public record Verdict(
         return draft;
     }
 
-    // --- nothing to do ---
+    // --- healthy cluster ---
 
     private static Finding calm(ClusterFacts facts) {
         int voters = facts.voters();
@@ -459,12 +479,12 @@ public record Verdict(
                     Severity.OK,
                     all + (voters == 1 ? " is" : " are") + " ready, and the folder is empty.",
                     voters == 1
-                            ? "Save files in " + facts.folder() + ", and let other nodes in."
-                            : "Whatever is saved in " + facts.folder()
-                                    + " on any of them is on all of them a moment later. Try it:");
+                            ? "Save files in " + facts.folder() + ", and add more nodes."
+                            : "A file that you save in " + facts.folder()
+                                    + " on any node appears on the other nodes a moment later. Try it:");
             draft.steps.add(
                     voters == 1
-                            ? new Advice("Let another server in:", "lockstep invite", "nodes")
+                            ? new Advice("Add another server:", "lockstep invite", "nodes")
                             : new Advice("Save a file:", "echo Hello > " + facts.folder() + "/hello.txt", "files"));
             return draft;
         }
@@ -476,13 +496,14 @@ public record Verdict(
                     voters == 1
                             ? facts.node() + " is the only node."
                             : facts.witness().isPresent()
-                                    ? "One server and a witness take part."
+                                    ? "The cluster consists of one server and a witness."
                                     : all + sameness(facts),
                     size
                             + (voters == 1
-                                    ? "With three nodes, one may fail."
-                                    : "While one of them is away, changes wait. With a third server or a witness, one may fail."));
-            draft.steps.add(new Advice("Let another server in:", "lockstep invite", "nodes"));
+                                    ? "A cluster of three nodes tolerates the failure of one node."
+                                    : "Replication pauses while either node is offline. Add a third server or a"
+                                            + " witness to tolerate one failure."));
+            draft.steps.add(new Advice("Add another server:", "lockstep invite", "nodes"));
             return draft;
         }
         int spare = facts.spare();
@@ -495,8 +516,8 @@ public record Verdict(
 
     private static String spareSentence(ClusterFacts facts, String nodes) {
         return facts.areAllHeld()
-                ? "Any " + Words.number(facts.spare()) + nodes + " may fail without a change being held up."
-                : "The servers are checking that a majority holds every version.";
+                ? "Any " + Words.number(facts.spare()) + nodes + " can fail without interrupting replication."
+                : "The servers are checking that every file version is stored on a majority.";
     }
 
     private static String sameness(ClusterFacts facts) {
@@ -505,8 +526,8 @@ public record Verdict(
         }
         List<String> late = names(facts.late());
         return late.isEmpty()
-                ? " take part; the last changes are on their way."
-                : " take part; " + Words.list(late) + (late.size() == 1 ? " answers" : " answer") + " late.";
+                ? " are online. The latest changes are being replicated."
+                : " are online, but " + Words.list(late) + (late.size() == 1 ? " is" : " are") + " slow to respond.";
     }
 
     private static List<String> names(List<MemberFacts> members) {

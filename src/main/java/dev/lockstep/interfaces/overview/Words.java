@@ -3,7 +3,7 @@ package dev.lockstep.interfaces.overview;
 import java.util.List;
 import java.util.Locale;
 
-/// Formats numbers and names for text.
+/// Formats numbers, sizes, durations and lists of names for use in messages.
 final class Words {
     private static final List<String> SMALL =
             List.of("no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten");
@@ -15,22 +15,23 @@ final class Words {
 
     private Words() {}
 
-    /// Writes small numbers as words.
+    /// Formats the numbers up to ten as words (0 is `no`), and larger numbers as digits.
     static String number(long count) {
         return count >= 0 && count < SMALL.size() ? SMALL.get((int) count) : digits(count);
     }
 
-    /// Separates thousands by a space.
+    /// Formats a number with a space as the thousands separator.
     static String digits(long count) {
         return String.format(Locale.ROOT, "%,d", count).replace(',', ' ');
     }
 
-    /// `1 file`, `1 204 files`.
+    /// Formats a count with a singular or plural noun, such as `1 file` or `1 204 files`.
     static String count(long count, String thing) {
         return digits(count) + " " + thing + (count == 1 ? "" : "s");
     }
 
-    /// Uses the largest unit of which there are at least two.
+    /// Formats a duration in the largest unit that gives a value of at least 2, such as `119 seconds` or `3
+    /// days`.
     static String duration(long millis) {
         if (millis >= 2 * DAY) {
             return count(millis / DAY, "day");
@@ -54,7 +55,7 @@ final class Words {
         return String.format(Locale.ROOT, unit == 0 || value >= 100 ? "%.0f " : "%.1f ", value) + SIZES.get(unit);
     }
 
-    /// `a`, `a and b`, `a, b and c`.
+    /// Joins names as in a sentence: `a`, `a and b`, or `a, b and c`.
     static String list(List<String> names) {
         int last = names.size() - 1;
         return last < 1

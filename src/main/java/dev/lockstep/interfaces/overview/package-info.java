@@ -1,5 +1,6 @@
-/// The state of the whole cluster in a few sentences, and a stream of its changes. In: the reports of all members,
-/// and commits. Out: one verdict, one line for each member, and events.
+/// Summarizes the state of the whole cluster, and streams its changes. The inputs are the status reports of all
+/// members and the commits. The outputs are a verdict on the health of the cluster, a status line for each
+/// member, and the events for the dashboard.
 ///
 /// May use `catalog`, `catalog.records`, `consensus`, `linux`, `members`, `node`, `node.status`, `verify` and
 /// `wire`.

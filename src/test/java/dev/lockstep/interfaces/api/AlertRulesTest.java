@@ -20,9 +20,9 @@ final class AlertRulesTest {
     private static final Pattern METRIC = Pattern.compile("lockstep_[a-z_]+");
     private static final Pattern ALERT = Pattern.compile("- alert: (\\w+)");
 
-    /// A row of the table has metrics, their meaning, and when they are worth an alert.
+    /// Each row of the table in docs/monitor.md lists metrics, their meaning, and their alert condition.
     @Test
-    void whateverIsWorthAnAlertHasRule() throws IOException {
+    void everyDocumentedAlertConditionHasARule() throws IOException {
         String expressions = Files.readString(RULES)
                 .lines()
                 .filter(line -> line.contains("expr:"))
@@ -46,16 +46,16 @@ final class AlertRulesTest {
     }
 
     @Test
-    void everyRuleHasTest() throws IOException {
+    void everyRuleHasATest() throws IOException {
         String tests = Files.readString(Path.of("monitoring/alerts-test.yaml"));
         assertThat(ALERT.matcher(Files.readString(RULES)).results().map(rule -> rule.group(1)))
                 .isNotEmpty()
                 .allMatch(rule -> tests.contains("\"" + rule + "\""));
     }
 
-    /// Its program is in the Debian package prometheus.
+    /// This test needs `promtool`, which is in the Debian package prometheus.
     @Test
-    void rulesGiveAlertsForTheRightServers() throws Exception {
+    void rulesFireAlertsForTheRightServers() throws Exception {
         assumeTrue(
                 Stream.of(String.valueOf(System.getenv("PATH")).split(File.pathSeparator))
                         .anyMatch(directory -> Files.isExecutable(Path.of(directory, "promtool"))),

@@ -43,7 +43,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The API of a real node, asked over plain sockets: as browsers, broken clients and hostile ones would.
+/// Tests the API of a real node over raw sockets, with the requests that browsers, broken clients and hostile
+/// clients would send.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class ApiServerIT {
     private static final int SLOW_CONNECTIONS = 500;
@@ -88,7 +89,9 @@ final class ApiServerIT {
         FATAL.close();
     }
 
-    /// @param head status line and headers
+    /// An HTTP response.
+    ///
+    /// @param head the status line and the headers
     private record Answer(int status, String head, String body) {
         Answer notLeaking() {
             assertThat(head + body)
@@ -138,7 +141,7 @@ final class ApiServerIT {
         return ask(request("POST", path, Map.of("Content-Type", type), body));
     }
 
-    // --- who may ask ---
+    // --- who may send requests ---
 
     @ParameterizedTest
     @ValueSource(
@@ -154,7 +157,7 @@ final class ApiServerIT {
         assertThat(ask(request("POST", "/v1/sync", headers, "{}")).status()).isBetween(400, 403);
     }
 
-    /// From other machines everything that shows or changes something needs a role.
+    /// A request from another machine needs a role for every route that shows or changes data.
     @Test
     void otherMachinesNeedCredentialsWithTheRightRole() throws Exception {
         HttpClient client = Objects.requireNonNull(certificate).client();
@@ -205,7 +208,7 @@ final class ApiServerIT {
         }
         assertThat(client.send(HttpRequest.newBuilder(URI.create(link)).build(), HttpResponse.BodyHandlers.ofString())
                         .statusCode())
-                .as("a link that was used")
+                .as("status for a sign-in link that was already used")
                 .isEqualTo(401);
     }
 
@@ -220,7 +223,7 @@ final class ApiServerIT {
     }
 
     @Test
-    void ownNamesAreAllowedWithAnyPort() throws IOException {
+    void loopbackHostNamesAreAllowedWithAnyPort() throws IOException {
         for (String host :
                 List.of("127.0.0.1:" + port, "localhost:" + port, "LOCALHOST:8080", "[::1]:1", "localhost")) {
             assertThat(ask(request("GET", "/healthz", Map.of("Host", host), "")).status())
@@ -257,7 +260,7 @@ final class ApiServerIT {
         "cross-site,  no-cors,  /v1/status, 403",
         "same-site,   no-cors,  /healthz,   403"
     })
-    void foreignPagesMayOnlyLinkToTheDashboard(String site, String mode, String path, int status) throws IOException {
+    void otherWebsitesMayOnlyLinkToTheDashboard(String site, String mode, String path, int status) throws IOException {
         Answer answer = ask(request("HEAD", path, Map.of("Sec-Fetch-Site", site, "Sec-Fetch-Mode", mode), ""));
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.head()).contains("Cross-Origin-Resource-Policy: same-origin");
@@ -269,7 +272,7 @@ final class ApiServerIT {
         assertThat(ask(request("GET", "/v1/status", headers, "")).status()).isEqualTo(200);
     }
 
-    /// What a page can send without asking first.
+    /// A web page can send these content types to another origin without a preflight request.
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -279,29 +282,30 @@ final class ApiServerIT {
                 "application/jsonp",
                 "text/plain; x=application/json"
             })
-    void postOfPageIsRefused(String type) throws IOException {
+    void postWithNonJsonContentTypeIsRefused(String type) throws IOException {
         assertThat(post("/v1/deletions/resume", type, "{}").status()).isEqualTo(415);
     }
 
     @Test
-    void postWithoutTypeIsRefused() throws IOException {
+    void postWithoutContentTypeIsRefused() throws IOException {
         assertThat(ask(request("POST", "/v1/sync", Map.of(), "{}")).status()).isEqualTo(415);
     }
 
-    // --- what may be asked ---
+    // --- which requests are accepted ---
 
     @ParameterizedTest
     @ValueSource(strings = {"OPTIONS", "TRACE", "PUT", "DELETE", "PATCH", "CONNECT", "BREW"})
-    void otherMethodsAreRefused(String method) throws IOException {
+    void unsupportedMethodsAreRefused(String method) throws IOException {
         Answer answer = ask(request(method, "/v1/status", Map.of("Cookie", "secret"), ""));
         assertThat(answer.status()).isBetween(400, 501);
         assertThat(answer.body()).doesNotContain("secret", "commitIndex");
         assertThat(answer.head()).doesNotContain("Access-Control-Allow");
     }
 
-    /// RFC 9110, section 13.1: `If-Match` compares strongly, `If-None-Match` weakly. Nothing is replaced here.
+    /// RFC 9110, section 13.1: `If-Match` uses the strong comparison, and `If-None-Match` uses the weak
+    /// comparison. No request in this test overwrites the file.
     @Test
-    void conditionsAreJudgedAsTheStandardSays() throws IOException {
+    void conditionalHeadersAreEvaluatedAccordingToRfc9110() throws IOException {
         Answer made = ask(request("PUT", "/v1/files/conditional", Map.of(), ""));
         assertThat(made.status()).as(made.body()).isEqualTo(201);
         String tag = made.head().replaceAll("(?s).*ETag: (\\S+).*", "$1");
@@ -344,16 +348,17 @@ final class ApiServerIT {
                 "PUT   | /v1/members/invite  | POST",
                 "GET   | /v1/restore/x       | POST",
             })
-    void refusedMethodIsAnsweredWithThoseThatTheResourceTakes(String method, String path, String allowed)
+    void responseToUnsupportedMethodListsTheAllowedMethods(String method, String path, String allowed)
             throws IOException {
         Answer answer = ask(request(method, path, Map.of("Content-Type", "application/json"), ""));
         assertThat(answer.status()).isEqualTo(405);
         assertThat(answer.head()).containsPattern("(?m)^Allow: " + allowed + "\r?$");
     }
 
-    /// 4095 bytes, each of which takes three in an address; with what browsers and clients send beside it.
+    /// The path has 4095 bytes, and each byte takes three characters in the URL. The request also has headers as
+    /// large as browsers and other clients send.
     @Test
-    void longestPathOfLinuxWorksInAnyLetters() throws IOException {
+    void longestLinuxPathWorksWithNonAsciiCharacters() throws IOException {
         String longest = ("%E6%96%87".repeat(85) + "/").repeat(15) + "%E6%96%87".repeat(85);
         Map<String, String> beside = Map.of("Cookie", "c=" + "x".repeat(4000), "User-Agent", "u".repeat(500));
         Answer made = ask(request("PUT", "/v1/files/" + longest, beside, ""));
@@ -374,7 +379,7 @@ final class ApiServerIT {
     }
 
     @Test
-    void filesOfTheDashboardAreServedUnderAStrictPolicy() throws IOException {
+    void dashboardFilesAreServedWithAStrictContentSecurityPolicy() throws IOException {
         Answer answer = get("/probe.js");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.head())
@@ -390,13 +395,15 @@ final class ApiServerIT {
     }
 
     @Test
-    void theClusterIsToldInOneSentence() throws IOException {
+    void clusterResponseSummarizesTheStateInOneSentence() throws IOException {
         var cluster = JsonMapper.shared().readTree(get("/v1/cluster").body());
         assertThat(cluster.path("verdict").path("title").asString()).startsWith("node1 is ");
         assertThat(cluster.path("nodes").get(0).path("why").asString()).isEqualTo("in step");
     }
 
-    /// @param headers end with a line break, or are empty
+    /// Opens the event stream.
+    ///
+    /// @param headers additional header lines that each end with a line break, or an empty string
     private static Socket listen(String headers) throws IOException {
         Socket socket = connect();
         socket.setSoTimeout(ANSWER_MILLIS);
@@ -411,7 +418,7 @@ final class ApiServerIT {
                 return line;
             }
         }
-        throw new AssertionError("the stream ended before: " + wanted);
+        throw new AssertionError("the stream ended without a line that contains: " + wanted);
     }
 
     private static BufferedReader lines(Socket socket) throws IOException {
@@ -419,7 +426,7 @@ final class ApiServerIT {
     }
 
     @Test
-    void listingSaysWhatIsBelowADirectory() throws IOException {
+    void listingReportsFileCountAndSizeOfSubdirectories() throws IOException {
         Files.createDirectories(home.resolve("node1/listed/deep/deeper"));
         Files.writeString(home.resolve("node1/listed/deep/one"), "12345");
         Files.writeString(home.resolve("node1/listed/deep/deeper/two"), "1234567");
@@ -439,7 +446,7 @@ final class ApiServerIT {
     }
 
     @Test
-    void whatIsCommittedIsToldAsItHappens() throws IOException {
+    void commitsAreStreamedAsEventsAndReplayedAfterReconnecting() throws IOException {
         String id;
         try (Socket socket = listen("")) {
             BufferedReader events = lines(socket);
@@ -456,7 +463,7 @@ final class ApiServerIT {
     }
 
     @Test
-    void headHasNoBody() throws IOException {
+    void responseToHeadRequestHasNoBody() throws IOException {
         Answer answer = ask(request("HEAD", "/v1/status", Map.of(), ""));
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.body()).isEmpty();
@@ -499,7 +506,7 @@ final class ApiServerIT {
     }
 
     @Test
-    void deepJsonIsRefused() throws IOException {
+    void deeplyNestedJsonIsRefused() throws IOException {
         assertThat(post("/v1/sync", "application/json", "[".repeat(60_000)).status())
                 .isEqualTo(400);
     }
@@ -531,9 +538,10 @@ final class ApiServerIT {
         assertThat(get("/" + "x".repeat(33_000)).status()).isEqualTo(414);
     }
 
-    /// Half of them stop within the headers, half within the body.
+    /// Half of the connections stop sending in the middle of the headers, and the other half in the middle of the
+    /// body.
     @Test
-    void slowConnectionsStallNothing() throws Exception {
+    void slowConnectionsDoNotBlockOtherRequests() throws Exception {
         List<Socket> slow = new ArrayList<>();
         try {
             for (int i = 0; i < SLOW_CONNECTIONS; i++) {
@@ -558,10 +566,10 @@ final class ApiServerIT {
         }
     }
 
-    // --- what is answered ---
+    // --- responses ---
 
     @Test
-    void answersForbidBeingShownInPages() throws IOException {
+    void responsesForbidFramingSniffingAndCaching() throws IOException {
         for (String path : List.of("/v1/status", "/healthz", "/nowhere")) {
             assertThat(get(path).head())
                     .contains("X-Content-Type-Options: nosniff", "frame-ancestors 'none'", "Cache-Control: no-store");
@@ -569,7 +577,7 @@ final class ApiServerIT {
     }
 
     @Test
-    void statusHoldsWhatIsPromised() throws IOException {
+    void statusContainsTheDocumentedFields() throws IOException {
         Answer answer = get("/v1/status");
         assertThat(answer.head()).contains("application/json");
         var status = JsonMapper.shared().readTree(answer.body());
@@ -593,7 +601,7 @@ final class ApiServerIT {
         assertThat(get("/readyz").status()).isEqualTo(200);
     }
 
-    /// The text format of Prometheus, version 0.0.4.
+    /// The metrics must follow version 0.0.4 of the Prometheus text format.
     @Test
     void metricsAreWellFormed() throws IOException {
         Answer answer = get("/metrics");

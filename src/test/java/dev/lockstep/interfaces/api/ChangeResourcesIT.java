@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Following the changes of a real node.
+/// Tests the change feed of a real node, and waiting for changes to be written to its folder.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class ChangeResourcesIT {
     @TempDir
@@ -69,7 +69,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void everyChangeIsToldOnceInOrder() throws Exception {
+    void everyChangeIsReportedOnceAndInOrder() throws Exception {
         long since = json("/v1/changes").path("index").asLong();
         Files.createDirectory(folder.resolve("d"));
         sync();
@@ -98,7 +98,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void whoWaitsIsToldAsSoonAsItIsThere() throws Exception {
+    void longPollReturnsAsSoonAsAMatchingChangeIsCommitted() throws Exception {
         long since = json("/v1/changes").path("index").asLong();
         CompletableFuture<HttpResponse<String>> answer = node().client()
                 .sendAsync(
@@ -114,9 +114,9 @@ final class ChangeResourcesIT {
                 .containsExactly("created uploads");
     }
 
-    /// What is in it moves along without lines of its own.
+    /// The entries in a moved directory move with it, and are not reported as separate changes.
     @Test
-    void aMovedDirectoryConcernsWhatIsInIt() throws Exception {
+    void directoryMoveMatchesFiltersForTheEntriesInsideIt() throws Exception {
         Files.createDirectories(folder.resolve("new/certs"));
         Files.writeString(folder.resolve("new/certs/a.pem"), "one");
         long since = sync();
@@ -133,7 +133,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void anIndexThatIsUnknownIsGone() throws Exception {
+    void unknownLogIndexIsAnsweredWithStatus410() throws Exception {
         HttpResponse<String> answer = get("/v1/changes?since=1000000");
 
         assertThat(answer.statusCode()).isEqualTo(410);
@@ -143,7 +143,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void timesLeadToTheirIndex() throws Exception {
+    void sinceParameterAcceptsATime() throws Exception {
         assertThat(told(json("/v1/changes?agreed=true&since=2001-01-01T00:00:00Z")))
                 .isEmpty();
         Files.writeString(folder.resolve("a"), "one");
@@ -156,7 +156,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void entriesAreAStateToGoOnFrom() throws Exception {
+    void entriesResponseNamesTheIndexFromWhichToFollowChanges() throws Exception {
         Files.createDirectories(folder.resolve("d/e"));
         Files.writeString(folder.resolve("d/e/a"), "one");
         sync();
@@ -175,7 +175,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void theNewestChangesAreThereAtOnce() throws Exception {
+    void lastParameterReturnsTheNewestChanges() throws Exception {
         for (int i = 0; i < 5; i++) {
             Files.writeString(folder.resolve("f" + i), "text " + i);
             sync();
@@ -186,19 +186,20 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void placedSaysWhatIsMissing() throws Exception {
+    void placedReportsWhenTheNodeHasNotReachedTheIndex() throws Exception {
         Files.writeString(folder.resolve("a"), "one");
 
         assertThat(get("/v1/placed/" + sync() + "?wait=20").statusCode()).isEqualTo(204);
         HttpResponse<String> early = get("/v1/placed/1000000");
         assertThat(early.statusCode()).isEqualTo(504);
-        assertThat(early.body()).contains("node1 has the log up to");
+        assertThat(early.body()).contains("node1 has the log only up to index");
         assertThat(get("/v1/placed/a").statusCode()).isEqualTo(400);
     }
 
-    /// The page that needs another file goes on at once.
+    /// A file that cannot be written must not delay a client, such as a web application, that needs a different
+    /// file.
     @Test
-    void placedIsAboutOneFileIfAsked() throws Exception {
+    void placedWaitsOnlyForTheRequestedPath() throws Exception {
         node().write("kept-open", "d/a b");
         String index;
         try (var _ = Files.newByteChannel(folder.resolve("kept-open"), StandardOpenOption.WRITE)) {

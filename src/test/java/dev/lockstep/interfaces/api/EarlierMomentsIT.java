@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Reading the folder of a real node as it was.
+/// Tests reading and rewinding the folder of a real node to its state at an earlier point in time.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class EarlierMomentsIT {
     @TempDir
@@ -56,7 +56,7 @@ final class EarlierMomentsIT {
     }
 
     @Test
-    void directoriesAndFilesAreReadAsTheyWere() throws Exception {
+    void directoriesAndFilesCanBeReadAtAnEarlierLogIndex() throws Exception {
         Path team = Files.createDirectory(node().folder().resolve("team"));
         Files.writeString(team.resolve("a"), "one");
         Files.writeString(team.resolve("b"), "two");
@@ -84,7 +84,7 @@ final class EarlierMomentsIT {
     }
 
     @Test
-    void theJournalHasTheNewestChangesFirst() throws Exception {
+    void journalListsTheNewestChangesFirst() throws Exception {
         for (int i = 0; i < 5; i++) {
             Files.writeString(node().folder().resolve("f" + i), "text " + i);
             node().sync();
@@ -106,7 +106,7 @@ final class EarlierMomentsIT {
     }
 
     @Test
-    void theTimelineCountsChangesAndNamesLargeDeletions() throws Exception {
+    void timelineCountsChangesAndListsLargeDeletions() throws Exception {
         Path team = Files.createDirectory(node().folder().resolve("team"));
         for (int i = 0; i < 5; i++) {
             Files.writeString(team.resolve("f" + i), "text " + i);
@@ -143,7 +143,7 @@ final class EarlierMomentsIT {
     }
 
     @Test
-    void aDirectoryReturnsToAnEarlierMomentAndBack() throws Exception {
+    void directoryCanBeRewoundAndTheRewindCanBeUndone() throws Exception {
         Path team = Files.createDirectory(node().folder().resolve("team"));
         Files.createDirectory(team.resolve("photos"));
         Files.writeString(team.resolve("photos/a"), "photo");
@@ -197,7 +197,7 @@ final class EarlierMomentsIT {
     }
 
     @Test
-    void aRewindThatMakesNoSenseIsRefused() throws Exception {
+    void invalidRewindRequestIsRefused() throws Exception {
         Files.writeString(node().folder().resolve("a"), "one");
         node().sync();
 
@@ -209,7 +209,7 @@ final class EarlierMomentsIT {
     }
 
     @Test
-    void documentThatWasSavedAsWordDoesIsRewoundAndRestoredByItsName() throws Exception {
+    void documentSavedByRenamingCanBeRewoundAndRestoredByItsName() throws Exception {
         Path report = node().folder().resolve("report");
         node().write("report");
         long then = node().sync();

@@ -41,8 +41,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The requests behind the list of files: archives, copies, ranges, long listings, interrupted uploads, and who did it.
-/// Each test has its own directory on one node.
+/// Tests the requests that the dashboard's file browser sends: archives, copies, byte ranges, long listings,
+/// interrupted uploads, and the authors of changes. All tests share one node, and each test uses its own
+/// directory.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class EverydayWorkIT {
     private static final byte[] LARGE = new byte[700_000];
@@ -94,7 +95,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void archiveHasTheChosenEntriesWithAllBelowThem() throws Exception {
+    void archiveContainsTheSelectedEntriesAndTheirSubtrees() throws Exception {
         node().write("zip/a.txt", "zip/Größe/b.txt", "zip/..\\c");
         Files.write(node().folder().resolve("zip/Größe/large.jpg"), LARGE);
         Files.createDirectory(node().folder().resolve("zip/empty"));
@@ -115,7 +116,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void copyHasBytesAndModeOfItsOriginalAndReplacesNothing() throws Exception {
+    void copyKeepsContentAndModeAndNeverOverwritesAFile() throws Exception {
         node().write("copy/small");
         Files.setPosixFilePermissions(
                 Files.write(node().folder().resolve("copy/large"), LARGE),
@@ -142,7 +143,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void rangeIsSentOnlyOfTheSameRevision() throws Exception {
+    void byteRangeIsSentOnlyIfTheRevisionIsUnchanged() throws Exception {
         ask("PUT", "/v1/files/range/film.MP4", LARGE);
         String file = "/v1/files/range/film.MP4";
 
@@ -158,7 +159,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void pageOfUserIsNeverDisplayed() throws Exception {
+    void htmlAndSvgFilesAreNeverDisplayedInline() throws Exception {
         node().write("show/page.html", "show/picture.svg");
 
         for (String name : List.of("page.html", "picture.svg")) {
@@ -168,7 +169,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void listingContinuesAfterItsLastName() throws Exception {
+    void paginatedListingContinuesAfterTheGivenName() throws Exception {
         node().write("list/a", "list/a b", "list/ab", "list/b", "list/c");
 
         JsonNode first = node().json("/v1/list/list?limit=1");
@@ -182,7 +183,7 @@ final class EverydayWorkIT {
                 .containsExactly(false, false, true);
     }
 
-    /// Sends the beginning of an upload, and waits until the node has it.
+    /// Sends the first bytes of an upload, and waits until the node has received them.
     private static Socket begin(String path, String upload, int bytes) throws Exception {
         Socket socket = new Socket(
                 InetAddress.getLoopbackAddress(), node().request("/").uri().getPort());
@@ -191,7 +192,9 @@ final class EverydayWorkIT {
                                 + "\r\nContent-Length: " + LARGE.length + "\r\n\r\n")
                         .getBytes(StandardCharsets.UTF_8));
         socket.getOutputStream().write(LARGE, 0, bytes);
-        Awaitility.await("the beginning").atMost(Duration.ofMinutes(1)).until(() -> received(upload) == bytes);
+        Awaitility.await("the node has received the first bytes")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> received(upload) == bytes);
         return socket;
     }
 
@@ -213,7 +216,7 @@ final class EverydayWorkIT {
 
     @ParameterizedTest
     @CsvSource({"true, 300000", "false, 300000", "true, 250000", "false, 0"})
-    void uploadContinuesWhetherOrNotTheNodeHasNoticedTheBreak(boolean isNoticed, int offset) throws Exception {
+    void uploadResumesWhetherOrNotTheNodeNoticedTheDisconnect(boolean isNoticed, int offset) throws Exception {
         String upload = "upload-of-" + isNoticed + "-from-" + offset;
         String path = "/v1/files/upload/" + upload;
         Socket broken = begin(path, upload, 300_000);
@@ -234,7 +237,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void fileCanBeReadWhileItIsBeingPlaced() throws Exception {
+    void uploadedFileCanBeReadWhileItIsBeingWrittenToTheFolder() throws Exception {
         List<Callable<Object>> people = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             String path = "/v1/files/fresh/" + i;
@@ -252,7 +255,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void cancelledUploadLeavesNothing() throws Exception {
+    void cancelledUploadLeavesNoStagedData() throws Exception {
         begin("/v1/files/cancelled", "an-upload-to-be-cancelled", 200_000).close();
 
         node().ask("DELETE", "/v1/uploads/an-upload-to-be-cancelled", "");
@@ -262,7 +265,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void journalNamesEachOfThoseWhoWriteAtOnce() throws Exception {
+    void journalAttributesConcurrentWritesToTheRightUsers() throws Exception {
         List<Callable<Object>> writes = new ArrayList<>();
         for (String name : List.of("alice", "bob")) {
             String secret = "Bearer "
@@ -288,7 +291,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void oneLineOfTheJournalIsUndoneUnlessItsFileChangedLater() throws Exception {
+    void singleJournalRecordCanBeUndoneUnlessItsFileChangedLater() throws Exception {
         node().write("undo/edited", "undo/twice", "undo/gone/deleted");
         for (String name : List.of("edited", "twice")) {
             node().ask("PUT", "/v1/files/undo/" + name, "second");

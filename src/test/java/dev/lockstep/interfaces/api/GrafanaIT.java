@@ -16,13 +16,13 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Lets `promtool` evaluate each query of the Grafana dashboard on the series of a real node.
+/// Uses `promtool` to evaluate each query of the Grafana dashboard against the metrics of a real node.
 final class GrafanaIT {
     @TempDir
     private Path home;
 
     @Test
-    void everyPanelShowsEachFolderAndAnOlderBuild() throws Exception {
+    void everyPanelShowsEachFolderAndServersWithAnOlderVersion() throws Exception {
         assumeTrue(
                 Stream.of(String.valueOf(System.getenv("PATH")).split(File.pathSeparator))
                         .anyMatch(directory -> Files.isExecutable(Path.of(directory, "promtool"))),
@@ -58,7 +58,8 @@ final class GrafanaIT {
                 .allMatch(target -> target.path("legendFormat").asString().contains("{{folder}}"));
     }
 
-    /// One server with two folders, and one whose build has no series for folders.
+    /// Returns the series of a server with two folders, and of a server whose older version has no per-folder
+    /// metrics.
     private List<Map<String, String>> series() throws Exception {
         List<String> names = new ArrayList<>(List.of("up"));
         try (LoneNode node = new LoneNode(home)) {

@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/// An ordinary user of this machine: a thread whose files and connections the kernel takes for that user's. Only
-/// root can make one.
+/// Acts as an unprivileged user of this machine. It runs a thread whose file operations and connections the
+/// kernel attributes to that user. Only root can create a `Guest`.
 public final class Guest implements AutoCloseable {
     private final String name;
     private final int port;
@@ -31,7 +31,7 @@ public final class Guest implements AutoCloseable {
         }
     }
 
-    /// @param port of the API
+    /// @param port the port of the node's API
     public Guest(String name, int port) throws Exception {
         this.name = name;
         this.port = port;
@@ -41,7 +41,7 @@ public final class Guest implements AutoCloseable {
                 .get();
     }
 
-    /// Something that a user tries on the disk.
+    /// A file operation that the user attempts directly on the disk.
     @FunctionalInterface
     interface Attempt {
         void run() throws IOException;
@@ -59,7 +59,7 @@ public final class Guest implements AutoCloseable {
                 .get();
     }
 
-    /// Of a stream of events only the first one is read.
+    /// Sends a request as this user. If the response is an event stream, only the first event is read.
     public Answer ask(String method, String address, String body) throws Exception {
         try (Socket socket = thread.submit(() -> new Socket(InetAddress.getLoopbackAddress(), port))
                 .get()) {

@@ -39,13 +39,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Ordinary users try every operation of the API on a [RandomTree], and the same on a copy of it on the disk. Both
-/// must allow the same, show the same names, and leave the same owners and permissions.
+/// Compares the API's permission checks with the kernel's. Unprivileged users try every API operation on a
+/// [RandomTree], and the same operation directly on a copy of the tree. The API and the kernel must allow the
+/// same operations, reveal the same names, and produce the same owners and permissions.
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class KernelAsJudgeIT {
-    /// Given the top of a tree, they name all entries that the user can find.
+    /// The URLs whose response for the root of a tree must contain every entry that the user can find on the
+    /// disk.
     private static final List<String> COMPLETE = List.of("/v1/entries/%s", "/v1/archive/%s");
-    /// Given the top of a tree, they name some.
+    /// The URLs whose response may contain names of entries, but only names that the user can find on the disk.
     private static final List<String> NAMING = List.of(
             "/v1/changes/%s?since=0&agreed=true&limit=10000",
             "/v1/journal/%s?limit=10000",
@@ -69,12 +71,12 @@ final class KernelAsJudgeIT {
     private Path copy;
     private final List<Guest> guests = new ArrayList<>();
     private final SoftAssertions softly = new SoftAssertions();
-    /// The kinds of attempts that the kernel has allowed and refused.
+    /// The kinds of operations that were attempted, each with whether the kernel allowed it.
     private final Set<String> verdicts = new TreeSet<>();
 
     @BeforeEach
     void start() throws Exception {
-        assumeTrue(System.getProperty("user.name").equals("root"), "only root can be somebody else");
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can act as another user");
         node = new LoneNode(home);
         copy = Files.createDirectory(home.resolve("copy"));
         Shell.in(home, "chmod 755 . copy " + node.folder());
@@ -92,7 +94,7 @@ final class KernelAsJudgeIT {
     }
 
     @Test
-    void apiGivesOrdinaryUsersWhatTheDiskDoes() throws Exception {
+    void apiAllowsUnprivilegedUsersExactlyWhatTheKernelAllows() throws Exception {
         for (long seed = 1; seed <= Effort.of(4, 60); seed++) {
             RandomTree tree = new RandomTree(seed);
             Map<Guest, Set<String>> known = plant(tree);
@@ -120,7 +122,7 @@ final class KernelAsJudgeIT {
                         .toList());
     }
 
-    /// @return the names that each user could find before the deletions
+    /// Creates the tree and its copy, and returns the names that each user could find before the deletions.
     private Map<Guest, Set<String>> plant(RandomTree tree) throws Exception {
         for (String step : tree.steps()) {
             Shell.in(node.folder(), step);
@@ -168,7 +170,7 @@ final class KernelAsJudgeIT {
         return Files.isSymbolicLink(file) ? Files.readSymbolicLink(file).toString() : Files.readString(file);
     }
 
-    /// As `ls -l`, which has to enter the directory, too.
+    /// Lists a directory like `ls -l`, which also needs the permission to enter the directory.
     private static List<String> list(Path directory, boolean isReplicated) throws IOException {
         Files.readAttributes(directory.resolve("."), BasicFileAttributes.class);
         try (Stream<Path> entries = Files.list(directory)) {
@@ -210,7 +212,7 @@ final class KernelAsJudgeIT {
         }
     }
 
-    /// The names of a tree that occur anywhere in an answer.
+    /// Returns the names from the tree that occur anywhere in a response.
     private static Set<String> names(RandomTree tree, Guest.Answer answer) throws IOException {
         StringBuilder text = new StringBuilder(answer.text());
         try (ZipInputStream zip =
@@ -227,7 +229,8 @@ final class KernelAsJudgeIT {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// While the node cannot place any file of the tree, its reports name them all.
+    /// Checks that status reports reveal no hidden names to guests. The test makes files immutable throughout the
+    /// tree, so that the node cannot write them and its reports name them.
     private void compareReports(RandomTree tree, Map<Guest, Set<String>> known) throws Exception {
         List<String> files = tree.items().stream()
                 .filter(item -> item.kind() == Kind.FILE)
@@ -267,7 +270,8 @@ final class KernelAsJudgeIT {
 
     // --- writing ---
 
-    /// Each entry gets one kind of change, which the users try in turn. Ends when the trees differ.
+    /// Picks one kind of change for each entry, and lets the users try it in turn. Stops as soon as the trees
+    /// differ.
     private void compareWriting(RandomTree tree, Random random) throws Exception {
         for (RandomTree.Item item : tree.items()) {
             int choice = random.nextInt(3);
@@ -289,7 +293,7 @@ final class KernelAsJudgeIT {
         Path there = copy.resolve(item.path());
         String file = "/v1/files/" + item.path();
         if (item.kind() == Kind.SPECIAL) {
-            // No request can change it, so none may seem to.
+            // The API cannot change a special file, so it must not report success.
             return agree(guest, "write", item, guest.ask("PUT", file, "mine"), () -> {
                 throw new AccessDeniedException(item.path());
             });
@@ -308,7 +312,7 @@ final class KernelAsJudgeIT {
         return isAgreed && isSame(guest, item.path());
     }
 
-    /// A file is written in place; a symlink has to be replaced.
+    /// Overwrites a regular file in place. A symlink is deleted and created again instead.
     private static void write(Path there, String text, boolean isLink) throws IOException {
         if (!Files.isSymbolicLink(there)) {
             Files.writeString(there, text, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING);
@@ -322,7 +326,7 @@ final class KernelAsJudgeIT {
         }
     }
 
-    /// A file, and a directory with two files further down.
+    /// Tries to create a file, and a directory with two files in a subdirectory.
     private boolean create(Guest guest, RandomTree.Item item) throws Exception {
         String top = item.path() + "/" + guest;
         for (String path : List.of(top + "-file", top + "/a/one", top + "/a/two")) {
@@ -335,7 +339,8 @@ final class KernelAsJudgeIT {
                 return false;
             }
         }
-        // A directory that its maker cannot enter stays on the disk, and an upload leaves none if it is refused.
+        // On the disk, a new directory remains even if its creator cannot enter it. A refused upload leaves no
+        // directory behind, so compare the directories only if the file was created.
         return !Files.exists(copy.resolve(top + "/a/one")) || (isSame(guest, top) && isSame(guest, top + "/a"));
     }
 

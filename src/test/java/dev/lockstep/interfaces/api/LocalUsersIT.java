@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What users of this machine get from a node of root. The owner of the files is `daemon`, `games` is in their
-/// group, `nobody` is a stranger.
+/// Tests what local users may do through the API of a node that runs as root. The user `daemon` owns the files,
+/// `games` is a member of their group, and `nobody` is neither.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class LocalUsersIT {
     private static final FatalErrors FATAL = new FatalErrors();
@@ -45,7 +45,7 @@ final class LocalUsersIT {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(System.getProperty("user.name").equals("root"), "only root can be somebody else");
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can act as another user");
         Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwx--x--x"));
         NodeConfig config = new NodeConfig(
                 new NodeId("node1"),
@@ -94,7 +94,7 @@ final class LocalUsersIT {
         return output;
     }
 
-    /// Sends a request from a process of the user.
+    /// Sends a request from a process that runs as the given user.
     private static String as(String user, String request, String body) throws IOException, InterruptedException {
         String text =
                 request + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Type: application/json\r\n"
@@ -103,7 +103,7 @@ final class LocalUsersIT {
         return run("setpriv", "--reuid=" + user, "--clear-groups", "bash", "-c", script, "bash", text);
     }
 
-    /// Sends a request by the Unix socket, which only root and the node's user can reach usually.
+    /// Sends a request through the Unix socket, which usually only root and the node's user can reach.
     private static String bySocket(String user, String request, String body) throws IOException, InterruptedException {
         String[] words = request.split(" ");
         return run(
@@ -158,7 +158,7 @@ final class LocalUsersIT {
         "GET /metrics,                        200, 200,   200,  200",
         "GET /,                               200, 200,   200,  200",
     })
-    void everybodyGetsWhatTheDiskWouldGiveThem(String request, int root, int owner, int member, int stranger)
+    void eachUserGetsTheAccessThatTheFilePermissionsAllow(String request, int root, int owner, int member, int stranger)
             throws Exception {
         List<String> users = List.of("root", "daemon", "games", "nobody");
         List<Integer> expected = List.of(root, owner, member, stranger);
@@ -174,17 +174,17 @@ final class LocalUsersIT {
         }
     }
 
-    /// A user without an account, such as one of a container.
+    /// A user id does not need to have an account. This is common for users in containers.
     @Test
-    void socketSaysTheNumberOfAUserWithoutAName() throws Exception {
+    void unixSocketIdentifiesAUserWithoutAnAccountByItsId() throws Exception {
         assertThat(bySocket("1879048191", "GET /v1/files/open/all", "")).startsWith("HTTP/1.1 200");
         assertThat(bySocket("1879048191", "GET /v1/files/open/own", "")).startsWith("HTTP/1.1 403");
         assertThat(bySocket("4000000000", "GET /v1/files/open/own", "")).startsWith("HTTP/1.1 403");
     }
 
-    /// A new directory is the node's own for a moment.
+    /// A new directory briefly belongs to the node's user, which must not cause concurrent uploads to be refused.
     @Test
-    void uploadsMayMeetADirectoryThatIsBeingMade() throws Exception {
+    void concurrentUploadsIntoANewDirectoryAllSucceed() throws Exception {
         make("drop", "rwxr-xr-x", "drop/first", "rw-r--r--");
         assertThat(as("root", "POST /v1/sync", "{}")).startsWith("HTTP/1.1 200");
         List<String> command = new ArrayList<>(List.of(
@@ -208,14 +208,14 @@ final class LocalUsersIT {
     }
 
     @Test
-    void refusalNamesTheReasonAndTheWayOut() throws Exception {
+    void refusalExplainsTheReasonAndWhoIsAnAdministrator() throws Exception {
         assertThat(as("nobody", "GET /v1/files/open/own", ""))
                 .contains("open/own is daemon's alone (0600); administrators are root and the group lockstep");
     }
 
-    /// Neither by what is there nor by what was.
+    /// Hidden names must leak neither through the current entries nor through past changes.
     @Test
-    void changesNameNothingThatTheDiskHides() throws Exception {
+    void changeFeedDoesNotRevealNamesThatPermissionsHide() throws Exception {
         make("hidden", "rwx------", "hidden/passwords", "rw-r--r--");
         make("hall", "rwxr-xr-x", "hall/visible", "rw-------");
         assertThat(as("root", "POST /v1/sync", "{}")).startsWith("HTTP/1.1 200");
@@ -240,16 +240,17 @@ final class LocalUsersIT {
     }
 
     @Test
-    void newFileBelongsToWhoWritesIt() throws Exception {
+    void uploadedFileIsOwnedByTheUserWhoUploadedIt() throws Exception {
         assertThat(as("games", "PUT /v1/files/shared/new", "new")).startsWith("HTTP/1.1 201");
         Path file = home.resolve("node1/shared/new");
         Awaitility.await("placed").atMost(Duration.ofSeconds(30)).until(() -> Files.exists(file));
         assertThat(Files.getOwner(file).getName()).isEqualTo("games");
     }
 
-    /// Whoever may rename a closed directory must not get at what was in it by another one of that name.
+    /// A user who may rename a private directory must not gain access to its former contents by creating a new
+    /// directory with the same name.
     @Test
-    void directoryThatTakesTheNameOfAClosedOneOpensNothingOfIt() throws Exception {
+    void reusingTheNameOfAPrivateDirectoryDoesNotExposeItsFiles() throws Exception {
         make("box/closed", "rwx------", "box/closed/note", "rw-r--r--");
         Path box = home.resolve("node1/box");
         Files.setPosixFilePermissions(box, PosixFilePermissions.fromString("rwxrwxrwx"));
@@ -268,9 +269,9 @@ final class LocalUsersIT {
         assertThat(as("nobody", "GET /v1/history/box/away/note", "")).startsWith("HTTP/1.1 403");
     }
 
-    /// Then it was everybody's.
+    /// The old revision was readable by everybody when it was current.
     @Test
-    void oldRevisionNeedsTheRightsOfNow() throws Exception {
+    void readingAnOldRevisionAlsoRequiresTheCurrentPermissions() throws Exception {
         make("open", "rwxr-xr-x", "open/closed", "rw-r--r--");
         assertThat(as("root", "POST /v1/sync", "{}")).startsWith("HTTP/1.1 200");
         String revision = as("nobody", "GET /v1/files/open/closed", "").replaceAll("(?s).*ETag: \"([^\"]*)\".*", "$1");
@@ -283,7 +284,7 @@ final class LocalUsersIT {
     }
 
     @Test
-    void archiveOfStrangerHasOnlyWhatTheDiskGives() throws Exception {
+    void archiveContainsOnlyFilesThatTheUserMayRead() throws Exception {
         String archive = as("nobody", "GET /v1/archive", "");
 
         assertThat(archive)
@@ -296,7 +297,7 @@ final class LocalUsersIT {
     }
 
     @Test
-    void userLearnsWhereTheyMayAddFiles() throws Exception {
+    void meEndpointReportsWhetherTheUserMayAddFiles() throws Exception {
         assertThat(as("games", "GET /v1/me/shared", ""))
                 .contains("\"name\":\"games\",\"role\":\"guest\",\"mayAdd\":true");
         assertThat(as("games", "GET /v1/me/open", "")).contains("\"mayAdd\":false");

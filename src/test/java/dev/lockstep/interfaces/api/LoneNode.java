@@ -24,7 +24,7 @@ import org.awaitility.Awaitility;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A cluster of one node in the test's process, with its API.
+/// A single-node cluster, including its API server, that runs in the process of the test.
 public final class LoneNode implements AutoCloseable {
     private final Path folder;
     private final FatalErrors fatal = new FatalErrors();
@@ -92,7 +92,7 @@ public final class LoneNode implements AutoCloseable {
         return client.send(order, HttpResponse.BodyHandlers.ofString());
     }
 
-    /// Writes files whose bytes are their paths.
+    /// Writes files that each contain their own path, and waits until they are committed.
     public void write(String... paths) throws IOException, InterruptedException {
         for (String path : paths) {
             Files.createDirectories(folder.resolve(path).getParent());
@@ -108,7 +108,7 @@ public final class LoneNode implements AutoCloseable {
         sync();
     }
 
-    /// @return the log index up to which everything in the folder is agreed
+    /// Waits until all changes in the folder are committed, and returns the log index that includes them.
     public long sync() throws IOException, InterruptedException {
         return JsonMapper.shared()
                 .readTree(post("/v1/sync", "{}").body())

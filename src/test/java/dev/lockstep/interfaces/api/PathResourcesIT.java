@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Changes of paths over HTTP, in the folder of a real node.
+/// Tests moving, creating and deleting paths over HTTP in the folder of a real node.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class PathResourcesIT {
     @TempDir
@@ -43,7 +43,7 @@ final class PathResourcesIT {
     }
 
     @Test
-    void filesAndDirectoriesGetAnotherPathIfItIsFree() throws Exception {
+    void filesAndDirectoriesAreMovedOnlyIfTheTargetIsFree() throws Exception {
         node.write("a/one", "a/two", "b");
         assertThat(status("POST", "/v1/move/a", "{\"to\": \"new/c\"}")).isEqualTo(204);
         assertThat(node.folder().resolve("new/c/two")).hasContent("a/two");
@@ -56,7 +56,7 @@ final class PathResourcesIT {
     }
 
     @Test
-    void deletionEndsWhenTheDirectoryIsNoLongerTheExpectedOne() throws Exception {
+    void directoryDeletionStopsWhenItsPreconditionNoLongerHolds() throws Exception {
         node.write("d/e/file");
         AtomicInteger asked = new AtomicInteger();
         Optional<WriteResult> result = node.paths()

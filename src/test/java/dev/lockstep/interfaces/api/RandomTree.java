@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
 
-/// A seeded tree with all kinds of entries, owners, modes and access control lists, as scripts for `sh`. Every name
-/// occurs once, in all trees together, and matches [#NAME].
+/// Generates shell scripts that build a random tree from a seed. The tree has all kinds of entries, owners, modes
+/// and access control lists. Every name matches [#NAME] and is unique across all trees.
 final class RandomTree {
     static final Pattern NAME = Pattern.compile("s\\d+n\\d+x");
 
@@ -23,11 +23,12 @@ final class RandomTree {
     private final List<Item> items = new ArrayList<>();
     private final StringBuilder first = new StringBuilder();
     private final StringBuilder second = new StringBuilder();
-    private final StringBuilder rights = new StringBuilder();
+    private final StringBuilder permissions = new StringBuilder();
     private final StringBuilder deletions = new StringBuilder();
     private int names;
 
-    /// A file has the text `old` and then `new`; a symlink has these targets.
+    /// One entry of the tree. A file first contains `old` and then `new`. A symlink has these two texts as its
+    /// targets.
     record Item(String path, Kind kind) {}
 
     RandomTree(long seed) {
@@ -46,12 +47,14 @@ final class RandomTree {
         return items;
     }
 
-    /// Each is to be committed before the next one. The first revisions are open to all, and belong to `bin`.
+    /// Returns the scripts that build the tree. Each script must be committed before the next script runs. The
+    /// first revision of each file belongs to `bin` and is accessible to all users.
     List<String> steps() {
-        return List.of(first.toString(), second.toString(), rights.toString());
+        return List.of(first.toString(), second.toString(), permissions.toString());
     }
 
-    /// Deletes some files of `bin` and their directories, which are no items.
+    /// Returns a script that deletes some files of the user `bin` and their directories. They are not in
+    /// [#items].
     String deletions() {
         return deletions.toString();
     }
@@ -88,17 +91,17 @@ final class RandomTree {
 
     private void add(String path, Kind kind, List<Integer> modes) {
         items.add(new Item(path, kind));
-        rights.append("chown -h %s:%s %s\n".formatted(any(USERS), any(GROUPS), path));
+        permissions.append("chown -h %s:%s %s\n".formatted(any(USERS), any(GROUPS), path));
         if (kind == Kind.SYMLINK) {
             return;
         }
         int mode = random.nextInt(6) == 0 ? random.nextInt(01000) : any(modes);
-        rights.append("chmod %o %s\n".formatted(mode, path));
+        permissions.append("chmod %o %s\n".formatted(mode, path));
         if (random.nextInt(3) == 0) {
-            rights.append("setfacl -m %s %s\n".formatted(list(), path));
+            permissions.append("setfacl -m %s %s\n".formatted(list(), path));
         }
         if (kind == Kind.DIRECTORY && random.nextInt(3) == 0) {
-            rights.append("setfacl -d -m %s,o::%d %s\n".formatted(list(), any(List.of(0, 5, 7)), path));
+            permissions.append("setfacl -d -m %s,o::%d %s\n".formatted(list(), any(List.of(0, 5, 7)), path));
         }
     }
 

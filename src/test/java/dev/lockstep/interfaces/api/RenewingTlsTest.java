@@ -36,7 +36,8 @@ final class RenewingTlsTest {
         return made;
     }
 
-    /// As ACME clients do it: one link after the other is replaced.
+    /// Replaces one symlink atomically. ACME clients renew the certificate and the key in this way, one after the
+    /// other.
     private void show(String file, String from) throws IOException {
         Path link =
                 Files.createSymbolicLink(home.resolve("new"), home.resolve(from).resolve(file));
@@ -44,7 +45,7 @@ final class RenewingTlsTest {
     }
 
     @Test
-    void renewedCertificateIsShownOnceItsFilesAreWhole() throws Exception {
+    void renewedCertificateIsUsedOnlyWhenBothFilesAreComplete() throws Exception {
         WebCertificate first = made("first");
         WebCertificate second = made("second");
         show("CERTIFICATE.pem", "first");
@@ -67,19 +68,19 @@ final class RenewingTlsTest {
 
             assertThat(answers(first, page)).isTrue();
             show("CERTIFICATE.pem", "second");
-            assertThat(answers(first, page)).as("with a key still to come").isTrue();
+            assertThat(answers(first, page)).as("the old certificate is used until the new key exists").isTrue();
             assertThat(answers(first, page)).isTrue();
-            assertThat(told.list).as("told once").hasSize(1);
+            assertThat(told.list).as("the problem is logged once").hasSize(1);
             show("PRIVATE KEY.pem", "second");
-            assertThat(answers(second, page)).as("renewed").isTrue();
+            assertThat(answers(second, page)).as("the renewed certificate is used").isTrue();
             assertThat(answers(first, page)).isFalse();
 
             Path file = home.resolve("second/CERTIFICATE.pem");
             String whole = Files.readString(file);
             Files.writeString(file, whole.substring(0, whole.length() / 2));
-            assertThat(answers(second, page)).as("half-written").isTrue();
+            assertThat(answers(second, page)).as("a half-written certificate file is ignored").isTrue();
             Files.delete(file);
-            assertThat(answers(second, page)).as("missing").isTrue();
+            assertThat(answers(second, page)).as("a missing certificate file is ignored").isTrue();
         } finally {
             log.detachAppender(told);
             server.stop();
@@ -97,7 +98,7 @@ final class RenewingTlsTest {
     }
 
     @Test
-    void certificateAndKeyMayBeSavedInAnyForm() throws Exception {
+    void certificateAndKeyAreAcceptedInEveryTextEncoding() throws Exception {
         HttpsConfig clean = made("clean").config(ANY);
         for (SavedForm form : SavedForm.values()) {
             Path certificate = Files.write(home.resolve("certificate"), form.of(Files.readString(clean.certificate())));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Finding files of a real node whose paths are not known.
+/// Tests searching for files by name and listing deleted files on a real node.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class SearchResourcesIT {
     @TempDir
@@ -44,7 +44,7 @@ final class SearchResourcesIT {
     }
 
     @Test
-    void filesAreFoundByAPartOfTheirNameWhereverTheyAre() throws Exception {
+    void searchFindsFilesInAnyDirectoryByPartOfTheirName() throws Exception {
         node.write(
                 "team/a/handbook.md",
                 "team/old handbook.md",
@@ -72,11 +72,11 @@ final class SearchResourcesIT {
         assertThat(found("nothing")).isEmpty();
         assertThat(node.json("/v1/search?q=hand&limit=1").path("found")).hasSize(1);
         assertThat(node.ask("GET", "/v1/search", "").statusCode()).isEqualTo(400);
-        assertThat(node.ask("GET", "/v1/search?q=a&limit=x", "").body()).contains("limit is a number");
+        assertThat(node.ask("GET", "/v1/search?q=a&limit=x", "").body()).contains("limit must be a number");
     }
 
     @Test
-    void eachDeletionIsOneLineAndTheNewestIsFirst() throws Exception {
+    void deletedFilesAreGroupedByDeletionWithTheNewestFirst() throws Exception {
         node.write("one.txt", "dir/a", "dir/sub/b", "dir/sub/c", "kept/x", "kept/y", "kept/z", "again");
         node.delete("again");
         node.delete("one.txt");

@@ -32,7 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The API with the programs that people have: `unzip` and `curl`. Each test has its own directory on one node.
+/// Tests the API with the standard tools `unzip` and `curl`. All tests share one node, and each test uses its own
+/// directory.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class StandardsIT {
     private static final byte[] LARGE = new byte[1_000_000];
@@ -58,7 +59,7 @@ final class StandardsIT {
         return Objects.requireNonNull(started);
     }
 
-    /// Runs a script in which `$API` is the node, and `$F` its folder.
+    /// Runs a shell script in which `$API` is the URL of the node's API and `$F` is the path of its folder.
     private static String sh(String script) throws Exception {
         return Shell.in(
                         home,
@@ -93,9 +94,10 @@ final class StandardsIT {
                         "644 äöü 日本.txt", "755 run.sh", "700 private", "600 private/key", "1780315201");
     }
 
-    /// Reads the head of the answer. The node then waits with most of the body.
+    /// Starts a download and reads only the response headers, so that the node blocks with most of the body
+    /// unsent.
     private static Socket beginToDownload(String address) throws Exception {
-        // Else the node would send its private copy.
+        // Delete the node's private copies, so that the node has to send the file from the folder.
         sh("find state/staged state/history -type f -size +10M -delete");
         Socket slow = new Socket();
         slow.setReceiveBufferSize(64 << 10);
@@ -114,7 +116,7 @@ final class StandardsIT {
     }
 
     @Test
-    void fileThatGrowsIsSentAsItWasCommitted() throws Exception {
+    void growingFileIsDownloadedAsItWasCommitted() throws Exception {
         Path log = Files.write(
                 Files.createDirectory(node().folder().resolve("logs")).resolve("access.log"), noise(2));
         node().sync();
@@ -137,7 +139,7 @@ final class StandardsIT {
     }
 
     @Test
-    void fileThatIsOverwrittenWhileItIsSentNeverArrivesWhole() throws Exception {
+    void downloadIsAbortedIfTheFileIsOverwrittenMeanwhile() throws Exception {
         Files.write(node().folder().resolve("overwritten"), noise(3));
         node().sync();
 
@@ -149,7 +151,7 @@ final class StandardsIT {
     }
 
     @Test
-    void headOfAnArchiveNamesNoLength() throws Exception {
+    void headRequestForAnArchiveHasNoContentLength() throws Exception {
         node().write("head/file");
 
         assertThat(sh("curl -sfI $API/archive/head"))
@@ -158,7 +160,7 @@ final class StandardsIT {
     }
 
     @Test
-    void rangeHeadAndKnownRevisionDoNotReadTheFile() throws Exception {
+    void rangeHeadAndConditionalRequestsDoNotReadTheWholeFile() throws Exception {
         sh("for i in $(seq 40); do cat large; done > $F/film");
         node().sync();
         String tag = ask("HEAD", "/v1/files/film", "", "Accept", "*/*")
@@ -173,7 +175,7 @@ final class StandardsIT {
         for (Map.Entry<List<String>, Integer> one : requests.entrySet()) {
             List<String> request = one.getKey();
             long least = Long.MAX_VALUE;
-            // The node may read other files meanwhile.
+            // Take the minimum of three rounds, because the node may read other files at the same time.
             for (int round = 0; round < 3; round++) {
                 long before = bytesRead();
                 assertThat(ask(request.get(0), "/v1/files/film", "", request.get(1), request.get(2))
@@ -197,7 +199,7 @@ final class StandardsIT {
                 "curl -C 300000 -T large",
                 "curl -C 300000 -T large -H 'Lockstep-Offset: 300000'",
             })
-    void curlContinuesAnUpload(String command) throws Exception {
+    void curlCanResumeAnUpload(String command) throws Exception {
         String upload = "continued-upload" + Integer.toUnsignedString(command.hashCode());
         try (Socket broken = new Socket(
                 InetAddress.getLoopbackAddress(), node().request("/").uri().getPort())) {
@@ -207,7 +209,7 @@ final class StandardsIT {
                                     .formatted(upload, LARGE.length)
                                     .getBytes(StandardCharsets.UTF_8));
             broken.getOutputStream().write(LARGE, 0, 300_000);
-            Awaitility.await("the beginning")
+            Awaitility.await("the node has received the first bytes")
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> node().json("/v1/uploads/" + upload)
                                     .path("received")
@@ -217,7 +219,7 @@ final class StandardsIT {
         String rest = " -s -o /dev/null -w %{http_code} -H 'Lockstep-Upload: " + upload + "' $API/files/" + upload;
 
         assertThat(sh("printf '' | curl -T - -H 'Lockstep-Offset: 300000'" + rest))
-                .as("too short")
+                .as("status for a resumed upload that is too short")
                 .isEqualTo("400");
         assertThat(sh(command + rest)).isEqualTo("201");
 
@@ -225,7 +227,7 @@ final class StandardsIT {
     }
 
     @Test
-    void ignoredNamesAreRefusedUnlessTheyAreReplicated() throws Exception {
+    void writesToIgnoredPathsAreRefusedUnlessTheFileIsAlreadyReplicated() throws Exception {
         node().write("ignored/old.log", "ignored/file", "ignored/deleted.log");
         node().delete("ignored/deleted.log");
         Files.writeString(node().folder().resolve(".lockstepignore"), "/ignored/*.log\n/ignored/cache/\n");
@@ -249,7 +251,7 @@ final class StandardsIT {
     }
 
     @Test
-    void wrongLineAmongTheGeneratedFilesIsNamed() throws Exception {
+    void invalidLineInLockstepgeneratedIsReportedInTheStatus() throws Exception {
         node().write("generated/a.tmp");
         Files.writeString(node().folder().resolve(".lockstepgenerated"), "*.tmp # of the editor\n");
 
@@ -259,7 +261,7 @@ final class StandardsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"move", "copy"})
-    void onlyTheExpectedRevisionIsMovedOrCopied(String how) throws Exception {
+    void moveAndCopyRespectIfMatch(String how) throws Exception {
         String tag = node().ask("PUT", "/v1/files/" + how + "/file", "x")
                 .headers()
                 .firstValue("ETag")
@@ -273,7 +275,7 @@ final class StandardsIT {
     }
 
     @Test
-    void strictWaitingFailsForAFileThatCannotBeWritten() throws Exception {
+    void strictWaitFailsForAFileThatCannotBeWritten() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can make a file immutable");
         node().write("wait/fixed/file", "wait/free/file");
         sh("chattr +i $F/wait/fixed/file");

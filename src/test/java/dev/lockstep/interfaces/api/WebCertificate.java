@@ -14,7 +14,7 @@ import java.util.Base64;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/// A certificate for this machine, as an administrator would have it, and clients that trust it.
+/// Creates a self-signed HTTPS certificate for localhost, and HTTP clients that trust it.
 final class WebCertificate {
     private static final char[] PASSWORD = "lockstep".toCharArray();
 
@@ -41,7 +41,7 @@ final class WebCertificate {
         }
     }
 
-    /// Read from PEM files.
+    /// Writes the certificate and the key to PEM files, and loads the HTTPS configuration from these files.
     HttpsConfig config(Address address) throws GeneralSecurityException, IOException, InvalidConfiguration {
         Path certificate = pem("CERTIFICATE", keys.getCertificate("web").getEncoded());
         return HttpsConfig.of(
@@ -65,7 +65,7 @@ final class WebCertificate {
         trust.init(trusted);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, trust.getTrustManagers(), null);
-        // With one, the client takes no 401 that does not say how to sign in.
+        // With an authenticator, the client rejects a 401 response that has no WWW-Authenticate header.
         Authenticator asked = new Authenticator() {};
         return HttpClient.newBuilder().sslContext(context).authenticator(asked).build();
     }

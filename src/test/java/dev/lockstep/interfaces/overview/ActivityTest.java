@@ -15,13 +15,13 @@ final class ActivityTest {
     }
 
     @Test
-    void oneFileIsNamed() {
+    void singleChangeIsReportedWithItsPath() {
         Happening moved = new Happening(7, "web1", "moved", RelativePath.of("b/f"), RelativePath.of("a/f"), 10);
         assertThat(Activity.lines(List.of(moved))).containsExactly(new Line(7, "web1", "moved", "b/f", "a/f", 1, 10));
     }
 
     @Test
-    void filesOfOneNodeInOneDirectoryAreOneLine() {
+    void changesByOneNodeInOneDirectoryShareALine() {
         assertThat(Activity.lines(List.of(edited("web1", "d/a"), edited("web1", "d/b"), edited("web2", "d/c"))))
                 .containsExactly(
                         new Line(7, "web1", "edited", "d/", null, 2, 20),
@@ -32,7 +32,7 @@ final class ActivityTest {
     }
 
     @Test
-    void howeverManyDirectoriesChangeTheLinesAreFew() {
+    void numberOfLinesIsLimitedWhenManyDirectoriesChange() {
         List<Happening> deep = new ArrayList<>();
         List<Happening> wide = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// How what single nodes report becomes one transfer.
+/// Tests how the reports of the individual receiving nodes are merged into one transfer.
 final class LargeTransferTest {
     private static final MemberFacts.Motion USUAL = new MemberFacts.Motion(false, 0);
 
@@ -34,7 +34,7 @@ final class LargeTransferTest {
     }
 
     @Test
-    void nodesThatReceiveTheSameContentAreOneTransfer() {
+    void nodesReceivingTheSameFileAreListedAsOneTransfer() {
         List<MemberFacts> members = List.of(
                 member("web1", true, incoming("film", "", 10), incoming("other", "", 1)),
                 member("web2", true, incoming("film", "film.mov", 20)),

@@ -50,12 +50,12 @@ final class OfferedPlaceTest {
     }
 
     @Test
-    void placeAtAnotherDirectoryIsNotMissing() {
+    void nameAlreadyAddedWithAnotherPathIsNotOffered() {
         assertThat(offeredTo("web2")).extracting(OfferedPlace::name).containsExactly("aliases");
     }
 
     @Test
-    void witnessIsOfferedNothing() {
+    void witnessIsOfferedNoDirectories() {
         assertThat(offeredTo("witness")).isEmpty();
     }
 }

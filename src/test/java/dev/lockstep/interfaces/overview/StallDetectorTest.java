@@ -17,8 +17,8 @@ final class StallDetectorTest {
     }
 
     @Test
-    void timeCountsFromTheLastByteOfABusyMember() {
-        assertThat(stillAt(0) + stillAt(50)).as("idle").isZero();
+    void stallTimeIsMeasuredFromTheLastByteThatABusyMemberFetched() {
+        assertThat(stillAt(0) + stillAt(50)).as("an idle member is not stalled").isZero();
         report.setPending(1);
         assertThat(stillAt(100)).isZero();
         assertThat(stillAt(130)).isEqualTo(30);

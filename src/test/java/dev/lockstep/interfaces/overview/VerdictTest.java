@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/// Which sentence is told, and what it says.
+/// Tests which finding becomes the verdict, and the wording of the verdict.
 final class VerdictTest {
     private static final MemberFacts.Motion USUAL = new MemberFacts.Motion(false, 0);
 
@@ -67,7 +67,7 @@ final class VerdictTest {
     }
 
     @Test
-    void readersThatAreOffNeedNobody() {
+    void offlineReadersDoNotRaiseAnAlarm() {
         well("web1", "web2", "web3", "kiosk1");
         change(VerdictTest::withoutVote);
         silent("kiosk2", 20_000 * MINUTE);
@@ -77,7 +77,8 @@ final class VerdictTest {
         Verdict verdict = Verdict.of(facts());
 
         assertThat(verdict.title()).isEqualTo("All 3 nodes hold the same folder.");
-        assertThat(verdict.also()).containsExactly("1 of 2 readers answers; the others catch up when they are back.");
+        assertThat(verdict.also()).containsExactly(
+                "1 of 2 readers is online. Offline readers catch up when they reconnect.");
         assertThat(MemberCondition.of(members.get(3), facts()).why()).isEqualTo("in step");
     }
 
@@ -87,17 +88,17 @@ final class VerdictTest {
     }
 
     @Test
-    void slowMemberIsNoAlarm() {
+    void slowMemberDoesNotRaiseAnAlarm() {
         well("web1", "web2", "branch");
         moves(new MemberFacts.Motion(true, 0));
 
         assertThat(verdict().tone()).isEqualTo("ok");
-        assertThat(verdict().title()).isEqualTo("All 3 nodes take part; branch answers late.");
+        assertThat(verdict().title()).isEqualTo("All 3 nodes are online, but branch is slow to respond.");
         assertThat(MemberCondition.of(members.getLast(), facts()).why()).isEqualTo("slow");
     }
 
     @Test
-    void changesThatWaitWhileNoByteMovesAreAFinding() {
+    void pendingChangesWithoutDataTransferAreReportedAsAStall() {
         well("web1", "web2");
         member(
                 "branch",
@@ -106,11 +107,12 @@ final class VerdictTest {
         moves(new MemberFacts.Motion(false, 3 * MINUTE));
 
         assertThat(verdict().kind()).isEqualTo("stalled");
-        assertThat(verdict().title()).isEqualTo("Changes wait on branch: no byte has moved for 3 minutes.");
+        assertThat(verdict().title()).isEqualTo(
+                "Replication is stalled on branch: no data has been transferred for 3 minutes.");
     }
 
     @Test
-    void fileThatWaitsForItsWriterIsNoFinding() {
+    void fileThatIsStillOpenForWritingIsNotReportedAsAStall() {
         well("web1", "web2");
         member("branch", Speed.NONE, report -> report.setAppliedIndex(COMMITTED).setToPlace(1));
         moves(new MemberFacts.Motion(false, 3 * MINUTE));
@@ -119,16 +121,16 @@ final class VerdictTest {
     }
 
     @Test
-    void newcomerWithoutAMemberListIsJoining() {
+    void newNodeWithoutAMemberListIsReportedAsJoining() {
         well("web1");
         change(VerdictTest::withoutVote);
 
         assertThat(verdict().title()).isEqualTo("web1 is joining the cluster.");
     }
 
-    /// An exception here would end a node whose dashboard is open.
+    /// An exception while building the view would make the node exit whenever its dashboard is open.
     @Test
-    void everyMixOfMembersHasAView() {
+    void viewCanBeBuiltForRandomCombinationsOfMemberStates() {
         for (int seed = 0; seed < 3_000; seed++) {
             Random random = new Random(seed);
             members.clear();
@@ -221,16 +223,16 @@ final class VerdictTest {
     }
 
     @Test
-    void noNodeMayFailWhileContentsHaveTooFewHolders() {
+    void faultToleranceIsNotClaimedWhileVersionsHaveTooFewCopies() {
         well("web1");
         member("web2", Speed.NONE, report -> report.setIsCountingHolders(true));
         assertThat(facts().areAllHeld()).isFalse();
         well("web3");
-        assertThat(verdict().text()).doesNotContain("may fail");
+        assertThat(verdict().text()).doesNotContain("can fail");
 
         member("web4", Speed.NONE, report -> report.setFewHolders(3));
         member("web5", Speed.NONE, report -> report.setFewHolders(4));
-        assertThat(verdict().title()).isEqualTo("7 versions of files are on too few servers.");
+        assertThat(verdict().title()).isEqualTo("7 versions of files are stored on too few servers.");
         assertThat(verdict().tone()).isEqualTo("busy");
 
         member("web6", Speed.NONE, report -> report.setFewHolders(1).setAreFewHoldersLasting(true));
@@ -238,51 +240,51 @@ final class VerdictTest {
     }
 
     @Test
-    void filesWithoutAHolderAreNotSaidToBeOnOtherNodes() {
+    void filesThatNoServerStoresAreReportedOnlyAsLost() {
         member(
                 "web1",
                 Speed.NONE,
                 report -> report.setNoHolders(2).setRefused(2).setToPlace(2));
         assertThat(verdict().kind()).isEqualTo("lost");
-        assertThat(verdict().title()).isEqualTo("No server has the bytes of 2 files.");
+        assertThat(verdict().title()).isEqualTo("No server has the data of 2 files.");
         assertThat(verdict().also()).isEmpty();
     }
 
     @Test
-    void fileThatDoesNotFitOnAMajorityIsAFinding() {
+    void fileThatDoesNotFitOnAMajorityIsReported() {
         well("web1", "web2");
         member(
                 "web3",
                 Speed.NONE,
                 report -> report.setNoRoom(1).setNoRoomReason("web1 has no space left: it needs 9 MB more"));
-        assertThat(verdict().title()).isEqualTo("1 file on web3 waits for room.");
+        assertThat(verdict().title()).isEqualTo("1 file on web3 is waiting for disk space.");
         assertThat(verdict().text()).contains("9 MB more");
     }
 
     @Test
-    void allIsWell() {
+    void healthyClusterReportsItsSizeAndFaultTolerance() {
         well("web1", "web2", "build", "studio", "vault");
         Verdict verdict = verdict();
         assertThat(verdict.kind()).isEqualTo("well");
         assertThat(verdict.tone()).isEqualTo("ok");
         assertThat(verdict.title()).isEqualTo("All 5 nodes hold the same folder.");
         assertThat(verdict.text())
-                .isEqualTo("48 213 entries, 61.4 GB. Any two nodes may fail without a change being held up.");
+                .isEqualTo("48 213 entries, 61.4 GB. Any two nodes can fail without interrupting replication.");
         assertThat(verdict.when()).isNull();
         assertThat(last()).isEqualTo(new MemberCondition(Severity.OK, "in step", null));
     }
 
     @Test
-    void conflictsAreToldBesides() {
+    void conflictsAreListedAsAnAdditionalFinding() {
         well("web1", "web2", "build");
         conflicts = 3;
-        assertThat(verdict().also()).containsExactly("3 files were changed in two places at once.");
+        assertThat(verdict().also()).containsExactly("3 files were changed on two nodes at the same time.");
         conflicts = 1;
-        assertThat(verdict().also()).containsExactly("1 file was changed in two places at once.");
+        assertThat(verdict().also()).containsExactly("1 file was changed on two nodes at the same time.");
     }
 
     @Test
-    void oneSilentNodeOfFiveCanWait() {
+    void oneOfflineNodeOutOfFiveIsNotUrgent() {
         well("web1", "web2", "build", "studio");
         silent("vault", 12 * MINUTE);
         Verdict verdict = verdict();
@@ -293,23 +295,23 @@ final class VerdictTest {
         assertThat(verdict.title()).isEqualTo("vault has not answered for 12 minutes.");
         assertThat(verdict.when()).isEqualTo("This can wait until morning.");
         assertThat(verdict.text())
-                .isEqualTo("The other four go on, and one more may fail."
-                        + " vault brings itself up to date when it is back.");
+                .isEqualTo("The other four nodes keep working, and one more can fail."
+                        + " vault catches up automatically when it reconnects.");
         assertThat(verdict.steps().getFirst().command()).isEqualTo("ssh 10.0.0.5 systemctl restart lockstep");
         assertThat(verdict.steps().getLast().page()).isEqualTo("nodes/vault");
         assertThat(last()).isEqualTo(new MemberCondition(Severity.OFF, "no answer for 12 minutes", null));
     }
 
     @Test
-    void oneSilentNodeOfThreeMustBeTheOnlyOne() {
+    void oneOfflineNodeOutOfThreeLeavesNoFaultTolerance() {
         well("web1", "web2");
         silent("vault", 12 * MINUTE);
-        assertThat(verdict().when()).isEqualTo("No other node may fail until vault is back.");
-        assertThat(verdict().text()).startsWith("The other two go on. vault brings");
+        assertThat(verdict().when()).isEqualTo("The cluster cannot tolerate another failure until vault is back.");
+        assertThat(verdict().text()).startsWith("The other two nodes keep working. vault catches up");
     }
 
     @Test
-    void aRestartIsNoReasonToAct() {
+    void briefOutageDuringARestartNeedsNoAction() {
         well("web1", "web2");
         silent("vault", 4_000);
         assertThat(verdict().tone()).isEqualTo("busy");
@@ -318,7 +320,7 @@ final class VerdictTest {
     }
 
     @Test
-    void withoutAMajorityChangesWait() {
+    void lossOfQuorumIsReportedAsUrgent() {
         well("web1", "studio");
         silent("web2", MINUTE);
         silent("build", MINUTE + 1000);
@@ -326,18 +328,18 @@ final class VerdictTest {
         Verdict verdict = verdict();
         assertThat(verdict.kind()).isEqualTo("minority");
         assertThat(verdict.tone()).isEqualTo("now");
-        assertThat(verdict.title()).isEqualTo("Changes wait: 2 of 5 nodes answer, 3 are needed.");
+        assertThat(verdict.title()).isEqualTo("Replication is paused: 2 of 5 nodes are reachable, but 3 are needed.");
         assertThat(verdict.when()).isEqualTo("Act now.");
         assertThat(verdict.steps().getFirst().text())
-                .isEqualTo("web2, build and vault fell silent at the same moment: check the network first.");
+                .isEqualTo("web2, build and vault stopped responding at the same time. Check the network first.");
         assertThat(verdict.steps().getLast().text())
                 .isEqualTo("If the machines have failed, start any one of the three:");
-        assertThat(verdict.warning()).contains("Do not found a new cluster");
+        assertThat(verdict.warning()).contains("Do not create a new cluster");
         assertThat(verdict.also()).isEmpty();
     }
 
     @Test
-    void aFullDiskIsNamed() {
+    void fullDiskIsReportedWithItsNode() {
         well("web1", "web2");
         member(
                 "studio",
@@ -349,13 +351,13 @@ final class VerdictTest {
         Verdict verdict = verdict();
         assertThat(verdict.kind()).isEqualTo("full");
         assertThat(verdict.title()).isEqualTo("The disk of studio is full.");
-        assertThat(verdict.text()).startsWith("1 204 entries cannot be placed there.");
+        assertThat(verdict.text()).startsWith("1 204 entries cannot be written to that disk.");
         assertThat(verdict.also()).isEmpty();
-        assertThat(last()).isEqualTo(new MemberCondition(Severity.LATER, "disk full", "1 204 entries wait"));
+        assertThat(last()).isEqualTo(new MemberCondition(Severity.LATER, "disk full", "1 204 entries pending"));
     }
 
     @Test
-    void aDiskIsNamedBeforeItIsFull() {
+    void nearlyFullDiskIsReported() {
         well("web1", "web2");
         member("studio", Speed.NONE, report -> report.setDiskBytes(500_000_000).setFreeBytes(20_000_000));
         assertThat(verdict().title()).isEqualTo("The disk of studio is nearly full.");
@@ -375,7 +377,7 @@ final class VerdictTest {
     }
 
     @Test
-    void haltedDeletionsOfferBothWays() {
+    void haltedDeletionsSuggestMountingRestoringOrConfirming() {
         well("web1", "web2");
         member(
                 "studio",
@@ -386,7 +388,7 @@ final class VerdictTest {
                         .setFolder("/srv/shared"));
         Verdict verdict = verdict();
         assertThat(verdict.kind()).isEqualTo("halted");
-        assertThat(verdict.title()).isEqualTo("studio misses 31 402 of its 48 213 files.");
+        assertThat(verdict.title()).isEqualTo("studio is missing 31 402 of its 48 213 files.");
         assertThat(verdict.also()).isEmpty();
 
         assertThat(verdict.steps())
@@ -398,7 +400,7 @@ final class VerdictTest {
     }
 
     @Test
-    void diskThatIsNotMountedMayBeAwayForGood() {
+    void unmountedDiskSuggestsMountingOrConfirmingTheDeletions() {
         well("web1", "web2");
         String reason = "the disk of photos is not mounted; to delete on all nodes what is missing there: "
                 + "lockstep resume --deletions";
@@ -411,7 +413,7 @@ final class VerdictTest {
     }
 
     @Test
-    void missingWatchesAreRaisedByACommand() {
+    void exhaustedInotifyWatchesSuggestASysctlCommand() {
         member(
                 "web1",
                 Speed.NONE,
@@ -423,12 +425,12 @@ final class VerdictTest {
     }
 
     @Test
-    void whatIsRefusedHasItsReason() {
+    void entriesThatCannotBeWrittenAreReportedWithTheReason() {
         well("web1", "web2");
         member("build", Speed.NONE, report -> report.setToPlace(3).setRefused(3).setRefusal("rename x: not permitted"));
         assertThat(verdict().kind()).isEqualTo("stuck");
-        assertThat(verdict().title()).isEqualTo("3 entries cannot be placed on build.");
-        assertThat(verdict().text()).endsWith("The reason: rename x: not permitted.");
+        assertThat(verdict().title()).isEqualTo("3 entries cannot be written on build.");
+        assertThat(verdict().text()).endsWith("Reason: rename x: not permitted.");
     }
 
     @Test
@@ -447,14 +449,14 @@ final class VerdictTest {
                                 .setSecondsLeft(48)));
         String progress = "1 200 of 30 000 files, 9.6 MB of 240 MB, about 48 seconds left";
 
-        assertThat(verdict().title()).isEqualTo("web3 is catching up. Nothing to do.");
+        assertThat(verdict().title()).isEqualTo("web3 is catching up. No action is needed.");
         assertThat(verdict().text()).isEqualTo("It has " + progress + ".");
         assertThat(verdict().done()).isEqualTo(1_200);
         assertThat(last()).isEqualTo(new MemberCondition(Severity.BUSY, "catching up", progress));
     }
 
     @Test
-    void fileThatKeepsChangingIsNotCalledOnItsWay() {
+    void constantlyChangingFileIsNotReportedAsBeingReplicated() {
         well("web1", "web2");
         member("host", Speed.NONE, report -> report.setPending(2).setChanging(1));
 
@@ -463,7 +465,7 @@ final class VerdictTest {
     }
 
     @Test
-    void aNodeThatCatchesUpSaysForHowLong() {
+    void laggingNodeIsReportedWithTheEstimatedTimeToCatchUp() {
         well("web1", "web2");
         member(
                 "studio",
@@ -472,15 +474,16 @@ final class VerdictTest {
         busyFor(30_000);
         Verdict verdict = verdict();
         assertThat(verdict.kind()).isEqualTo("behind");
-        assertThat(verdict.title()).isEqualTo("studio is catching up. Nothing to do.");
+        assertThat(verdict.title()).isEqualTo("studio is catching up. No action is needed.");
         assertThat(verdict.text())
-                .isEqualTo("It was started 40 seconds ago and lacks 1 877 of 184 220 changes: about 12 seconds.");
+                .isEqualTo("It was started 40 seconds ago and is missing 1 877 of 184 220 changes. Catching up will"
+                        + " take about 12 seconds.");
         assertThat(last())
                 .isEqualTo(new MemberCondition(Severity.BUSY, "1 877 changes behind", "started 40 seconds ago"));
     }
 
     @Test
-    void aMomentOfWorkIsNotWorthASentence() {
+    void smallLagIsReportedOnlyIfItPersists() {
         well("web1", "web2");
         member(
                 "studio",
@@ -492,10 +495,10 @@ final class VerdictTest {
         assertThat(verdict().kind()).isEqualTo("behind");
     }
 
-    /// Each alone: a commit that is not placed, a change that is not proposed, a large file that is read, a late
-    /// answer.
+    /// Each of these differences is enough by itself: a commit that is not written to the folder, a local change
+    /// that is not committed, a large file that is still being read, and a late report.
     @Test
-    void foldersAreTheSameOnlyIfEveryMemberHasJustSaidSo() {
+    void foldersAreReportedAsEqualOnlyIfEveryMemberRecentlyConfirmedIt() {
         well("web1", "web2");
         List<Consumer<Wire.NodeReport.Builder>> differences = List.of(
                 report -> report.setPlacedIndex(COMMITTED - 1),
@@ -505,7 +508,7 @@ final class VerdictTest {
         for (Consumer<Wire.NodeReport.Builder> difference : differences) {
             member("studio", Speed.NONE, difference);
             assertThat(verdict().kind()).isEqualTo("well");
-            assertThat(verdict().title()).isEqualTo("All 3 nodes take part; the last changes are on their way.");
+            assertThat(verdict().title()).isEqualTo("All 3 nodes are online. The latest changes are being replicated.");
             assertThat(last().why()).isEqualTo("at work");
             entries = 0;
             assertThat(verdict().title()).doesNotContain("empty");
@@ -516,7 +519,7 @@ final class VerdictTest {
         assertThat(verdict().title()).isEqualTo("All 3 nodes hold the same folder.");
         change(last -> new MemberFacts(
                 "studio", last.address(), true, true, NOW - 2_000, last.report(), last.pace(), 0, USUAL));
-        assertThat(verdict().title()).isEqualTo("All 3 nodes take part; studio answers late.");
+        assertThat(verdict().title()).isEqualTo("All 3 nodes are online, but studio is slow to respond.");
     }
 
     private void busyFor(long millis) {
@@ -525,23 +528,23 @@ final class VerdictTest {
     }
 
     @Test
-    void aBurstHasABar() {
+    void burstOfChangesIsReportedWithItsProgress() {
         member("web1", new Speed(100, 2_800), report -> report.setToPlace(38_700));
         member("build", new Speed(100, 2_800), report -> report.setPending(38_000));
         well("web2");
         burstChanges = 100_000;
         Verdict verdict = verdict();
         assertThat(verdict.kind()).isEqualTo("burst");
-        assertThat(verdict.title()).isEqualTo("100 000 changes are on their way. Nothing to do.");
+        assertThat(verdict.title()).isEqualTo("100 000 changes are being replicated. No action is needed.");
         assertThat(verdict.text())
-                .isEqualTo("Most of them come from build. 61 300 are on every node;"
-                        + " about 13 seconds are left at 2 800 a second.");
+                .isEqualTo("Most of them come from build. 61 300 have reached every node."
+                        + " The rest will take about 13 seconds at 2 800 per second.");
         assertThat(verdict.done()).isEqualTo(61_300);
         assertThat(verdict.total()).isEqualTo(100_000);
     }
 
     @Test
-    void aNewClusterSaysWhatToTry() {
+    void emptyClusterSuggestsSavingAFile() {
         well("web1", "web2", "build");
         entries = 0;
         assertThat(verdict().kind()).isEqualTo("first");
@@ -550,17 +553,17 @@ final class VerdictTest {
     }
 
     @Test
-    void fewNodesAreToldWhatTheyLack() {
+    void clusterOfOneOrTwoNodesSuggestsAddingAServer() {
         well("web1");
         assertThat(verdict().title()).isEqualTo("web1 is the only node.");
         well("web2");
         assertThat(verdict().kind()).isEqualTo("alone");
         assertThat(verdict().title()).isEqualTo("Both nodes hold the same folder.");
-        assertThat(verdict().text()).contains("With a third server or a witness, one may fail.");
+        assertThat(verdict().text()).contains("Add a third server or a witness to tolerate one failure.");
     }
 
     @Test
-    void theMostUrgentOneIsToldAndTheOthersBesides() {
+    void mostUrgentFindingIsTheTitleAndOtherFindingsAreListed() {
         well("web1");
         member("web2", Speed.NONE, report -> report.setToPlace(7).setRefused(7).setIsDiskFull(true));
         silent("build", 3 * MINUTE);
@@ -573,16 +576,16 @@ final class VerdictTest {
     }
 
     @Test
-    void anElectionIsNoMinority() {
+    void leaderElectionIsNotReportedAsLossOfQuorum() {
         member("web1", Speed.NONE, report -> report.setHasQuorum(false).setPending(14));
         well("web2", "build");
         assertThat(verdict().tone()).isEqualTo("busy");
-        assertThat(verdict().title()).startsWith("The nodes are choosing a leader.");
-        assertThat(MemberCondition.of(members.getFirst(), facts()).why()).isEqualTo("14 changes to agree on");
+        assertThat(verdict().title()).startsWith("The nodes are electing a leader.");
+        assertThat(MemberCondition.of(members.getFirst(), facts()).why()).isEqualTo("14 changes to commit");
     }
 
     @Test
-    void numbersAreReadable() {
+    void durationsSizesAndListsAreFormattedForPeople() {
         assertThat(Words.duration(1_000)).isEqualTo("1 second");
         assertThat(Words.duration(119_000)).isEqualTo("119 seconds");
         assertThat(Words.duration(3 * 24 * 60 * MINUTE)).isEqualTo("3 days");
@@ -593,9 +596,9 @@ final class VerdictTest {
         assertThat(Words.count(1, "file")).isEqualTo("1 file");
     }
 
-    /// Also if nobody else is connected.
+    /// The incompatible version is reported even if no other member is reachable.
     @Test
-    void versionsThatCannotWorkTogetherAreToldFirst() {
+    void incompatibleVersionIsReportedBeforeOtherFindings() {
         well("web1");
         silent("web2", MINUTE);
         silent("build", MINUTE);
@@ -606,7 +609,7 @@ final class VerdictTest {
     }
 
     @Test
-    void fewKnownChangesDoNotHideUnreadDirectories() {
+    void unfinishedScanIsReportedEvenIfFewChangesAreKnown() {
         well("web1", "web2");
         member("web3", Speed.NONE, report -> report.setPending(17).setIsFindingMore(true));
         change(last -> new MemberFacts(
@@ -615,8 +618,8 @@ final class VerdictTest {
         Verdict verdict = Verdict.of(facts());
 
         assertThat(verdict.tone()).isEqualTo("busy");
-        assertThat(verdict.title()).isEqualTo("At least 17 changes are on the way. Nothing to do.");
-        assertThat(verdict.text()).startsWith("web3 has not read all directories yet.");
+        assertThat(verdict.title()).isEqualTo("At least 17 changes are pending. No action is needed.");
+        assertThat(verdict.text()).startsWith("web3 has not finished scanning.");
         assertThat(verdict.total()).isNull();
     }
 }

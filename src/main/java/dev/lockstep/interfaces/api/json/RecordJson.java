@@ -14,22 +14,28 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Binds JSON to the records of the API. The other side may be an older or a newer build, and `Fields` takes values
-/// out of a guest's answer, so the reader is tolerant: it ignores unknown fields, and a missing or null field is null
-/// only in a `@Nullable` component. Any other gets `""`, 0, false, an empty list or map, or a record of these.
+/// Converts between JSON and the records of the API.
 ///
-/// Jackson's own binding has no such rule, and its introspection delays the start of a command.
+/// Reading is tolerant, because the other side may run an older or newer version, and because `Fields` removes
+/// values from responses to guests. Unknown fields are ignored. A missing or null field becomes null only if the
+/// record component is `@Nullable`. Any other component gets `""`, 0, false, an empty list or map, or a record
+/// with such default values.
+///
+/// Jackson's own data binding has no such rule, and its introspection would slow the startup of every command.
 public final class RecordJson {
     private RecordJson() {}
 
-    /// @param type with components that are texts, numbers, booleans, such records, or lists and maps of these
+    /// Reads a record from JSON.
+    ///
+    /// @param type a record whose components are strings, numbers, booleans, other such records, or lists and
+    ///     maps of these types
     public static <T extends Record> T read(JsonNode json, Class<T> type) {
         return type.cast(record(json, type));
     }
 
-    /// Leaves out the components that are null.
+    /// Serializes a request body, and omits the components that are null.
     ///
-    /// @param asked one of [RequestBodies]
+    /// @param asked one of the records in [RequestBodies]
     public static String write(Record asked) {
         Map<String, Object> fields = new LinkedHashMap<>();
         try {
@@ -65,7 +71,8 @@ public final class RecordJson {
         }
     }
 
-    /// A value of another type must not become false or 0, which mean something else than null.
+    /// Returns whether a field counts as missing. A value of the wrong type counts as missing, because converting
+    /// it to false or 0 would give it a meaning that differs from null.
     private static boolean isAbsent(JsonNode field, Class<?> type) {
         return field.isMissingNode()
                 || field.isNull()

@@ -4,8 +4,9 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The bodies of POST requests, which commands write and handlers read by [RecordJson]. Handlers validate them, and
-/// take `timeoutMillis` from `ApiCall.timeout`. docs/openapi.yaml has the fields.
+/// The bodies of POST requests. Commands write them and request handlers read them, both with [RecordJson]. The
+/// handlers validate the values, and get `timeoutMillis` from `ApiCall.timeout`. The fields are documented in
+/// docs/openapi.yaml.
 public final class RequestBodies {
     private RequestBodies() {}
 
@@ -17,17 +18,22 @@ public final class RequestBodies {
 
     public record Gather(boolean scan, long timeoutMillis) {}
 
-    /// @param isContinued whether to wait for the reading that is under way
-    /// @param timeoutMillis null for the usual time
+    /// Requests a verification of the folders.
+    ///
+    /// @param isContinued whether to wait for the deep verification that is in progress instead of starting a new
+    ///     one
+    /// @param timeoutMillis the timeout, or null for the default timeout
     public record Verify(
             boolean deep,
             @JsonProperty("continue") boolean isContinued,
             @Nullable Long timeoutMillis) {}
 
-    /// @param to   a log index, a time, or `deletion`
-    /// @param node whose changes are undone; empty for all
-    /// @param plan false to make the changes
-    /// @param now  of the plan that somebody has agreed to
+    /// Requests a rewind or its plan.
+    ///
+    /// @param to the target: a log index, a time, or `deletion`
+    /// @param node the node whose changes are reverted, or empty to revert the changes of all nodes
+    /// @param plan false to perform the rewind instead of only planning it
+    /// @param now the value of `now` from the plan that the user has confirmed
     public record Revert(
             String to,
             String node,
@@ -35,15 +41,19 @@ public final class RequestBodies {
             @Nullable Boolean plan,
             @Nullable Long now) {}
 
-    /// @param olderThan a log index or a time; null for all old versions
-    /// @param plan      false to erase
-    /// @param now       of the plan that somebody has agreed to
+    /// Requests an erasure or its plan.
+    ///
+    /// @param olderThan a log index or a time, or null to erase all old versions
+    /// @param plan false to perform the erasure instead of only planning it
+    /// @param now the value of `now` from the plan that the user has confirmed
     public record Erase(
             @Nullable String olderThan,
             @Nullable Boolean plan,
             @Nullable Long now) {}
 
-    /// @param fileRevision null if the file does not exist
+    /// Resolves a conflict.
+    ///
+    /// @param fileRevision the revision of the original file, or null if that file does not exist
     public record Decide(
             String copy, String copyRevision, @Nullable String fileRevision, String keep) {}
 
@@ -59,16 +69,20 @@ public final class RequestBodies {
 
     public record UseNumbers(boolean convert) {}
 
-    /// @param failing names of hooks
+    /// Reports the state of the hooks.
+    ///
+    /// @param failing the names of the hooks that are failing
     public record HookReport(List<String> failing) {}
 
-    /// @param secret empty to let the node make one
+    /// Creates a credential.
+    ///
+    /// @param secret the secret to use, or empty to let the node generate a secret
     public record Grant(String name, String role, String secret) {}
 
     public record Revoke(String name) {}
 
-    /// Asks for a link that signs a browser in.
+    /// Requests a sign-in link for a browser.
     ///
-    /// @param name of the person at that browser; null for the usual one
+    /// @param name the name of the person who will use the link, or null for the default name
     public record SignIn(String role, @Nullable String name) {}
 }

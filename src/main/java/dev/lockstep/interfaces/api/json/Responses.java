@@ -15,19 +15,21 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The answers that handlers send and commands read by [RecordJson], apart from those that are records of the package
-/// which has the facts. docs/openapi.yaml has the fields.
+/// The response bodies that request handlers send and commands read with [RecordJson]. Some other responses are
+/// records of the package that produces their data, and are not listed here. The fields are documented in
+/// docs/openapi.yaml.
 public final class Responses {
     private Responses() {}
 
-    /// The body of every error.
+    /// The body of every error response.
     public record Failure(String error) {}
 
-    /// An action was carried out.
+    /// Reports that an action was performed.
     ///
-    /// @param changed false if it had been carried out before; null if the route does not say
-    /// @param command the result for people, such as a command to run on another server
-    /// @param givenUp losses that the caller has accepted
+    /// @param changed false if the action had already been performed earlier, or null if the route does not
+    ///     report this
+    /// @param command a result to show to the user, such as a command to run on another server
+    /// @param givenUp descriptions of the losses that the caller has accepted
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Done(
             boolean done,
@@ -36,7 +38,8 @@ public final class Responses {
             @Nullable String command,
             @Nullable List<String> givenUp) {}
 
-    /// @param converted null without a conversion, as `left`
+    /// Reports that the cluster replicates owners as numeric ids. `converted` and `left` are null if no
+    /// conversion was requested.
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record NumbersUsed(
             boolean done,
@@ -44,10 +47,14 @@ public final class Responses {
             @Nullable Long converted,
             @Nullable Long left) {}
 
-    /// @param owners `names` or `numbers`
+    /// Reports how the cluster identifies the owners of files.
+    ///
+    /// @param owners either `names` or `numbers`
     public record OwnerKind(String owners) {}
 
-    /// @param store id of the node with its new key
+    /// Reports that the renewal of the node's key has begun.
+    ///
+    /// @param store the store id that the node has with its new key
     public record Renewal(String store) {}
 
     public record Credentials(List<Granted> access) {}
@@ -76,34 +83,44 @@ public final class Responses {
 
     public record Copies(List<Conflict> conflicts) {}
 
-    /// @param index the log index at which it was read
+    /// The results of a search.
+    ///
+    /// @param index the log index at which the results were read
     public record Hits(long index, List<NameSearch.Found> found) {}
 
-    /// @param index the log index of the order
+    /// Reports that an erasure was committed.
+    ///
+    /// @param index the log index of the erasure
     public record ErasureOrder(long index) {}
 
     public record Restoration(String path, String revision, String restored) {}
 
+    /// The range of log indexes whose changes this node can report.
+    ///
     /// @param index the last log index
     /// @param first the first log index whose changes are known
     public record KnownRange(long index, long first) {}
 
-    /// @param index log index up to which all changes are included
+    /// One page of the change feed.
+    ///
+    /// @param index the log index up to which all changes are included
     public record ChangePage(long index, List<ChangeLine> changes) {}
 
-    /// A [KnownRange] with changes, newest first.
+    /// One page of the journal, with the newest change first. `index` and `first` are the same as in
+    /// [KnownRange].
     public record JournalPage(long index, long first, List<ChangeLine> changes) {}
 
-    /// A change.
+    /// One change in the change feed or in the journal.
     ///
-    /// @param what   `created`, `edited`, `moved`, `attributes`, `conflict`, `deleted` or `forgotten`
-    /// @param from   previous path of a moved entry
-    /// @param type   `file`, `symlink` or `directory`
-    /// @param size   of a file, in bytes
-    /// @param digest of a file's content; null if the caller may not read the file
-    /// @param who    the user of the API, or the owner of a file that was written in a folder; null if unknown
-    /// @param time   by the clock of the node that proposed the change
-    /// @param placed whether the answering node has placed the change in its folder; null in the journal
+    /// @param what `created`, `edited`, `moved`, `attributes`, `conflict`, `deleted` or `forgotten`
+    /// @param from the previous path if the entry was moved
+    /// @param type `file`, `symlink` or `directory`
+    /// @param size the size in bytes if the entry is a file
+    /// @param digest the digest of the file's content, or null if the caller may not read the file
+    /// @param who the API user, or the owner of a file that was written directly in a folder. It is null if
+    ///     unknown.
+    /// @param time the time of the change, by the clock of the node that proposed it
+    /// @param placed whether the responding node has written the change to its folder. It is null in the journal.
     public record ChangeLine(
             long index,
             String what,
@@ -120,7 +137,8 @@ public final class Responses {
             @Nullable Boolean placed) {
         public static final String ERASED = "erased";
 
-        /// The line of the journal for an erasure. It concerns the whole folder, because its path is not recorded.
+        /// Returns the journal record for an erasure. The record refers to the whole folder, because the erased
+        /// path is not recorded.
         public static ChangeLine of(long logIndex, Erasure erasure) {
             return new ChangeLine(
                     logIndex,
@@ -143,11 +161,11 @@ public final class Responses {
         }
     }
 
-    /// The plan of a rewind, with the number of files of each fate. The keys of the maps are the names of these
-    /// numbers.
+    /// The plan of a rewind. The components from `back` to `disputed` count the files for each possible outcome,
+    /// and their names are also the keys of the two maps.
     ///
-    /// @param last the last change up to `at`
-    /// @param some the first paths
+    /// @param last the last change up to the log index `at`
+    /// @param some the first few paths for each outcome
     public record Preview(
             long at,
             long now,
@@ -161,10 +179,11 @@ public final class Responses {
             Map<String, Integer> directories,
             Map<String, List<String>> some) {}
 
-    /// One line of the answer to a rewind that is being made.
+    /// One line of the progress report that is streamed during a rewind.
     ///
-    /// @param undo  the log index before it; only in the last line of a complete rewind, as `left`
-    /// @param error only in the last line of an interrupted one
+    /// @param undo the log index just before the rewind. Only the last line of a completed rewind has `undo` and
+    ///     `left`.
+    /// @param error the reason for the interruption. Only the last line of an interrupted rewind has this field.
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Rewound(
             int done,

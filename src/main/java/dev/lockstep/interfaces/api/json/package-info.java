@@ -1,4 +1,5 @@
-/// The JSON bodies of requests and responses. The server and the commands share these records.
+/// Defines the JSON bodies of API requests and responses, and converts them to and from records. The server and
+/// the command line share these records.
 ///
 /// May use `catalog.records`, `edit`, `members.survey`, `node.status`, `query` and `verify`.
 @NullMarked

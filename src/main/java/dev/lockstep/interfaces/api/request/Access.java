@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Access to this node's API from other machines: credentials that programs send with every request, one-time
-/// links for signing in a browser, and browser sessions. Stores digests, never the secrets. Thread-safe.
+/// Authenticates access to this node's API from other machines. It manages the credentials that programs send
+/// with every request, the one-time sign-in links for browsers, and browser sessions. It stores only the digests
+/// of the secrets. Thread-safe.
 public final class Access {
     static final Duration LINK_LIFE = Duration.ofMinutes(5);
     public static final Duration SESSION_LIFE = Duration.ofHours(12);
@@ -46,7 +47,9 @@ public final class Access {
         this.clock = clock;
     }
 
-    /// @param state the node's state directory, which contains the credentials
+    /// Loads the stored credentials.
+    ///
+    /// @param state the node's state directory, which contains the credentials file
     public static Access open(DurableFiles files, Path state, InstantSource clock) throws IOException {
         Access access = new Access(files, state, clock);
         CheckedFile.read(state, FILE).orElse("").lines().forEach(line -> {
@@ -56,30 +59,33 @@ public final class Access {
         return access;
     }
 
-    /// The name of the session's cookie. With this prefix, browsers accept it only over TLS and only from this host.
-    /// They send it to all ports (RFC 6265, section 8.5), so each folder of a server has a name of its own.
+    /// Returns the name of the session cookie. Because of the prefix `__Host-`, browsers accept the cookie only
+    /// over TLS and only from this host. Browsers send a cookie to all ports of a host (RFC 6265, section 8.5),
+    /// so each folder of a server uses a different cookie name.
     public String cookie() {
         return "__Host-lockstep-" + HexFormat.of().toHexDigits(state.toString().hashCode());
     }
 
-    /// Creates a credential, or replaces the one with this name. Durable on return.
+    /// Creates a credential, or replaces the credential with this name. The credential is durable when the method
+    /// returns.
     ///
     /// @return the secret, which is not stored
     public String add(String name, Role role) throws IOException {
         return add(name, role, secret());
     }
 
-    /// The same with the secret that another folder of this server has made.
+    /// Creates or replaces a credential with a given secret, which another folder of this server has generated.
     public synchronized String add(String name, Role role, String secret) throws IOException {
         requireName(name);
         if (!SECRET.matcher(secret).matches()) {
-            throw new IllegalArgumentException("a secret is one that `lockstep access add` has printed");
+            throw new IllegalArgumentException("invalid secret; use a secret that `lockstep access add` has printed");
         }
         if (ofSecret(secret).filter(owner -> !owner.name().equals(name)).isPresent()) {
-            throw new IllegalArgumentException("another credential has this secret");
+            throw new IllegalArgumentException("another credential already uses this secret");
         }
         if (credentials.size() >= CREDENTIALS_MAX && !credentials.containsKey(name)) {
-            throw new IllegalArgumentException("there are " + CREDENTIALS_MAX + " credentials: remove one first");
+            throw new IllegalArgumentException("the limit of " + CREDENTIALS_MAX
+                    + " credentials is reached; remove a credential first");
         }
         credentials.put(name, new Credential(role, digest(secret)));
         write();
@@ -88,18 +94,19 @@ public final class Access {
 
     private static void requireName(String name) {
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("a name has up to 64 letters, digits, dots, hyphens and underscores");
+            throw new IllegalArgumentException(
+                    "a name must consist of 1 to 64 letters, digits, dots, hyphens and underscores");
         }
     }
 
-    /// @return whether the credential existed
+    /// Removes a credential, and returns whether it existed.
     public synchronized boolean remove(String name) throws IOException {
         boolean wasThere = credentials.remove(name) != null;
         write();
         return wasThere;
     }
 
-    /// Roles by name.
+    /// Returns the role of each credential, by the name of the credential.
     public synchronized Map<String, String> list() {
         Map<String, String> roles = new TreeMap<>();
         credentials.forEach(
@@ -118,7 +125,7 @@ public final class Access {
         CheckedFile.write(files, state, FILE, text.toString());
     }
 
-    /// The program with this credential.
+    /// Returns the name and the role of the credential that has this secret.
     synchronized Optional<Person> ofSecret(String secret) {
         Digest shown = digest(secret);
         return credentials.entrySet().stream()
@@ -127,22 +134,22 @@ public final class Access {
                 .findFirst();
     }
 
-    /// @return the secret of a link that signs in one browser, once
+    /// Creates a one-time sign-in link for a browser, and returns the secret of the link.
     public synchronized String link(Person person) {
         requireName(person.name());
         return remember(links, person, LINK_LIFE);
     }
 
-    /// Uses a link, which works only once.
+    /// Redeems a one-time sign-in link.
     ///
-    /// @return the secret of the new session; empty if the link was used before or has expired
+    /// @return the secret of the new session, or empty if the link was already used or has expired
     public synchronized Optional<String> signIn(String link) {
         Optional<Person> person = known(links, link);
         links.remove(digest(link));
         return person.map(allowed -> remember(sessions, allowed, SESSION_LIFE));
     }
 
-    /// The person at a signed-in browser.
+    /// Returns the person who is signed in with this session secret.
     synchronized Optional<Person> ofSession(String session) {
         return known(sessions, session);
     }

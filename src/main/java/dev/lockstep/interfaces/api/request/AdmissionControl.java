@@ -4,22 +4,23 @@ import java.io.IOException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Bounds the heap that requests under way use: admission control for the API. A request that needs little is always
-/// admitted, so that a busy node still answers `status` and `sync`. Thread-safe.
+/// Admission control for the API: limits the heap that the requests in progress may use. A request that needs
+/// little memory is always admitted, so that a busy node still responds to `status` and `sync`. Thread-safe.
 public final class AdmissionControl {
-    /// An upload, with its buffers.
+    /// The heap reserved for one upload, including its buffers.
     public static final int UPLOAD_BYTES = 128 << 10;
     public static final int DOWNLOAD_BYTES = 40 << 10;
-    /// An archive, or another answer that is written while the catalog is read.
+    /// The heap reserved for an archive, or for another response that is streamed while the catalog is read.
     public static final int STREAM_BYTES = 512 << 10;
-    /// A parsed path or JSON text may take this many times its length.
+    /// A parsed path or JSON document may use this many times its length in heap.
     public static final int PARSED = 32;
 
     private static final int BYTES_MAX = 32 << 20;
-    /// Guests cannot take the room that administrators and credentials need.
+    /// Guests may use only three quarters of the limit. The rest is kept for administrators and credentials.
     private static final int GUEST_BYTES_MAX = BYTES_MAX / 4 * 3;
     private static final int LITTLE_BYTES = 16 << 10;
-    /// Long lists that are made at the same time; each may take some megabytes until it is serialized.
+    /// The maximum number of long lists that are built concurrently. Each list can use several megabytes until it
+    /// is serialized.
     private static final int TURNS = 3;
     private static final long TURN_SECONDS_MAX = 10;
 
@@ -27,10 +28,10 @@ public final class AdmissionControl {
     private final Semaphore ofGuests = new Semaphore(GUEST_BYTES_MAX);
     private final Semaphore turns = new Semaphore(TURNS, true);
 
-    /// The node has no room for a request now.
+    /// Thrown when the node has no capacity for a request at the moment.
     public static final class Busy extends IOException {
         private Busy() {
-            super("this node has too many uploads, downloads or long answers under way: try again in a moment");
+            super("this node has too many uploads, downloads or large responses in progress; try again in a moment");
         }
     }
 
@@ -38,7 +39,7 @@ public final class AdmissionControl {
         return new Share(isGuest);
     }
 
-    /// The part of one request. Used by its thread.
+    /// The reservations of one request. Only the thread of that request uses this object.
     public final class Share implements AutoCloseable {
         private final boolean isGuest;
         private int reserved;
@@ -48,7 +49,8 @@ public final class AdmissionControl {
             this.isGuest = isGuest;
         }
 
-        /// Reserves heap until the request ends. An answer above the limit needs all of it.
+        /// Reserves heap until the request ends. A response that is larger than the limit reserves the whole
+        /// limit.
         public void reserve(long wanted) throws Busy {
             int bytes = (int) Math.min(wanted, (isGuest ? GUEST_BYTES_MAX : BYTES_MAX) - reserved);
             if (wanted <= LITTLE_BYTES) {
@@ -64,7 +66,7 @@ public final class AdmissionControl {
             reserved += bytes;
         }
 
-        /// Waits until the request may make a long list.
+        /// Waits for a turn, which is a permit to build a long list.
         public void awaitTurn() throws Busy, InterruptedException {
             hasTurn = hasTurn || turns.tryAcquire(TURN_SECONDS_MAX, TimeUnit.SECONDS);
             if (!hasTurn) {
@@ -72,7 +74,7 @@ public final class AdmissionControl {
             }
         }
 
-        /// To be called before the answer is sent, which takes as long as the client likes.
+        /// Releases the turn. Call this before sending the response, because a slow client can delay the sending.
         void endTurn() {
             turns.release(hasTurn ? 1 : 0);
             hasTurn = false;

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// One admitted request and its response. Every JSON answer leaves through this class, which gives a guest only the
-/// fields that the route lists. Used by the thread of the request.
+/// One admitted request and its response. Every JSON response is sent through this class, so that a guest gets
+/// only the fields that the route allows. Only the thread of the request uses this object.
 public final class ApiCall {
     public static final String INDEX = "Lockstep-Index";
 
@@ -31,7 +31,7 @@ public final class ApiCall {
     private final AdmissionControl.Share load;
     private final JsonNode body;
 
-    /// @param body of a POST request; an empty object for other methods
+    /// @param body the JSON body of a POST request, or an empty object for other methods
     public ApiCall(
             HttpServletRequest request,
             HttpServletResponse response,
@@ -67,7 +67,7 @@ public final class ApiCall {
         return request.getMethod().equals("HEAD");
     }
 
-    /// The path after the name of the resource.
+    /// Returns the path that follows the resource name in the URL, as in `/v1/files/PATH`.
     public RelativePath path() {
         return PathParameter.of(request);
     }
@@ -85,7 +85,7 @@ public final class ApiCall {
         return Boolean.parseBoolean(request.getParameter(parameter));
     }
 
-    /// A parameter, cut to its range.
+    /// Returns a numeric parameter, clamped to the given range, or `usual` if the parameter is missing.
     public long number(String name, long usual, long least, long most) {
         return number(name, request.getParameter(name), usual, least, most);
     }
@@ -95,7 +95,7 @@ public final class ApiCall {
             return usual;
         }
         if (!isNumber(given)) {
-            throw new IllegalArgumentException(name + " is a number from " + least + " to " + most);
+            throw new IllegalArgumentException(name + " must be a number from " + least + " to " + most);
         }
         return Math.clamp(Long.parseLong(given), least, most);
     }
@@ -108,15 +108,17 @@ public final class ApiCall {
         return Optional.ofNullable(request.getParameter("revision")).map(Revision::parse);
     }
 
-    /// @param type one of `RequestBodies`
+    /// Returns the request body as a record.
+    ///
+    /// @param type one of the records in `RequestBodies`
     public <T extends Record> T body(Class<T> type) {
         return RecordJson.read(body, type);
     }
 
-    /// @param value of the field `name` in the body
+    /// Returns `value`, which is the body field called `name`, and rejects the request if the value is empty.
     public static String required(String name, String value) {
         if (value.isEmpty()) {
-            throw new IllegalArgumentException("the body must name a " + name);
+            throw new IllegalArgumentException("the request body must contain the field '" + name + "'");
         }
         return value;
     }
@@ -143,7 +145,7 @@ public final class ApiCall {
         send(response, status, bytes);
     }
 
-    /// Sends one of many JSON objects on a line.
+    /// Sends one JSON object as a line of a streamed response.
     public void line(Object value) throws IOException {
         response.getOutputStream().write(serialize(value));
         response.getOutputStream().write('\n');
@@ -176,9 +178,10 @@ public final class ApiCall {
         response.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Begins an answer of unknown length.
+    /// Begins a response of unknown length.
     ///
-    /// @return false for `HEAD`, whose answer is complete and names no length (RFC 9110, section 8.6)
+    /// @return false for a `HEAD` request, whose response is then complete and has no `Content-Length` (RFC 9110,
+    ///     section 8.6)
     public boolean beginStream(String type) throws IOException {
         response.setContentType(type);
         if (isHead()) {
@@ -198,13 +201,13 @@ public final class ApiCall {
         void run() throws IOException, InterruptedException;
     }
 
-    /// An action that returns its answer.
+    /// An action that returns the body of the response.
     @FunctionalInterface
     public interface Report {
         Record run() throws IOException, InterruptedException;
     }
 
-    /// Answers 409 with the reason if the action fails.
+    /// Runs the action and sends its result. If the action fails, responds with 409 and the reason.
     public void report(Report action) throws IOException, InterruptedException {
         Record answer;
         try {
@@ -220,7 +223,7 @@ public final class ApiCall {
         report(() -> new Responses.Done(true, null, null, action.run().orElse(null), null));
     }
 
-    /// Like [#act], without a command.
+    /// Like [#act], for an action that returns no command.
     public void perform(Action action) throws IOException, InterruptedException {
         act(() -> {
             action.run();

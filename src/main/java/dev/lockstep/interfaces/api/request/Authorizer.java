@@ -16,13 +16,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a request may use its [Route]; `Routes` has the role and the guest rule of each.
+/// Decides whether a request may use its [Route]. `Routes` defines the required role and the guest rule of each
+/// route.
 ///
-/// 1. Requests of foreign web pages are refused (CSRF), and so is plain HTTP for another host name (DNS rebinding).
-/// 2. Over TLS, as from other machines, or with a credential, the sender needs a [Role], which [Access] looks up.
-/// 3. Otherwise the kernel names the local user ([Callers]). Root, the node's own user and the group `lockstep` may
-///    do everything. The others are guests: [Clearance] allows them the files that the disk would, and [Fields]
-///    filters their answers. A request that a proxy of root passes on needs a credential.
+/// 1. Requests from other websites are refused (CSRF). Plain HTTP requests for a host name other than loopback
+///    are also refused (DNS rebinding).
+/// 2. A request that uses TLS or sends a credential needs a [Role], which [Access] looks up. This covers all
+///    requests from other machines.
+/// 3. For any other request, the kernel identifies the local user ([Callers]). Root, the node's own user and the
+///    members of the group `lockstep` may do everything. All other users are guests: [Clearance] limits them to
+///    the files that the file permissions allow, and [Fields] filters their responses. A request that is
+///    forwarded by a proxy running as root needs a credential.
 public final class Authorizer {
     public static final String SIGN_IN = "/login";
 
@@ -39,11 +43,15 @@ public final class Authorizer {
 
     public sealed interface Decision {}
 
-    /// @param shown the fields of the answer that the sender may see; null for all
+    /// The decision to allow a request.
+    ///
+    /// @param shown the response fields that the caller may see, or null if the caller may see all fields
     public record Pass(
             Person person, Clearance clearance, @Nullable Fields shown) implements Decision {}
 
-    /// @param status HTTP status of the response
+    /// The decision to refuse a request.
+    ///
+    /// @param status the HTTP status of the response
     public record Refusal(int status, String reason) implements Decision {}
 
     public Authorizer(Node node, Access access, Callers callers) {
@@ -58,7 +66,7 @@ public final class Authorizer {
             return forbidden("the Host header does not name this node");
         }
         if (isOfForeignPage(request)) {
-            return forbidden("requests of foreign web pages are refused");
+            return forbidden("cross-origin requests from other websites are not allowed");
         }
         if (route.role() == Role.ANYBODY) {
             return pass(new Person("", Role.ANYBODY));
@@ -66,7 +74,7 @@ public final class Authorizer {
         return needsRole(request) ? byRole(request, route) : byLocalUser(request, route);
     }
 
-    /// Whether a session or credential identifies the sender, and not the kernel.
+    /// Returns whether the caller is identified by a session or credential instead of by the kernel.
     public static boolean needsRole(HttpServletRequest request) {
         return request.isSecure() || request.getHeader("Authorization") != null;
     }
@@ -79,14 +87,16 @@ public final class Authorizer {
         return new Pass(person, new Clearance(node, OptionalInt.empty()), null);
     }
 
-    /// Accepts every port, because `ssh -L` may use another one than this node.
+    /// Returns whether a `Host` header names the loopback address. Any port is accepted, because an `ssh -L`
+    /// tunnel may use a different port than this node.
     private static boolean isLoopback(String authority) {
         Matcher parts = AUTHORITY.matcher(authority);
         return parts.matches() && LOOPBACK.contains(parts.group(1).toLowerCase(Locale.ROOT));
     }
 
-    /// Relies on the headers that browsers set. Behind a proxy only the browser can compare the origins. Links to
-    /// the dashboard are allowed.
+    /// Returns whether the request comes from another website, according to the headers that browsers set.
+    /// `Sec-Fetch-Site` takes precedence, because only the browser can compare the origins when the node is
+    /// behind a proxy. Other websites may link to the dashboard.
     private static boolean isOfForeignPage(HttpServletRequest request) {
         String site = request.getHeader("Sec-Fetch-Site");
         if ("same-origin".equals(site)) {
@@ -104,12 +114,14 @@ public final class Authorizer {
         if (user.isEmpty()) {
             return new Refusal(
                     HttpServletResponse.SC_UNAUTHORIZED,
-                    "the kernel does not say whose request this is; send the secret of `lockstep access add`");
+                    "cannot identify the local user who sent this request; send a secret from `lockstep access add`"
+                            + " as a bearer token");
         }
         if (user.getAsInt() == 0 && PROXIES.stream().anyMatch(name -> request.getHeader(name) != null)) {
             return new Refusal(
                     HttpServletResponse.SC_UNAUTHORIZED,
-                    "a proxy of root passes this on for somebody; let it send the secret of `lockstep access add`");
+                    "this request was forwarded by a proxy that runs as root; configure the proxy to send a secret"
+                            + " from `lockstep access add` as a bearer token");
         }
         String name = node.folderAccess().name(user.getAsInt());
         return node.folderAccess().isAdministrator(user.getAsInt())
@@ -125,8 +137,9 @@ public final class Authorizer {
             case Route.GuestRule.Allowed(Fields shown) -> new Pass(guest, clearance, shown);
             case Route.GuestRule.AsOnDisk _
             when request.getParameter("at") != null ->
-                forbidden("only administrators may read an earlier moment (" + FolderAccess.ADMINISTRATORS
-                        + "); ask for a revision of the file");
+                forbidden("only administrators may read the folder as it was at an earlier time ("
+                        + FolderAccess.ADMINISTRATORS
+                        + "); request a specific revision of the file instead");
             case Route.GuestRule.AsOnDisk(Wish wish, Fields shown) ->
                 clearance
                         .refusal(wish, PathParameter.of(request), ApiCall.revision(request))
@@ -140,14 +153,15 @@ public final class Authorizer {
         if (person == null) {
             return new Refusal(
                     HttpServletResponse.SC_UNAUTHORIZED,
-                    "sign in by the link that `lockstep dashboard` prints, or send the secret of `lockstep access add`");
+                    "sign in with the link that `lockstep dashboard` prints, or send a secret from `lockstep access"
+                            + " add` as a bearer token");
         }
         return person.may(route.role())
                 ? pass(person)
-                : forbidden("this needs the role " + route.role() + ", and yours is " + person.role());
+                : forbidden("this request requires the role " + route.role() + ", but your role is " + person.role());
     }
 
-    /// The owner of the request's credential or session.
+    /// Returns the person that the credential or session of the request belongs to.
     public static Optional<Person> person(HttpServletRequest request, Access access) {
         String authorization = request.getHeader("Authorization");
         if (authorization != null && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
@@ -160,8 +174,8 @@ public final class Authorizer {
                 .flatMap(cookie -> access.ofSession(cookie.getValue()));
     }
 
-    /// Answers 401 with the scheme for programs (RFC 6750, section 3), which does not make browsers ask for a
-    /// password.
+    /// Sets status 401 with a `Bearer` challenge (RFC 6750, section 3). This scheme does not make browsers prompt
+    /// for a password.
     public static void challenge(HttpServletRequest request, HttpServletResponse response) {
         response.setStatus(HttpServletResponse.SC_UNAUTHORIZED);
         boolean isRefused = request.getHeader("Authorization") != null;

@@ -16,9 +16,9 @@ import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.server.ConnectionMetaData;
 
-/// Finds the local user of each connection to the loopback address or the Unix socket. The kernel is asked when
-/// the connection is accepted: later, the client may have closed it, and another user may have its port.
-/// Thread-safe.
+/// Identifies the local user of each connection to the loopback address or the Unix socket. The kernel is queried
+/// as soon as the connection is accepted. A later query would be unsafe, because the client could close the
+/// connection and another user could reuse its port. Thread-safe.
 public final class Callers implements Connection.Listener {
     private static final String CALLER = "dev.lockstep.caller";
     private static final Executor ASKING =
@@ -54,7 +54,7 @@ public final class Callers implements Connection.Listener {
         }
     }
 
-    /// @return empty if unknown
+    /// Returns the id of the local user who sent the request, or empty if the user is unknown.
     OptionalInt user(HttpServletRequest request) {
         return ServletContextRequest.getServletContextRequest(request)
                                 .getConnectionMetaData()

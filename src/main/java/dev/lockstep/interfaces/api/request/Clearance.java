@@ -26,8 +26,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The files that the sender of one request may see and change: all for somebody with a role, and for a guest those
-/// that the disk would give them. Used by the thread of the request.
+/// Decides which files the sender of one request may see and change. A sender with a role may access all files. A
+/// guest (a local user without a role) may access only the files that the file permissions allow. Only the thread
+/// of the request uses this object.
 public final class Clearance {
     private static final int TRIES_MAX = 3;
     private static final int CACHED_MAX = 10_000;
@@ -40,10 +41,12 @@ public final class Clearance {
     private final Map<RelativePath, Boolean> listed = new HashMap<>();
     private @Nullable Permit permit;
 
-    /// @param changes of the path and its directories when the wish was allowed
+    /// An operation that was allowed for a guest.
+    ///
+    /// @param changes the revisions of the path and of its parent directories at the time of the permission check
     private record Permit(Wish wish, RelativePath path, Optional<Revision> revision, List<Revision> changes) {}
 
-    /// @param guest the id of a local user who has no role
+    /// @param guest the user id if the sender is a guest, or empty if the sender has a role
     Clearance(Node node, OptionalInt guest) {
         this.node = node;
         this.access = node.folderAccess();
@@ -57,9 +60,9 @@ public final class Clearance {
 
     // --- the path of the request ---
 
-    /// Checks the wish of a guest, and remembers for which entries it was allowed.
+    /// Checks whether a guest may perform an operation, and remembers the entries for which it was allowed.
     ///
-    /// @return the reason for the refusal in one line
+    /// @return a one-line reason for the refusal, or empty if the operation is allowed
     Optional<String> refusal(Wish wish, RelativePath path, Optional<Revision> revision)
             throws IOException, InterruptedException {
         for (int tries = 1; ; tries++) {
@@ -71,20 +74,22 @@ public final class Clearance {
             if (refusal.isEmpty() || (wish != Wish.WRITE && wish != Wish.RESTORE) || tries == TRIES_MAX) {
                 return refusal;
             }
-            // A directory that is being placed is the node's own for a moment.
+            // A new directory briefly belongs to the node's user while it is being created. Wait and check again.
             var _ = node.verification()
                     .barrier()
                     .awaitPlaceable(node.read(Catalog.View::appliedIndex), Set.of(), PLACING_MAX);
         }
     }
 
-    /// Whether the path still leads to the entries for which the request was allowed; they may have been renamed
-    /// since.
+    /// Returns whether the path still refers to the entries for which the request was allowed. The entries may
+    /// have been renamed since the permission check.
     public boolean isAsChecked() {
         return permit == null || permit.changes().equals(access.changes(permit.path()));
     }
 
-    /// @param wanted the revisions that the request wants to replace
+    /// Returns a write condition that also requires the permission check to be still valid.
+    ///
+    /// @param wanted tests whether the request is willing to replace the current revision
     public FileWriter.Condition condition(Predicate<Optional<Revision>> wanted) {
         return new FileWriter.Condition() {
             @Override
@@ -92,7 +97,7 @@ public final class Clearance {
                 return wanted.test(current) && isAsChecked();
             }
 
-            // This request, or one beside it, may have made its directories.
+            // This request or a concurrent request may have created the parent directories, so check again.
             @Override
             public boolean renew() throws IOException, InterruptedException {
                 Permit old = permit;
@@ -107,7 +112,8 @@ public final class Clearance {
         return access.ofNew(user, path);
     }
 
-    /// Only its owner brings back the old permissions of a file. For other guests restoring is writing.
+    /// Chooses the owner and permissions of a restored file. A guest restores the old values only for a file that
+    /// the guest owns. For any other file, the restore is treated like an ordinary write.
     public Restorer.Permissions ofRestored(RelativePath path) {
         NewAttributes fresh = ofNew(path);
         return new Restorer.Permissions() {
@@ -135,7 +141,7 @@ public final class Clearance {
 
     // --- other paths ---
 
-    /// Whether the sender may list a directory and read the attributes of its entries.
+    /// Returns whether the sender may list a directory and read the attributes of its entries.
     public boolean mayList(RelativePath directory) {
         if (listed.size() == CACHED_MAX) {
             listed.clear();
@@ -143,8 +149,8 @@ public final class Clearance {
         return !isGuest || listed.computeIfAbsent(directory, path -> may(Wish.LIST, path));
     }
 
-    /// Whether the sender would find a path by listing directories, beginning with the one of the request. The names
-    /// in a directory that may be entered and not listed are secret.
+    /// Returns whether the sender could find a path by listing directories, starting from the directory of the
+    /// request. If a directory can be entered but not listed, the names in it must remain secret.
     boolean mayFind(RelativePath path) {
         if (!isGuest) {
             return true;
@@ -160,12 +166,13 @@ public final class Clearance {
         return false;
     }
 
-    /// Whether the sender may read the file at a path, or the one that was deleted there.
+    /// Returns whether the sender may read the file at a path, or the deleted file that had this path.
     public boolean mayRead(RelativePath path) {
         return may(Wish.READ, path);
     }
 
-    /// Whether the sender may read a file's content. For a guest it must still be the current one.
+    /// Returns whether the sender may read the content of a file. For a guest, `file` must be the current
+    /// revision.
     public boolean mayRead(RelativePath path, Entry file) {
         return !isGuest
                 || (mayRead(path)
@@ -175,13 +182,13 @@ public final class Clearance {
                                 .isPresent());
     }
 
-    /// Whether the sender may see the name of an entry, or of a deleted file.
+    /// Returns whether the sender may see the name of an entry or of a deleted file.
     public boolean maySee(RelativePath path, boolean isDeleted) {
         return mayFind(path) && (!isDeleted || mayRead(path));
     }
 
-    /// Whether the sender may see a path that an entry had at a log index: its directories are unchanged since, or
-    /// the entry is still there.
+    /// Returns whether the sender may see the path that an entry had at a log index. For a guest, either the
+    /// parent directories must be unchanged since that index, or the entry must still be at that path.
     public boolean maySee(RelativePath path, long logIndex, Optional<EntryId> entry) {
         if (!isGuest || !mayFind(path)) {
             return !isGuest;
@@ -193,9 +200,9 @@ public final class Clearance {
                 || (entry.isPresent() && access.entry(path).map(Entry::id).equals(entry));
     }
 
-    /// Whether the sender may create a file in a directory.
+    /// Returns whether the sender may create a file in a directory.
     public boolean mayAdd(RelativePath directory) {
-        // A name that no entry has.
+        // Test the permission with a file name that is not in use.
         return may(Wish.WRITE, directory.child(Name.of("\u0001lockstep\u0001")));
     }
 

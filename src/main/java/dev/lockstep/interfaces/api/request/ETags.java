@@ -18,24 +18,25 @@ public final class ETags {
         return "\"" + revision + "\"";
     }
 
-    /// @return a test whether the request may change a file, given its current revision; empty for a missing file
+    /// Returns a predicate that tests the conditional headers of a write request against the current revision of
+    /// a file. The revision is empty if the file does not exist.
     public static Predicate<Optional<Revision>> condition(HttpServletRequest request) {
         return current -> isWanted(request, current.map(ETags::of))
                 && current.filter(revision -> isKnown(request, of(revision))).isEmpty();
     }
 
-    /// Whether `If-Match` is missing or contains the tag. Uses the strong comparison, in which weak tags never
-    /// match.
+    /// Returns whether `If-Match` is missing or contains the tag. It uses the strong comparison, in which weak
+    /// tags never match.
     ///
-    /// @param tag empty for a missing file
+    /// @param tag the tag of the file, or empty if the file does not exist
     public static boolean isWanted(HttpServletRequest request, Optional<String> tag) {
         List<String> lines = Collections.list(request.getHeaders("If-Match"));
         return lines.isEmpty()
                 || tag.filter(one -> listed(lines).anyMatch(matching(one))).isPresent();
     }
 
-    /// Whether `If-None-Match` contains the tag. Uses the weak comparison, because compressing proxies make tags
-    /// weak.
+    /// Returns whether `If-None-Match` contains the tag. It uses the weak comparison, because compressing proxies
+    /// turn strong tags into weak tags.
     public static boolean isKnown(HttpServletRequest request, String tag) {
         return listed(Collections.list(request.getHeaders("If-None-Match")))
                 .map(listed -> listed.startsWith(WEAK) ? listed.substring(WEAK.length()) : listed)

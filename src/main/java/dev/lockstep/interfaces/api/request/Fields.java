@@ -11,15 +11,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The fields of an answer that a guest may see. All others keep their name and lose their value, so that programs
-/// find the same form: a list becomes empty, a text [ClusterView#HIDDEN], a path or number null. Immutable.
+/// An allowlist of the response fields that a guest may see. Any other field keeps its name but loses its value,
+/// so that clients always get the same structure. A list becomes empty, a string becomes [ClusterView#HIDDEN],
+/// and a path or number becomes null. Immutable.
 public final class Fields {
     private static final Pattern TOKEN = Pattern.compile("[\\w*]+\\{?|}");
     private static final Fields VALUES = new Fields(Map.of(), true);
     private static final Fields NONE = new Fields(Map.of(), false);
 
     private final Map<String, Fields> allowed;
-    /// Whether a text or number at this position is shown.
+    /// Whether a string or number at this position in the response is shown.
     private final boolean showsValues;
 
     private Fields(Map<String, Fields> allowed, boolean showsValues) {
@@ -27,8 +28,9 @@ public final class Fields {
         this.showsValues = showsValues;
     }
 
-    /// @param text names, such as `index found{path size}`. Braces have the fields of an object, or of the objects in
-    ///     a list; with empty ones, a list of texts shows only whether there are any. `*` is every name
+    /// Parses an allowlist such as `index found{path size}`. Braces enclose the fields of an object, or of the
+    /// objects in a list. With empty braces, a list of strings reveals only whether it is empty. `*` matches
+    /// every field name.
     public static Fields of(String text) {
         return parse(TOKEN.matcher(text).results().map(MatchResult::group).iterator());
     }
@@ -45,7 +47,7 @@ public final class Fields {
         return new Fields(allowed, false);
     }
 
-    /// The names, with those of inner fields as in `found.path`.
+    /// Returns the allowed field names. Nested fields are written with a dot, as in `found.path`.
     Stream<String> names() {
         return allowed.entrySet().stream()
                 .flatMap(field -> Stream.concat(

@@ -6,15 +6,18 @@ import java.time.format.DateTimeParseException;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
-/// A moment in a request: a log index, or a time as in RFC 3339.
+/// Parses a request parameter that specifies a point in time, either as a log index or as an RFC 3339 time.
 public final class MomentParameter {
     private static final Pattern LOG_INDEX = Pattern.compile("\\d{1,18}");
 
     private MomentParameter() {}
 
-    /// @param name of the parameter, for the message
-    /// @return the log index of the last change before the time; empty if it is no longer known
-    /// @throws IllegalArgumentException if the text is neither an index nor a time
+    /// Converts the parameter to a log index.
+    ///
+    /// @param name the name of the parameter, for the error message
+    /// @return the given log index, or the log index of the last change before the given time. The result is
+    ///     empty if the journal does not reach back to that time.
+    /// @throws IllegalArgumentException if the text is neither a log index nor a time
     public static OptionalLong logIndex(Changes changes, String name, String text) {
         if (LOG_INDEX.matcher(text).matches()) {
             return OptionalLong.of(Long.parseLong(text));
@@ -23,7 +26,8 @@ public final class MomentParameter {
             return changes.before(Instant.parse(text));
         } catch (DateTimeParseException malformed) {
             throw new IllegalArgumentException(
-                    name + " is a log index, or a time such as 2026-12-21T13:00:00Z, not '" + text + "'", malformed);
+                    name + " must be a log index or a time such as 2026-12-21T13:00:00Z, not '" + text
+                            + "'", malformed);
         }
     }
 }

@@ -10,25 +10,27 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A path in the folder as part of a URI: names separated by `/`, with percent-encoded bytes. Parsed from the
-/// original request line, before the HTTP server decodes or normalises it.
+/// Parses a path in the folder from a URI. The path consists of percent-encoded names that are separated by `/`.
+/// It is read from the raw request line, before the HTTP server decodes or normalizes it.
 public final class PathParameter {
     private static final int NAMES_MAX = CommandCodec.DEPTH_MAX;
-    /// As much as fits into an address.
+    /// The maximum length of a path, which is the most that fits into a request URL.
     private static final int CHARS_MAX = 32 << 10;
 
     private PathParameter() {}
 
-    /// The path after the name of a resource, as in `/v1/files/PATH`.
+    /// Returns the path that follows the resource name, as in `/v1/files/PATH`.
     ///
-    /// @throws IllegalArgumentException see [#decode]
+    /// @throws IllegalArgumentException if the text is not a valid path in the folder
     static RelativePath of(HttpServletRequest request) {
         String[] parts = request.getRequestURI().split("/", 4);
         return decode(parts.length < 4 ? "" : parts[3]);
     }
 
-    /// @param raw the part after the resource's name and slash; empty for the folder itself
-    /// @throws IllegalArgumentException if this is not a path in the folder
+    /// Decodes a percent-encoded path.
+    ///
+    /// @param raw the part of the URI after the resource name and its slash, or empty for the folder itself
+    /// @throws IllegalArgumentException if the text is not a valid path in the folder
     static RelativePath decode(String raw) {
         if (raw.isEmpty()) {
             return RelativePath.ROOT;
@@ -45,8 +47,9 @@ public final class PathParameter {
         return new RelativePath(names);
     }
 
-    /// @param text a path in the form that responses use
-    /// @throws IllegalArgumentException if this is not a path below the folder
+    /// Parses a path in the escaped form that responses use.
+    ///
+    /// @throws IllegalArgumentException if the text is not a valid path inside the folder
     public static RelativePath shown(String text) {
         requireWithinLimits(text);
         RelativePath path = RelativePath.of(Escaped.parse(text));
@@ -60,7 +63,8 @@ public final class PathParameter {
         if (text.length() > CHARS_MAX
                 || text.chars().filter(each -> each == '/').count() >= NAMES_MAX) {
             throw new IllegalArgumentException(
-                    "a path has at most " + NAMES_MAX + " names and " + CHARS_MAX + " letters: choose a shorter one");
+                    "the path is too long: it may have at most " + NAMES_MAX + " components and " + CHARS_MAX
+                            + " characters");
         }
     }
 
@@ -90,8 +94,8 @@ public final class PathParameter {
     }
 
     private static IllegalArgumentException malformed() {
-        return new IllegalArgumentException("not a path inside the folder: write its names, percent-encoded, with one"
-                + " / between them; none of them empty, '.', '..' or longer than " + Name.BYTES_MAX
-                + " bytes, or with a slash or zero byte in it");
+        return new IllegalArgumentException("not a path inside the folder: percent-encode each name and put"
+                + " one / between names; a name must not be empty, '.', '..' or longer than " + Name.BYTES_MAX
+                + " bytes, and must not contain a slash or a zero byte");
     }
 }

@@ -3,30 +3,30 @@ package dev.lockstep.interfaces.api.request;
 import dev.lockstep.interfaces.node.checks.FolderAccess.Wish;
 import java.io.IOException;
 
-/// One line of `Routes`.
+/// One entry of the route table in `Routes`.
 ///
-/// @param method `GET` includes `HEAD`
-/// @param path   ends in a slash if a path follows
-/// @param role   the lowest one that is sufficient
+/// @param method the HTTP method. A `GET` route also serves `HEAD`.
+/// @param path the URL path, which ends in a slash if a path in the folder follows it
+/// @param role the lowest role that may use the route
 /// @param guests the rule for local users who have no role
 public record Route(String method, String path, Role role, Needs needs, GuestRule guests, Handler handler) {
-    /// The nodes that cannot serve a route refuse it.
+    /// The capability that a node needs to serve a route. A node that lacks the capability refuses the request.
     public enum Needs {
         NOTHING,
-        /// A witness has none.
+        /// The node must have a folder, so a witness refuses the request.
         FOLDER,
-        /// Neither a witness nor a reader changes files.
+        /// The node must be able to change files, so witnesses and readers refuse the request.
         WRITER
     }
 
-    /// How far a local user who is no administrator may use a route.
+    /// Defines whether and how a guest, which is a local user who is not an administrator, may use a route.
     public sealed interface GuestRule {
         record Refused() implements GuestRule {}
 
-        /// The request concerns no file.
+        /// Guests may always use the route, because the request does not refer to a specific file.
         record Allowed(Fields shown) implements GuestRule {}
 
-        /// Allowed if the disk would allow the wish for the path in the address.
+        /// Guests may use the route if the file permissions allow the operation `wish` on the path in the URL.
         record AsOnDisk(Wish wish, Fields shown) implements GuestRule {}
     }
 

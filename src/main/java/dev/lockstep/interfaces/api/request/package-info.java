@@ -1,4 +1,6 @@
-/// Handles what all requests have in common: authentication, authorization, admission control and parameters.
+/// Handles the steps that all API requests share: authentication, authorization, admission control and the
+/// parsing of parameters. The input is an HTTP request. The output is either a refusal or an `ApiCall` for a
+/// request handler.
 ///
 /// May use `api.json`, `catalog`, `catalog.records`, `edit`, `node`, `node.checks`, `overview`, `query`, `state`
 /// and `verify`.

@@ -23,7 +23,7 @@ final class AccessTest {
     }
 
     @Test
-    void credentialOutlivesTheNodeAndItsSecretIsKeptNowhere() throws Exception {
+    void credentialSurvivesARestartAndItsSecretIsNotStored() throws Exception {
         String secret = open().add("backup", Role.READ);
         Access access = open();
         assertThat(access.ofSecret(secret).map(Person::role)).contains(Role.READ);
@@ -47,7 +47,7 @@ final class AccessTest {
     }
 
     @Test
-    void linkSignsInOnceAndSoon() throws Exception {
+    void signInLinkWorksOnlyOnceAndExpires() throws Exception {
         Access access = open();
         String link = access.link(new Person("alice", Role.WRITE));
         String session = access.signIn(link).orElseThrow();
@@ -63,7 +63,7 @@ final class AccessTest {
     }
 
     @Test
-    void namesThatWouldBreakTheFileAreRefused() throws Exception {
+    void namesThatWouldCorruptTheCredentialsFileAreRefused() throws Exception {
         Access access = open();
         for (String name : new String[] {"", "a b", "a\nb admin", "x".repeat(65)}) {
             assertThatThrownBy(() -> access.add(name, Role.READ)).isInstanceOf(IllegalArgumentException.class);

@@ -10,7 +10,7 @@ final class AdmissionControlTest {
     private final AdmissionControl load = new AdmissionControl();
     private final List<AdmissionControl.Share> shares = new ArrayList<>();
 
-    /// @return the number of further uploads that are admitted
+    /// Starts uploads until the limit is reached, and returns the number of uploads that were admitted.
     private int fill(boolean isGuest) {
         for (int uploads = 0; ; uploads++) {
             shares.add(load.share(isGuest));
@@ -23,7 +23,7 @@ final class AdmissionControlTest {
     }
 
     @Test
-    void guestsLeaveRoomForTheOthersAndEndedRequestsReturnTheirs() throws Exception {
+    void guestsCannotUseAllCapacityAndFinishedRequestsReleaseIt() throws Exception {
         assertThat(fill(true)).isEqualTo(192);
         assertThat(fill(false)).isEqualTo(64);
         load.share(true).reserve(1_000);

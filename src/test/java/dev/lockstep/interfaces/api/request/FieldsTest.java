@@ -24,12 +24,12 @@ final class FieldsTest {
     }
 
     @Test
-    void absenceOfATroubleIsNoSecret() {
+    void nullAndEmptyValuesAreNotMasked() {
         assertThat(shown("", "{'halted':null,'unset':''}")).isEqualTo("{'halted':null,'unset':''}");
     }
 
     @Test
-    void fieldsOfInnerObjectsAreListedOneByOne() {
+    void nestedFieldsMustBeAllowedIndividually() {
         assertThat(shown(
                         "bare rows{node} counts{*} last",
                         "{'bare':[{'a':1}],'rows':[{'node':'a','b':2}],'counts':{'a':1},'last':['a','a']}"))
@@ -37,7 +37,7 @@ final class FieldsTest {
     }
 
     @Test
-    void listWithEmptyBracesShowsOnlyWhetherItHasTexts() {
+    void listWithEmptyBracesRevealsOnlyWhetherItIsEmpty() {
         assertThat(shown("some{} none{}", "{'some':['a','b'],'none':[]}")).isEqualTo("{'some':['-'],'none':[]}");
     }
 }

@@ -29,10 +29,10 @@ import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Compares docs/openapi.yaml with the table of routes, and with the answers of a node.
+/// Compares docs/openapi.yaml with the route table and with the responses of a real node.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class OpenApiIT {
-    /// One on each line: the status, the method, the address, and the body if it has one.
+    /// One request per line, with the expected status, the method, the URL and an optional body.
     private static final String REQUESTS = """
             201 PUT /v1/files/d/new first
             200 PUT /v1/files/d/new second
@@ -113,7 +113,7 @@ final class OpenApiIT {
     }
 
     @Test
-    void operationsAreTheRoutesWithTheirRules() {
+    void documentedOperationsMatchTheRoutesAndTheirAccessRules() {
         Stream<String> described = operations().entrySet().stream()
                 .map(operation -> String.join(
                         " ",
@@ -135,7 +135,8 @@ final class OpenApiIT {
         assertThat(described).containsExactlyInAnyOrderElementsOf(routes.toList());
     }
 
-    /// Routes may share a list of fields, of which each answer has a part.
+    /// Several routes may share one allowlist of fields, and each of their responses then has only some of these
+    /// fields.
     @Test
     void guestsGetTheFieldsThatAreNotMarkedAsHidden() {
         Map<Set<String>, Set<String>> describedByListed = new HashMap<>();
@@ -152,7 +153,7 @@ final class OpenApiIT {
     }
 
     @Test
-    void answersHaveTheDescribedStatusesFieldsAndTypes() throws Exception {
+    void responsesHaveTheDocumentedStatusesFieldsAndTypes() throws Exception {
         Files.createSymbolicLink(node.folder().resolve("link"), Path.of("d/file"));
         node.write("d/file");
         for (String line : REQUESTS.replace("BEGINNING", Long.toString(node.sync()))
@@ -183,7 +184,8 @@ final class OpenApiIT {
                 .isEmpty();
     }
 
-    /// The part of JSON Schema that the file uses. Unlike there, a field that is not described is a misfit.
+    /// Validates a value against the subset of JSON Schema that the document uses, and returns the violations.
+    /// Unlike in standard JSON Schema, an undocumented field is a violation.
     private static Stream<String> misfits(JsonNode value, JsonNode reference, String path) {
         JsonNode schema = resolved(reference);
         if (schema.has("oneOf")) {
@@ -212,7 +214,7 @@ final class OpenApiIT {
     private static void describe(Route route, Fields shown, Map<Set<String>, Set<String>> describedByListed) {
         Set<String> described =
                 describedByListed.computeIfAbsent(shown.names().collect(Collectors.toSet()), _ -> new TreeSet<>());
-        // Errors are a reference, and no rule for guests applies to them.
+        // Error responses are only a `$ref` and are therefore skipped. The guest rules do not apply to errors.
         for (JsonNode response :
                 Objects.requireNonNull(operations().get(name(route))).path("responses")) {
             response.path("content").forEach(body -> described.addAll(shownFields(body.path("schema"), "")));
@@ -235,7 +237,7 @@ final class OpenApiIT {
         return names;
     }
 
-    /// By method and path, as the table of routes writes them.
+    /// Returns the documented operations, keyed by method and path in the notation of the route table.
     private static Map<String, JsonNode> operations() {
         Map<String, JsonNode> operations = new LinkedHashMap<>();
         document.path("paths")

@@ -27,14 +27,14 @@ final class PathParameterTest {
                 "..", ".", "/", "/a", "a/", "a//b", "a/../b", "%2e%2e", "a/%2E", "%2f", "a%2fb", "%00", "%", "%1",
                 "%gg", "%-1", "a b", "\u00e4"
             })
-    void whatIsNoPathInsideTheFolderIsRefused(String raw) {
+    void invalidPathsAndPathsOutsideTheFolderAreRefused(String raw) {
         assertThatThrownBy(() -> PathParameter.decode(raw))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("not a path inside the folder");
     }
 
     @Test
-    void namesAreAsLongAsLinuxTakesThem() {
+    void namesAreLimitedTo255Bytes() {
         assertThat(PathParameter.decode("x".repeat(255)).depth()).isEqualTo(1);
         assertThatThrownBy(() -> PathParameter.decode("%78".repeat(256))).isInstanceOf(IllegalArgumentException.class);
     }

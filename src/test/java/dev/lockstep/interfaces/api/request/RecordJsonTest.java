@@ -41,7 +41,7 @@ final class RecordJsonTest {
                 .flatMap(Arrays::stream);
     }
 
-    /// Each list gets one item without fields, so that every nested record is read, too.
+    /// Adds an item without fields to each empty list, so that the test also reads every nested record.
     private static JsonNode filled(Class<? extends Record> type, JsonNode json) {
         JsonNode written = JSON.valueToTree(RecordJson.read(json, type));
         fill(written);
@@ -58,7 +58,7 @@ final class RecordJsonTest {
 
     @ParameterizedTest
     @MethodSource("records")
-    void everyRecordIsReadFromAnAnswerWithoutItsFields(Class<? extends Record> type) {
+    void everyRecordCanBeReadFromJsonThatLacksAllItsFields(Class<? extends Record> type) {
         JsonNode json = JSON.readTree("{\"ofANewerBuild\": [{}]}");
         for (int depth = 0; depth < 3; depth++) {
             json = filled(type, json);
@@ -80,10 +80,11 @@ final class RecordJsonTest {
         assertThat(older.undone().changes()).isZero();
     }
 
-    /// Only `false` makes a rewind, and 0 is a log index.
+    /// A wrong type must not become `false` or 0, because `plan: false` performs a rewind and 0 is a valid log
+    /// index.
     @ParameterizedTest
     @ValueSource(strings = {"\"yes\"", "\"\"", "{}", "[true]"})
-    void valueOfAnotherTypeCountsAsMissing(String value) {
+    void valueOfTheWrongTypeCountsAsMissing(String value) {
         JsonNode body = JSON.readTree("{\"to\": 7, \"plan\": %1$s, \"now\": %1$s}".formatted(value));
 
         assertThat(RecordJson.read(body, RequestBodies.Revert.class))
@@ -91,7 +92,7 @@ final class RecordJsonTest {
     }
 
     @Test
-    void answerForAGuestIsRead() {
+    void responseThatWasFilteredForAGuestCanBeRead() {
         SyncReport whole = new SyncReport(
                 true,
                 7,
@@ -123,7 +124,7 @@ final class RecordJsonTest {
     }
 
     @Test
-    void orderHasTheDocumentedNamesAndNoNulls() {
+    void requestBodyUsesTheDocumentedNamesAndOmitsNulls() {
         assertThat(RecordJson.write(new RequestBodies.Verify(true, true, null)))
                 .isEqualTo("{\"deep\":true,\"continue\":true}");
         assertThat(RecordJson.write(new RequestBodies.Lead("a\"\\\n"))).isEqualTo("{\"node\":\"a\\\"\\\\\\n\"}");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Every line of the table of routes, so that a new one is tried without a new test.
+/// Tests every entry of the route table, so that a new route is covered without a new test.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class RoutesIT {
     @TempDir
@@ -63,8 +63,8 @@ final class RoutesIT {
     }
 
     @Test
-    void guestIsRefusedOrGetsEveryFieldOfOpenFiles() throws Exception {
-        assumeTrue(System.getProperty("user.name").equals("root"), "only root can be somebody else");
+    void guestIsRefusedRestrictedRoutesAndSeesAllFieldsOfOwnFiles() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can act as another user");
         try (LoneNode node = new LoneNode(home);
                 Guest guest = new Guest("nobody", node.request("/").uri().getPort())) {
             node.write("open/file", "open/deleted");
