@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# Sourced by the scripts that install. The systems of the test servers take minutes to make, and tests only read them, so all
-# checkouts share them.
+# The install scripts source this file. The root file systems of the test servers take minutes to build, and tests only
+# read them, so all checkouts share them through a cache.
 
-# cached NAME MAKER: links target/NAME to a directory that the function MAKER has filled, given its path.
-# The directory is made again when the code of MAKER changes, or when it is 30 days old.
+# cached NAME MAKER: links target/NAME to a cached directory. The function MAKER is called with the directory's path to
+# fill it. The directory is rebuilt when the code of MAKER changes, or when it is 30 days old.
 cached() (
   local cache=${XDG_CACHE_HOME:-${HOME:-$PWD/target}/.cache}/lockstep/systems made
   made=$cache/$1-$(declare -f "$2" | sha256sum | cut -c 1-12)

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Does what docs/automation.md says, with the files in deploy/: Ansible sets up, extends and upgrades a cluster over ssh, cloud-init
-# adds a server at its first boot, and one leaves. The servers are containers of this machine with systemd of their own.
+# Tests the procedures in docs/automation.md with the files in deploy/. Ansible sets up, extends and upgrades a cluster
+# over ssh. Then cloud-init adds a server at its first boot, and one server leaves. The servers are containers on this
+# machine, each with its own systemd.
 #
-#   sudo scripts/tests/automation.sh DIRECTORY     a checkout in which `mvn -Pdist package` has run
+#   sudo scripts/tests/automation.sh DIRECTORY     DIRECTORY is a checkout in which `mvn -Pdist package` has run
 #
-# Needs the Debian that .ci/install makes in target/debian-managed.
-# Exit status 0 means that everything held; otherwise the files of the servers are kept.
+# The script needs the Debian system that .ci/install creates in target/debian-managed. Exit status 0 means that all
+# checks passed. After a failure, the files of the servers are kept.
 # shellcheck disable=SC2016 # commands in single quotes are expanded on the servers
 set -eu
 
@@ -15,7 +16,7 @@ package=$(readlink -e -- "${1:?name a checkout with packages}"/target/lockstep_*
 debian=$root/target/debian-managed
 url=http://10.0.0.254:8000/next.deb
 
-# Runs a command on the control machine, which reaches nothing but the servers.
+# Runs a command on the Ansible control machine, which can reach only the test servers.
 control() {
   ip netns exec "$name" env --chdir "$work/ansible" HOME="$work" LC_ALL=C.UTF-8 ANSIBLE_PIPELINING=true ANSIBLE_REMOTE_USER=root \
     ANSIBLE_SSH_ARGS="-F $work/ssh -o ControlMaster=auto -o ControlPersist=5m" "$@" </dev/null 2>&1 | tee "$work/answer" | sed '/^$/d; s/^/         /'
@@ -27,14 +28,15 @@ play() {
   control ansible-playbook -i inventory.ini playbook.yaml "$@"
 }
 
-# Whether the last play has changed something on exactly these servers.
+# Succeeds if the last playbook run changed something on exactly the given servers.
 changed() {
   [ "$(sed -n 's/^server\([0-9]\) *: ok=.* changed=[1-9].*/\1/p' "$work/answer" | xargs)" = "$*" ]
 }
 
 lacks() { ! grep -qF -- "$1" "$work/answer"; }
 
-# Starts server $1 as a provider delivers it: with sshd and the names of the others. cloud-init runs if it has the user data $2.
+# Starts server $1 as a hosting provider would deliver it, with sshd and the host names of the other servers. If user
+# data is given in $2, cloud-init runs.
 deliver() {
   local files=$work/server$1/upper other
   mkdir -p "$files"/{root/.ssh,etc/default,etc/cloud/cloud.cfg.d,var/lib/cloud/seed/nocloud}
@@ -43,7 +45,7 @@ deliver() {
   for other in 1 2 3 4 5; do
     echo "10.0.0.$other server$other"
   done | sed "s/^10.0.0.$1 /127.0.1.1 /; 1i 127.0.0.1 localhost" >"$files/etc/hosts"
-  # It asks no metadata service, and leaves network and disks alone.
+  # cloud-init must not query a metadata service, or reconfigure the network and the disks.
   printf '%s\n' 'datasource_list: [NoCloud]' 'network: {config: disabled}' 'growpart: {mode: "off"}' 'resize_rootfs: false' \
     'locale: false' >"$files/etc/cloud/cloud.cfg.d/99_test.cfg"
   if [ $# -gt 1 ]; then
@@ -127,7 +129,8 @@ for i in 1 2 3 4; do
   on "$i" lockstep sync --all
 done
 check "the node of server1 was started again" test "$(service 1 InvocationID)" != "$run"
-# Ansible chooses the order. All servers have the monotonic clock of this machine.
+# Ansible chooses the order of the upgrades. The times are comparable because all servers share this machine's monotonic
+# clock.
 back=$begun
 while read -r stopped running i; do
   check "server$i stopped after the one before was back: $(((stopped - back) / 1000)) ms" test "$stopped" -gt "$back"

@@ -1,18 +1,20 @@
 # shellcheck shell=bash
-# The cgroups of the machines of machines.sh, with cgroup v1 and v2. They are below $machine_cgroups, one directory for each
-# hierarchy, and so within the limits of the user who runs the script.
+# Manages the cgroups of the simulated machines in machines.sh, with cgroup v1 or v2. The cgroups are created below
+# $machine_cgroups, which lists one directory per hierarchy. They therefore remain within the limits of the user who
+# runs the script.
 #
-# With v2, a cgroup that passes controllers on to its children cannot have processes (cgroups(7), "no internal processes"). So
-# the script and each machine's own processes are in leaves, and an engine can make its cgroups beside them.
+# With v2, a cgroup that delegates controllers to its children cannot contain processes (cgroups(7), "no internal
+# processes"). The script and each machine's own processes therefore run in leaf cgroups, and a container engine can
+# create its cgroups next to those leaves.
 
 is_cgroup_v2() { [ -e /sys/fs/cgroup/cgroup.controllers ]; }
 
-# Prints the directories in which this process may make cgroups.
+# Prints the directories in which this process may create cgroups.
 parent_cgroups() {
   local controllers path
   while IFS=: read -r _ controllers path; do
     if is_cgroup_v2; then
-      # Its own cgroup has processes.
+      # The parent cgroup is used, because this process's own cgroup contains processes.
       [ -n "$controllers" ] || echo "/sys/fs/cgroup${path%/*}"
     else
       [ -z "$controllers" ] || echo "/sys/fs/cgroup/${controllers#name=}$path"
@@ -47,7 +49,7 @@ make_machine_cgroups() {
   done
 }
 
-# remove_cgroup [NAME]: that of a machine, or all of them. Fails while it has processes.
+# remove_cgroup [NAME]: removes the cgroup of one machine, or of all machines. Fails while a cgroup contains processes.
 remove_cgroup() {
   local top
   for top in $machine_cgroups; do
@@ -55,7 +57,7 @@ remove_cgroup() {
   done
 }
 
-# enter_cgroup NAME: moves this shell there, or into its leaf.
+# enter_cgroup NAME: moves this shell into the named cgroup, or into its leaf `init` if that exists.
 enter_cgroup() {
   local top own
   for top in $machine_cgroups; do
@@ -66,7 +68,8 @@ enter_cgroup() {
   done
 }
 
-# delegate_cgroup NAME: for a machine that has booted, and whose cgroup namespace therefore has its root.
+# delegate_cgroup NAME: moves a machine's processes into a leaf, and delegates the controllers. Call this after the
+# machine has booted, when the root of its cgroup namespace is already fixed.
 delegate_cgroup() {
   local own=${machine_cgroups# }/$1 pid
   is_cgroup_v2 || return 0
@@ -77,7 +80,7 @@ delegate_cgroup() {
   delegate_controllers "$own"
 }
 
-# mount_cgroups DIRECTORY: in a machine, for its /sys/fs/cgroup.
+# mount_cgroups DIRECTORY: mounts the cgroup hierarchies inside a machine. DIRECTORY is the machine's /sys/fs/cgroup.
 mount_cgroups() {
   local controllers
   if is_cgroup_v2; then

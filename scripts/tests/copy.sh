@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Makes DIRECTORY a repository of its own with the sources of this checkout, committed or not: copy.sh DIRECTORY
-# What was built there before stays.
+# copy.sh DIRECTORY: copies the sources of this checkout, including uncommitted changes, to DIRECTORY, and commits them
+# to a separate Git repository there. Existing build output in DIRECTORY is kept.
 set -eu -o pipefail
 root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
 

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Builds the image and does what docs/containers.md says, in a Docker engine on a machine of scripts/tests/machines.sh.
+# Builds the image and tests the procedures in docs/containers.md. The Docker engine runs on a simulated machine from
+# scripts/tests/machines.sh.
 #
-#   sudo scripts/tests/docker.sh DIRECTORY     the archives are those that `mvn -Pdist package` has made in DIRECTORY
+#   sudo scripts/tests/docker.sh DIRECTORY     uses the archives that `mvn -Pdist package` has built in DIRECTORY
 #
-# Exit status 0 means that everything held.
+# Exit status 0 means that all checks passed.
 # shellcheck disable=SC2016 # commands in single quotes are expanded in containers
 set -eu -o pipefail
 
@@ -16,7 +17,7 @@ isolate "$@"
 checkout=$machines/host/srv
 volumes=$checkout/data/containers
 
-# Never the client of the machine that runs this script.
+# Runs docker on the simulated machine, so that the host's own Docker is never used.
 docker() { on host docker "$@"; }
 
 node() { docker compose exec "node$1" lockstep "${@:2}"; }
@@ -28,12 +29,12 @@ finish() {
 }
 trap finish EXIT
 
-# Runs the commands below a heading of the page.
+# Runs the commands that docs/containers.md shows below the given heading.
 follow() {
   on host timeout 300 bash -exc "$(sed -n "/^#* $1\$/,/^#/s/^    //p" "$root/docs/containers.md")"
 }
 
-# application NODE USER SCRIPT: in a container of its own, with that node's folder.
+# application NODE USER SCRIPT: runs the script as USER in a new container that mounts the node's folder.
 application() {
   docker run --rm --network none --user "$2:$2" --workdir /shared --volume "/srv/data/containers/node$1/shared:/shared" \
     --volume "/srv/passwd$1:/etc/passwd:ro" debian:bookworm-slim sh -ec "$3"
@@ -56,7 +57,7 @@ check "owners are numbers" numbers node 2 owners
 
 # --- owners ---
 
-# 33 and 1000 have other names on each node, or none; www-data and debian are other users on node2.
+# The ids 33 and 1000 have different names on each node, or no name. On node2, www-data and debian have other ids.
 printf '%s::%s:%s::/:\n' root 0 0 www-data 33 33 debian 1000 1000 >"$checkout/passwd1"
 printf '%s::%s:%s::/:\n' root 0 0 http 33 33 ubuntu 1000 1000 www-data 82 82 debian 1001 1001 >"$checkout/passwd2"
 printf '%s::%s:%s::/:\n' root 0 0 >"$checkout/passwd3"
@@ -73,7 +74,7 @@ for n in 1 2 3; do
     mkdir -p uploads/new; echo 33 >>uploads/new/log; echo 33 >>team/log; chmod 664 team/log; test ! -r uploads/key'
   check "1000 writes on node$n" '' application "$n" 1000 'umask 077; mkdir -p tmp/own; echo 1000 >>tmp/own/log; echo 1000 >>team/log'
 done
-# A directory or a file each: mode, owner, group, lines.
+# Prints one line per directory or file, with its mode, owner, group and number of lines.
 listing='for path in $(find * | sort); do echo $path $(stat -c "%a %u:%g" $path) $(test -d $path || wc -l <$path); done'
 expected='team 2775 33:1000
 team/log 664 33:1000 6
@@ -97,7 +98,7 @@ before=$(addresses)
 check "the containers are removed" '.*' docker compose down
 check "a setting is given once" '.*changed the settings.*' \
   docker compose run --rm --use-aliases node1 init --no-start --history-age 400d
-# It takes the first address of the network.
+# This container takes the first address of the network, so that the nodes get different addresses than before.
 docker run --detach --network srv_default debian:bookworm-slim sleep infinity >/dev/null
 check "new containers become healthy" '.*' docker compose up --wait --wait-timeout 180
 check "they have other addresses" '' test "$(addresses)" != "$before"
@@ -126,15 +127,15 @@ docker kill web1 web2 >/dev/null
 
 # --- arm64 ---
 
-# Nothing of this image runs here, so its base can be empty.
+# The arm64 image is never run here, so its base image can be empty.
 tar --create --files-from /dev/null | docker import --platform linux/arm64 - empty >/dev/null
 check "the image for arm64 is built" '.*' docker build --platform linux/arm64 --build-arg BASE=empty --tag arm .
 check "it is marked as such" arm64 docker inspect --format '{{.Architecture}}' arm
 docker cp --quiet "$(docker create --platform linux/arm64 arm):/opt/lockstep" arm
-# The field e_machine of an ELF header.
+# od prints the field e_machine of the ELF header, which is 183 for AArch64.
 check "its native libraries are for AArch64" '( +183\s?)+' find "$checkout/arm" -name '*.so' -exec od -An -j18 -N2 -tu2 {} ';'
 
-# --- mistakes ---
+# --- configuration mistakes ---
 
 line='lockstep: [^[:cntrl:]]*'
 check "an API for all addresses is refused with a way out" "$line--https[^[:cntrl:]]*" \

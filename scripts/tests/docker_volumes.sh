@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Does what docs/docker.md says, and causes each failure of its table, on three machines of scripts/tests/machines.sh with a node,
-# the volume plug-in and a Docker engine each.
+# Tests the procedures in docs/docker.md, and causes each failure in the table on that page. It uses three simulated
+# machines from scripts/tests/machines.sh, each with a node, the volume plug-in and a Docker engine.
 #
-#   sudo scripts/tests/docker_volumes.sh [PART...]     after .ci/install-docker, with the program in target
+#   sudo scripts/tests/docker_volumes.sh [PART...]     needs .ci/install-docker, and the built program in target
 #
-# The parts are listed in the last lines. Exit status 0 means that everything held.
+# The parts are listed at the end of this file. Exit status 0 means that all checks passed.
 # shellcheck disable=SC2016,SC2317 # commands in single quotes are expanded on the machines; `check` calls functions
 set -eu -o pipefail
 
@@ -27,7 +27,7 @@ trap finish EXIT
 
 prints() { [[ $("${@:2}" 2>&1) =~ ^$1$ ]]; }
 
-# The same as `check`, for something that follows by itself.
+# Like `check`, but first waits for the expected output. Use this for results that appear asynchronously.
 soon() {
   (await "$1" prints "${@:2}") >/dev/null 2>&1 || true
   check "$@"
@@ -44,12 +44,13 @@ on_all() {
   done
 }
 
-# Never the client of the machine that runs this script.
+# Runs docker on a simulated machine, so that the host's own Docker is never used.
 docker() { on "$1" docker "${@:2}"; }
 
 # --- the programs of a machine ---
 
-# The layout of the archive, with this machine's Java. The machines' system has no libstdc++, but the image has.
+# Installs Lockstep in the layout of the release archive, with the host's JDK. The simulated machines have no libstdc++,
+# so it is copied from the base image.
 install_lockstep() {
   local home=$machines/$1/srv/.program
   mkdir -p "$home/lib"
@@ -61,7 +62,7 @@ install_lockstep() {
     printf "192.0.2.1%s web%s\n" 1 1 2 2 3 3 >>/etc/hosts; umask 077; cat >/etc/lockstep/secret' <"$machines/secret"
 }
 
-# launch MACHINE NAME COMMAND: in the background, until `signal MACHINE NAME SIGNAL`.
+# launch MACHINE NAME COMMAND: runs the command in the background. Stop it with `signal MACHINE NAME SIGNAL`.
 launch() { on "$1" setsid --fork sh -c "echo \$\$ >/run/$2.pid; exec $3" >>"$machines/$1/$2.log" 2>&1 </dev/null; }
 
 signal() { on "$1" sh -c "kill -$3 \$(cat /run/$2.pid)"; }
@@ -83,7 +84,7 @@ start_plugin() {
   await "the plug-in of $1 listens" grep -q 'lockstep.sock' "$machines/$1/volumes.log"
 }
 
-# Without the variable, Swarm asks a registry before each task.
+# Without DOCKER_SERVICE_PREFER_OFFLINE_IMAGE, Swarm would contact a registry before each task.
 start_engine() {
   launch "$1" engine "env DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 dockerd ${2:-}"
   await "the engine of $1 answers" docker "$1" info
@@ -101,16 +102,16 @@ set_up() {
 
 # --- containers ---
 
-# once MACHINE VOLUME SCRIPT
+# once MACHINE VOLUME SCRIPT: runs the script in a temporary container that mounts the volume.
 once() { docker "$1" run --rm --network none --mount "source=$2,target=/data,volume-driver=lockstep" --workdir /data "$image" sh -ec "$3"; }
 
-# keep MACHINE VOLUME NAME OPTION...
+# keep MACHINE VOLUME NAME OPTION...: starts a container that mounts the volume and keeps running.
 keep() {
   docker "$1" run --detach --init --network none --name "$3" --mount "source=$2,target=/data,volume-driver=lockstep" "${@:4}" \
     "$image" sleep infinity >/dev/null
 }
 
-# The uses in a volume's record, as this machine's folder has it.
+# uses MACHINE VOLUME: prints the containers that use the volume, according to its record in that machine's folder.
 uses() {
   python3 -c 'import json, sys; print(*sorted(use["user"] + " on " + use["node"] for use in json.load(sys.stdin)["uses"]), sep=", ")' \
     <"$machines/$1/srv/shared/volumes/.records/$2.json"
@@ -185,7 +186,7 @@ removing() {
 
 compose_file() { sed -n '/^```yaml/,/^```$/{/^```/!p}' "$root/docs/docker.md"; }
 
-# The page's file, with a service that needs no other image and no network.
+# Writes the Compose file from docs/docker.md, with its service changed to need no other image and no network.
 write_compose_file() {
   compose_file | sed "s/^\( *\)image: .*/\1image: $image\n\1command: sleep infinity\n\1init: true\n\1$2/" >"$machines/$1/srv/compose.yaml"
 }
@@ -218,7 +219,7 @@ composing() {
   check "which removes the volume" '' docker web2 volume ls --quiet --filter name=blog
 }
 
-# Docker copies the image's directory into an empty volume. This one has about 1,500 files, and links.
+# Docker copies the image's directory into an empty volume. /usr/share has about 1,500 files, and also symlinks.
 filling() {
   local listing='find . -printf "%p %y %m %s %l\n" | grep -v " d " | sort | cksum' expected
   expected=$(docker web1 run --rm --network none --workdir /usr/share "$image" sh -c "$listing")
@@ -307,7 +308,7 @@ lost_machine() {
   on web3 sh -c "kill -KILL $pid"
   check "a container starts without the killed machine" '' once web1 logs 'ls; echo other >b'
   check "that machine's container still counts" "${line}container app on web3$line" fails docker web1 volume rm logs
-  # As a boot does.
+  # A reboot would also clear this directory.
   on web3 rm -r /run/lockstep-volumes
   start_plugin web3
   start_engine web3
@@ -335,7 +336,7 @@ swarm() {
   soon "each task has the files of all" '(web1.web2.web3.?){3}' on_all task 'echo $(cat *)'
   check "a machine is drained" web3 docker web1 node update --availability drain web3
   soon "its task has ended" "(container site_web\.[a-z0-9.]+ on web[12](, )?){2}" uses web3 site_uploads
-  # The ended task's container would refuse, too.
+  # The stopped container of the drained task would also prevent the removal of the volume, so it is deleted.
   docker web3 container prune --force >/dev/null
   check "that machine cannot remove the volume" "${line}container site_web$line on web1$line" fails docker web3 volume rm site_uploads
   check "the stack is removed" '.*' docker web1 stack rm site

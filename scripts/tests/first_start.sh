@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Does what the README says on a copy of this checkout that was never built: the demo, an edit, the barrier. The training is
-# made to fail, which may cost speed alone. Prints the time until the demo runs.
+# Follows the README on a copy of this checkout that has never been built: it starts the demo, edits a file and runs
+# `lockstep sync`. The ahead-of-time training is made to fail, which may slow Lockstep down but must not break it. The
+# script prints the time until the demo is running.
 #
-#   scripts/tests/first_start.sh [DIRECTORY]     the copy is made in DIRECTORY, and stays
+#   scripts/tests/first_start.sh [DIRECTORY]     creates the copy in DIRECTORY, and keeps it
 set -eu
 root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
 copy=${1:-$(mktemp -d)}

@@ -1,10 +1,13 @@
 #!/usr/bin/env bash
-# Installs the chart on real kubelets, and checks what docs/kubernetes.md says, with each row of its table of failures.
+# Installs the Helm chart on real kubelets, and checks the statements in docs/kubernetes.md, including each row of its
+# table of failures.
 #
-#   sudo scripts/tests/kubernetes.sh DIRECTORY [STEP...]     after .ci/install-kubernetes, and `mvn -Pdist package` in DIRECTORY
+#   sudo scripts/tests/kubernetes.sh DIRECTORY [STEP...]
 #
-# Without a step it runs all of $steps. Each begins and ends with three healthy nodes. Exit status 0 means that everything held.
-# A killed machine loses its processes, but not the host's page cache: PowerLossIT tests that.
+# Run .ci/install-kubernetes first, and `mvn -Pdist package` in DIRECTORY. Without a STEP, the script runs all of
+# $steps. Each step begins and ends with three healthy nodes. Exit status 0 means that all checks passed.
+#
+# A killed machine loses its processes, but not the data in the host's page cache. PowerLossIT tests that loss.
 # shellcheck disable=SC2016 # commands in single quotes are expanded in containers
 set -eu -o pipefail
 
@@ -18,9 +21,10 @@ steps=(sharing refusal moving reading deleted_pod halted_deletions killed_node e
   full_disk other_nodes application uninstall manifest recovery)
 nodes=(node1 node2 node3)
 
-# --- judging ---
+# --- checks ---
 
-# soon WHAT PATTERN COMMAND...: as `check`, with tries for five minutes. A kubelet waits up to two between its own tries.
+# soon WHAT PATTERN COMMAND...: like `check`, but retries for five minutes, because a kubelet waits up to two minutes
+# between its own retries.
 soon() {
   local limit=$((SECONDS + 300))
   until (check "$@") >"$machines/checked"; do
@@ -43,7 +47,7 @@ finish() {
 
 # --- Lockstep ---
 
-# ask NODE PATH: its API, which listens on the machine's loopback.
+# ask NODE PATH: sends a GET request to the node's API, which listens on the machine's loopback address.
 ask() {
   nsenter --net --target "${first_process[$1]}" \
     curl --noproxy '*' --silent --show-error --fail --max-time 20 "http://127.0.0.1:9801$2"
@@ -55,7 +59,8 @@ lockstep() { kubectl exec --namespace lockstep "$(pod_on "$1")" -- lockstep "${@
 
 log_on() { kubectl logs --namespace lockstep "$(pod_on "$1")"; }
 
-# Those that NODE knows. One that does not vote is in parentheses, a silent one has a question mark.
+# members NODE: prints the members that NODE knows. A non-voter is in parentheses, and a member that does not respond
+# has a question mark.
 members() {
   ask "$1" /v1/cluster | jq --raw-output '.nodes | sort_by(.node) |
     map(if .votes then .node else "(\(.node))" end + if .answers then "" else "?" end) | join(" ")'
@@ -76,12 +81,13 @@ healthy() {
 
 install_chart() { helm install lockstep deploy/helm/lockstep --namespace lockstep --create-namespace "$@"; }
 
-# directory NODE CLAIM: of its volume, as this script reaches it.
+# directory NODE CLAIM: prints the host's path to the claim's volume on that node.
 directory() { compgen -G "$machines/$1/lib/lockstep/shared/volumes/default/$2-*"; }
 
 wipe() { find "$machines/$1/lib/lockstep" -mindepth 1 -delete; }
 
-# routes add|delete NODE: those that cut it off from the other nodes. Its kubelet still reaches the API server.
+# routes add|delete NODE: adds or deletes blackhole routes that partition NODE from the other nodes. Its kubelet can
+# still reach the API server.
 routes() {
   local other
   for other in "${nodes[@]}"; do
@@ -91,7 +97,7 @@ routes() {
 
 # --- claims and pods ---
 
-# ask_for CLAIM [CLASS [MODE]]
+# ask_for CLAIM [CLASS [MODE]]: creates a PersistentVolumeClaim.
 ask_for() {
   kubectl apply --filename - <<END
 apiVersion: v1
@@ -106,8 +112,9 @@ claim() {
   check "the claim $1 is bound" '.*' kubectl wait --for 'jsonpath={.status.phase}=Bound' "persistentvolumeclaim/$1" --timeout 3m
 }
 
-# pod NAME NODE CLAIM [SCRIPT]: runs the script as user 33 in the volume, and stays. The script's output is the pod's log.
-# $security replaces its securityContext, and $mount adds to its volumeMount. $own is a directory of the machine, for /own.
+# pod NAME NODE CLAIM [SCRIPT]: starts a pod that runs the script as user 33 in the volume, and then keeps running. The
+# script's output is the pod's log. $security replaces the pod's securityContext, and $mount adds fields to its
+# volumeMount. $own names a directory of the machine, which is mounted at /own.
 pod() {
   kubectl apply --filename - >/dev/null <<END
 apiVersion: v1
@@ -138,7 +145,7 @@ runs() {
   done
 }
 
-# trio CLAIM: a new claim, with the pods CLAIM1 to CLAIM3 on node1 to node3.
+# trio CLAIM: creates a claim, and the pods CLAIM1 to CLAIM3 that use it on node1 to node3.
 trio() {
   claim "$1"
   pod "${1}1" node1 "$1"
@@ -147,7 +154,7 @@ trio() {
   runs "$1"{1,2,3}
 }
 
-# events NAME REASON
+# events NAME REASON: prints the messages of an object's events that have this reason.
 events() { kubectl get events --field-selector "involvedObject.name=$1,reason=$2" --output 'jsonpath={.items[*].message}'; }
 
 phase() { kubectl get "$1" --output 'jsonpath={.status.phase}'; }
@@ -203,7 +210,7 @@ refusal() {
 moving() {
   local digest='cat $(ls) | sha256sum' written
   claim job
-  # The large file cannot arrive before the next pod is to start.
+  # The link to node3 is throttled, so that the large file cannot arrive before the next pod is due to start.
   tc qdisc add dev node3 root tbf rate 8mbit burst 64k latency 100ms
   pod before node1 job
   runs before
@@ -228,7 +235,8 @@ reading() {
   runs reader
   check "they are copied to the other node's own disk" 10000 inside reader 'rm -rf /own/*; cp -r . /own; find /own -type f | wc -l'
   check "the nodes are idle" '.*' lockstep node2 sync --all --timeout 5m
-  # In turns, so that other load on the host slows both alike. The files are in the page cache.
+  # The two directories are read alternately, so that other load on the host affects both equally. The files are in the
+  # page cache.
   check "both are read 31 times" '[0-9]+ [0-9]+' inside reader '
     for round in {1..31}; do
       for place in data own; do
@@ -249,7 +257,7 @@ deleted_pod() {
   trio app
   check "a pod writes" '' inside app1 'echo old >old'
   soon "another reads it" old inside app2 'cat old'
-  # The taint keeps the DaemonSet from replacing the pod at once.
+  # The taint prevents the DaemonSet from replacing the pod immediately.
   kubectl taint node node2 test=away:NoSchedule >/dev/null
   check "Lockstep's pod on node2 is deleted" '.*' kubectl delete --namespace lockstep "$(pod_on node2)"
   check "its node is gone" '.*' fails ask node2 /healthz
@@ -371,7 +379,8 @@ deleted_claim() {
   soon "a new claim of that name has its files" 'last words 750 33' kubectl logs reader
 }
 
-# overflows POD: fills the disk of node3, and writes. Old versions give way, so that may have to be repeated.
+# overflows POD: fills the disk of node3, and expects a write in POD to fail. The node frees space by pruning old
+# versions, so the caller may have to repeat this.
 overflows() {
   fallocate --length 8G "$(mktemp "$machines/node3/lib/lockstep/filler.XXXXXX")" 2>/dev/null || true
   fails inside "$1" 'trap "rm -f more" EXIT; head -c 10M /dev/urandom >more'
@@ -397,7 +406,7 @@ retire() {
   kubectl delete node "$1" >/dev/null
 }
 
-# The next machine of this name is a new one, also for its kubelet.
+# Removes a machine and its disk, so that the next machine with this name starts as a new one, also for its kubelet.
 discard() {
   retire "$1"
   rm -rf -- "${machines:?}/${1:?}"
@@ -426,7 +435,7 @@ other_nodes() {
 
 # --- steps: an application ---
 
-# visitors ORDER...: see kubernetes_visitors.py.
+# visitors ORDER...: sends a command to kubernetes_visitors.py, and prints the response.
 visitors() {
   local answer
   echo "$*" >&"$orders"
@@ -494,7 +503,7 @@ uninstall() {
   soon "the same cluster replicates again" between inside app3 'cat between'
 }
 
-# Leaves nothing of an installation, once that has no volumes.
+# Removes an installation completely, including its data. All volumes must have been deleted before.
 erase() {
   local node
   helm uninstall lockstep --namespace lockstep --ignore-not-found >/dev/null
@@ -540,7 +549,8 @@ recovery() {
 
 # --- the cluster ---
 
-# build_images DIRECTORY: into $machines/images.tar. The image lockstep:next has the same program.
+# build_images DIRECTORY: builds the images and saves them in $machines/images.tar. The image lockstep:next, which is
+# used to test upgrades, contains the same program.
 build_images() {
   local context=$machines/builder/srv version
   version=$(sed -n 's/^appVersion: //p' "$root/deploy/helm/lockstep/Chart.yaml")
@@ -564,7 +574,7 @@ start_cluster() {
   local node
   start_control
   cp -r "$root/deploy" "$machines/control/srv"
-  # On node3 Lockstep has a disk of its own, which a step can fill.
+  # On node3, Lockstep gets a separate disk that the step full_disk can fill.
   truncate --size 4G "$machines/disk"
   mkfs.ext4 -q -m 0 "$machines/disk"
   mount --mkdir -o loop "$machines/disk" "$machines/node3/lib/lockstep"

@@ -1,5 +1,5 @@
-# The application of kubernetes.sh: nginx serves the volume, and PHP saves uploads in it. The pods are on their machines'
-# networks, where PHP can ask the node for a sync.
+# The sample application for kubernetes.sh: nginx serves the volume, and PHP saves uploads in it. The pods use the host
+# network, so that PHP can request a sync from the local Lockstep node.
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: web}
@@ -64,7 +64,7 @@ spec:
         - name: nginx
           image: localhost/web:1
           command: [nginx, -e, stderr, -c, /site/nginx.conf]
-          # The port keeps two pods from sharing a machine.
+          # With the host network, this port prevents two pods from being scheduled on the same machine.
           ports: [{containerPort: 8080}]
           readinessProbe: {httpGet: {port: 8080, path: /index.php}, periodSeconds: 3, timeoutSeconds: 5}
           volumeMounts: [{name: site, mountPath: /site}, {name: uploads, mountPath: /uploads}]

@@ -1,11 +1,13 @@
 # shellcheck shell=bash
-# Kubernetes on the machines of machines.sh, which the script sources first. .ci/install-kubernetes has unpacked the programs.
+# Runs Kubernetes on the simulated machines of machines.sh, which the calling script has to source first. The programs
+# must have been unpacked by .ci/install-kubernetes.
 #
-#   start_control           etcd, API server, controllers and scheduler on the machine `control`
-#   start_node nodeN        boots it, with containerd, the images of $machines/images.tar and a kubelet; N is 1 to 9
-#   kubectl, helm           run on `control`, in its /srv
+#   start_control      starts etcd, the API server, the controllers and the scheduler on the machine `control`
+#   start_node nodeN   boots a machine with containerd, the images in $machines/images.tar and a kubelet; N is 1 to 9
+#   kubectl, helm      run these programs on `control`, in its /srv
 #
-# There is no kube-proxy, which would change settings of the host, and no DNS. The only service that pods reach is the API.
+# There is no DNS, and no kube-proxy because it would change settings of the host. The only Kubernetes service that pods
+# can reach is the API server.
 # shellcheck disable=SC2154 # the variables of machines.sh
 
 layers=$root/target/kubernetes/machine:$layers
@@ -16,7 +18,8 @@ kubectl() { on control kubectl --kubeconfig kubeconfig "$@"; }
 
 helm() { on control helm --kubeconfig kubeconfig "$@"; }
 
-# daemon MACHINE PROGRAM ARGUMENT...: starts it again when it ends. A kubelet relies on that, as its unit has Restart=always.
+# daemon MACHINE PROGRAM ARGUMENT...: runs the program in the background, and restarts it whenever it exits. A kubelet
+# relies on this, because its systemd unit has Restart=always.
 daemon() {
   # shellcheck disable=SC2016 # expanded on the machine
   on "$1" sh -c 'while :; do "$@"; echo "$1 has ended with status $?"; sleep 1; done' sh "${@:2}" \
@@ -55,7 +58,7 @@ start_node() {
   on "$1" bash -euc "$(declare -f equip); equip"
   start_containerd "$1"
   cp "$machines"/control/srv/{certificate.pem,kubeconfig} "$machines/$1/srv"
-  # The limits that it would raise, and the disk that it would guard, are the host's.
+  # The kubelet must not raise resource limits or manage disk space, because both belong to the host.
   cat >"$machines/$1/srv/kubelet.yaml" <<END
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
@@ -74,7 +77,7 @@ END
   await "$1 is a ready node" kubectl wait --for condition=Ready "node/$1" --timeout 10s
 }
 
-# In a machine: what a kubelet needs beyond what Docker does.
+# Runs inside a machine, and sets up what a kubelet needs in addition to what Docker needs.
 equip() {
   local setting copy
   mount -t tmpfs -o mode=755 tmpfs /run
@@ -82,7 +85,8 @@ equip() {
   ln -s pts/ptmx /dev/ptmx
   ln -s null /dev/kmsg
   [ -s /etc/machine-id ] || openssl rand -hex 16 >/etc/machine-id
-  # A kubelet starts only with these settings of the kernel. It reads them from files of its own.
+  # A kubelet starts only with these kernel settings. They are faked with bind-mounted files, so that the host's
+  # settings remain unchanged.
   for setting in kernel/keys/root_maxbytes=25000000 kernel/keys/root_maxkeys=1000000 kernel/panic=10 kernel/panic_on_oops=1 \
     vm/overcommit_memory=1 vm/panic_on_oom=0; do
     copy=$(mktemp --tmpdir=/run)

@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
-"""The visitors of kubernetes_application.yaml. Each uploads to one pod twice a second, and reads from it.
+"""Simulates the visitors of the site in kubernetes_application.yaml.
 
-Takes one order a line, and answers each with `ok` or with the first faults so far:
+Each visitor uploads a file to one pod twice a second, and reads files from that pod. The script reads one command per
+line, and answers each with `ok` or with the first errors that have occurred so far:
 
-    begin ADDRESS    waits for the pod, which must at once have all uploads confirmed before the last `excuse`
-    excuse ADDRESS   the pod is about to end: its visitor leaves when it no longer answers
-    compare          waits for more confirmed uploads on each pod, then until each has all confirmed ones
-    end              stops the visitors, and waits until each pod has all uploads, also the unconfirmed ones
+    begin ADDRESS    waits for the pod, which must immediately have all uploads confirmed before the last `excuse`
+    excuse ADDRESS   announces that the pod will be stopped; its visitor exits when the pod no longer responds
+    compare          waits for more confirmed uploads on each pod, and then until each pod has all confirmed uploads
+    end              stops the visitors, and waits until each pod has all uploads, including the unconfirmed ones
 
-A read fails unless it returns the uploaded bytes. 404 is no failure for a file of another pod that this one has never served.
+A read fails unless it returns the uploaded bytes. Status 404 is accepted for a file that was uploaded to another pod,
+as long as this pod has never served the file.
 """
 import collections
 import http.client

@@ -1,4 +1,4 @@
-"""A cluster of one node, for the tests of commands."""
+"""Runs a single-node cluster for the scripts that test commands."""
 
 import contextlib
 import itertools
@@ -14,7 +14,10 @@ API = f"127.0.0.1:{PORT + 1}"
 
 @contextlib.contextmanager
 def running(*wrapper):
-    """Works in a new directory that everybody may enter, with the node's folder `shared` in it, and its first lines in `started`."""
+    """Runs a node in a new working directory that all users may enter.
+
+    The node's folder is `shared`, and the file `started` contains the first lines of the node's output.
+    """
     with tempfile.TemporaryDirectory() as home:
         os.chmod(home, 0o755)
         os.chdir(home)
@@ -30,7 +33,7 @@ def running(*wrapper):
 
 
 def lockstep(*arguments):
-    """Returns the exit status, and all that the command has printed."""
+    """Runs a Lockstep command, and returns its exit status and its complete output."""
     ended = subprocess.run([PROGRAM, *arguments], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     return ended.returncode, ended.stdout
 
@@ -42,7 +45,7 @@ def write(path, text):
 
 
 def run_all(*cases):
-    """Runs every case, and ends with 1 if one has failed."""
+    """Runs every test case, and exits with status 1 if any of them has failed."""
     failed = False
     for case in cases:
         try:

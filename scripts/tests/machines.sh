@@ -1,18 +1,20 @@
 # shellcheck shell=bash
-# Machines that can run a container engine, for a script that root runs. The script sets $root to the
-# checkout, sources this file and calls `isolate "$@"`. The machines' system is the one that .ci/install-docker has unpacked.
+# Provides simulated machines that can run a container engine. The calling script has to run as root. It sets $root to
+# the checkout, sources this file and calls `isolate "$@"`. The machines use the root file system that
+# .ci/install-docker has unpacked.
 #
-#   start_machine NAME      on the one bridge, which has no way out; the first is 192.0.2.11, the next 192.0.2.12
-#   on NAME COMMAND...      runs it there, in /srv
-#   start_docker NAME       its engine, with the image debian:bookworm-slim
-#   kill_machine NAME       all its processes at once; start_machine boots it again, with its disk and its address
+#   start_machine NAME   boots a machine on an isolated bridge; the first gets 192.0.2.11, the next 192.0.2.12
+#   on NAME COMMAND...   runs the command on the machine, in /srv
+#   start_docker NAME    starts the machine's Docker engine, with the image debian:bookworm-slim
+#   kill_machine NAME    kills all its processes; start_machine boots it again with the same disk and address
 #
-# $machines/NAME/srv is the machine's /srv, $machines/NAME/lib its /var/lib. Everything ends, and is deleted, with the script.
+# $machines/NAME/srv is the machine's /srv, and $machines/NAME/lib is its /var/lib. When the script exits, all machines
+# are stopped and deleted.
 
 systems=${root:?}/target/docker
-# A script may put more layers in front, as for an overlay's lowerdir.
+# A script may prepend more layers to this list, which has the syntax of overlayfs's lowerdir.
 layers=$systems/machine
-# Nothing listens there, so an unknown name fails at once.
+# The machines use this address as their name server. Nothing listens on it, so unknown names fail immediately.
 gateway=192.0.2.1
 declare -A first_process=() address_of=()
 
@@ -24,10 +26,12 @@ remove_machines() {
   rm -rf -- "${machines:?}"
 }
 
-# Runs the script again as the first process of new namespaces: when it ends, the kernel ends all that it has started.
+# Runs the script again as PID 1 of new namespaces. When PID 1 exits, the kernel kills all processes that the script has
+# started.
 isolate() {
   if [ "$$" = 1 ]; then
-    # Without a hardware address of its own, a bridge borrows that of a port, and loses it with that machine.
+    # The bridge gets a fixed MAC address. Otherwise it would use the address of a port, and lose it when that machine
+    # is killed.
     ip link add switch up address 02:00:00:00:00:01 type bridge
     ip address add "$gateway/24" dev switch
     return
@@ -49,7 +53,8 @@ isolate() {
   exit
 }
 
-# check WHAT PATTERN COMMAND...: the command has to succeed, and its $output has to match as a whole.
+# check WHAT PATTERN COMMAND...: the command has to succeed, and its whole output has to match the pattern. The output
+# is left in $output.
 check() {
   if output=$("${@:3}" 2>&1) && [[ $output =~ ^$2$ ]]; then
     printf '%4d s  ok    %s\n' "$SECONDS" "$1"
@@ -61,7 +66,7 @@ check() {
 
 fails() { ! "$@"; }
 
-# await WHAT COMMAND...
+# await WHAT COMMAND...: repeats the command until it succeeds, for at most three minutes.
 await() {
   local what=$1 limit=$((SECONDS + 180))
   shift
@@ -75,11 +80,11 @@ await() {
   done
 }
 
-# boot NAME SYSTEM: the first process of a machine, in its directory and its new namespaces.
+# boot NAME SYSTEM: runs as PID 1 of a machine, in the machine's directory and its new namespaces.
 boot() {
   local device
   mount -t overlay -o "lowerdir=$2,upperdir=changes,workdir=overlay" overlay root
-  # An engine's overlays cannot be on an overlay.
+  # /var/lib is a bind mount, because a container engine cannot create its overlays on top of another overlay.
   mount --rbind lib root/var/lib
   mount --bind srv root/srv
   cd root || exit
@@ -89,7 +94,8 @@ boot() {
   done
   mkdir dev/shm
   ln -s /proc/self/fd dev/fd
-  # Of the kernel's settings, only those of the network are the machine's own. An engine would change others.
+  # Only the network sysctls are private to the machine. All others are made read-only, because a container engine would
+  # otherwise change them for the host.
   mount -t proc proc proc
   mount --bind -o ro proc/sys proc/sys
   mount --bind -o rw /proc/sys/net proc/sys/net
@@ -115,14 +121,15 @@ start_machine() {
   first_process[$1]=$(pgrep --parent "$!")
   delegate_cgroup "$1"
   ip link add "$1" up master switch type veth peer eth0 netns "${first_process[$1]}"
-  # After a reboot the others would send to its old hardware address, unless it announces the new one.
+  # After a reboot, the machine has to announce its new MAC address. Otherwise the other machines would keep sending to
+  # the old one.
   on "$1" sh -ec "echo 1 >/proc/sys/net/ipv4/conf/eth0/arp_notify
     ip address add $address/24 dev eth0; ip link set lo up; ip link set eth0 up"
 }
 
 kill_machine() {
   ip link delete "$1"
-  # When the first process ends, the kernel sends SIGKILL to all others.
+  # When PID 1 of the machine exits, the kernel sends SIGKILL to all its other processes.
   kill "${first_process[$1]}"
   await "$1 has ended" test ! -e "/proc/${first_process[$1]}"
   await "the cgroups of $1 are empty" remove_cgroup "$1"

@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Tries that names stay text: after Tab in bash, zsh and fish, in messages, and as arguments."""
+"""Tests that special characters in file names are never interpreted.
+
+This covers tab completion in bash, zsh and fish, messages, and command-line arguments.
+"""
 
 import os
 import pty
@@ -11,7 +14,7 @@ import time
 sys.dont_write_bytecode = True
 from lone_node import PROGRAM, lockstep, run_all, running, write
 
-# The keys before Tab, and the name that they begin.
+# Maps the keys that are typed before Tab to the file name that they must complete to.
 NAMES = {
     "a1": "a1`touch ran`$(touch ran) $HOME.txt",
     "b1": """b1 it's "so" !! ~ *;{a,b}#ä.txt""",
@@ -89,7 +92,7 @@ def main():
     with running():
         for name in NAMES.values():
             write(f"shared/{name}", name)
-        # Records its arguments, except for the calls of the completion.
+        # This stub records its arguments. Only the calls made by the completion are passed on to Lockstep.
         write("bin/lockstep", f'#!/bin/sh\ncase $1 in complet*) exec {PROGRAM} "$@";; esac\nprintf "%s\\n" "$@" >passed\n')
         os.chmod("bin/lockstep", 0o755)
         assert lockstep("sync")[0] == 0

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Does what docs/install.md and the first part of docs/servers.md say with the Debian package and the archive: on three servers
-# with a fresh Debian and without Java, which are containers of this machine with systemd of their own. Prints every command and
-# the times.
+# Tests the procedures in docs/install.md and in the first part of docs/servers.md, with the Debian package and the
+# archive. The three servers are containers on this machine, each with a fresh Debian, its own systemd and no Java. The
+# script prints every command with the elapsed time.
 #
-#   sudo scripts/tests/package.sh [DIRECTORY]     the packages are built from a copy of this checkout in DIRECTORY
+#   sudo scripts/tests/package.sh [DIRECTORY]     builds the packages from a copy of this checkout in DIRECTORY
 #
-# Needs the Debian that .ci/install makes in target/debian.
-# Exit status 0 means that everything held; otherwise the files of the servers are kept.
+# The script needs the Debian system that .ci/install creates in target/debian. Exit status 0 means that all checks
+# passed. After a failure, the files of the servers are kept.
 # shellcheck disable=SC2016 # commands in single quotes are expanded on the servers
 set -eu
 
@@ -17,13 +17,13 @@ in_page() {
   grep -qF -- "$*" "$root/docs/install.md" || check "docs/install.md has the command: $*" false
 }
 
-# Runs a command that docs/install.md gives, word for word.
+# Runs a command on a server, after checking that docs/install.md contains exactly this command.
 page() {
   in_page "${@:2}"
   on "$@"
 }
 
-# The same for one that goes on as a node, until it has said $1.
+# Like `page`, for a command that keeps running as a node. Waits until the command has printed the text $1.
 page_until() {
   local text=$1
   in_page "${@:3}"
@@ -33,7 +33,8 @@ page_until() {
   sed 's/^/         /' "$work/terminal"
 }
 
-# Puts another version of the package in place of the one on server $1: $2 is added to its number, and $3 runs in its files.
+# Builds a modified version of the package on server $1. $2 is appended to the version number, and the command $3 runs
+# in the unpacked files.
 repack() {
   inside "$1" "dpkg-deb -R this/lockstep_*_amd64.deb files && sed -i 's/^Version: .*/&$2/' files/DEBIAN/control \
     && cd files && $3 && cd .. && dpkg-deb -Znone -b files lockstep_${2}_amd64.deb >/dev/null && rm -r files"
@@ -43,7 +44,7 @@ hub
 copy=${1:-$work/checkout}
 "$root/scripts/tests/copy.sh" "$copy"
 say "mvn -Pdist package"
-# `./test --all` runs the full training for the checkout.
+# A short ahead-of-time training is enough here, because `./test --all` runs the full training for the checkout.
 TRAINING_OPTIONS="--edits 64 --files 200 --medium-files 20" mvn -B -ntp -q -f "$copy" -Pdist -Ddist.compression=none package
 package=$(readlink -e -- "$copy"/target/lockstep_*_amd64.deb)
 archive=$(readlink -e -- "$copy"/target/lockstep-*-linux-amd64.tar.gz)
@@ -69,14 +70,14 @@ done
 started=$(date +%s%N)
 say "=== From nothing to three servers"
 check "there is no Java" inside 1 '! command -v java'
-# The first release had the configuration as a conffile.
+# Simulates the package of the first release, in which the configuration file was a dpkg conffile.
 inside 1 'mkdir this && mv lockstep_*_amd64.deb this'
 repack 1 '~before' 'mkdir -p etc/lockstep && tar -xzOf ../lockstep-*.tar.gz --wildcards "*/share/lockstep.toml" >etc/lockstep/lockstep.toml \
   && echo /etc/lockstep/lockstep.toml >DEBIAN/conffiles'
 page 1 'apt install ./lockstep_*_amd64.deb'
 check "the program names its commit" inside 1 "lockstep --version | grep -F $commit"
 check "nothing runs yet" inside 1 '! systemctl is-active --quiet lockstep && ! systemctl is-enabled --quiet lockstep'
-# After a failed init on server 1.
+# Checks that a failed init on server 1 has printed the text $1, and has left nothing behind.
 refused() {
   check "it says: $1" grep -q "$1" "$work/answer"
   check "nothing of it is left" inside 1 '[ -z "$(ls -A /srv)" ] && ! grep -q "^folder" /etc/lockstep/lockstep.toml \
@@ -156,7 +157,7 @@ on 1 systemctl enable --now lockstep-hooks
 inside 2 'echo one >/srv/shared/certificate'
 wait_for "the hook runs" inside 1 grep -q certificate seen
 on 1 lockstep hooks
-# engine CALL NAME: as Docker calls the volume plug-in of server 1.
+# engine CALL NAME: calls the volume plug-in of server 1, as the Docker engine would.
 engine() {
   curl -sf --noproxy '*' --unix-socket "/proc/$(cat "$work/server1/init")/root/run/docker/plugins/lockstep.sock" \
     --data "{\"Name\": \"$2\", \"ID\": \"a\"}" "http://plugin/VolumeDriver.$1"
@@ -168,7 +169,7 @@ check "and mounts it" test "$(engine Mount uploads)" = '{"Mountpoint":"/srv/shar
 check "which belongs to root" inside 1 '[ "$(stat -c "%a %u" /srv/shared/volumes/uploads)" = "755 0" ]'
 plugin=$(inside 1 systemctl show -P MainPID lockstep-volumes)
 inside 1 'rm lockstep_*_amd64.deb'
-# Whatever it brings for /etc is different.
+# In the next version, every file that the package installs in /etc is changed.
 repack 1 +next 'if [ -e etc ]; then find etc -type f -exec sed -i "\$ a # changed" {} +; fi'
 page 1 'apt install ./lockstep_*_amd64.deb'
 check "it is the next version" inside 1 'dpkg-query -W lockstep | grep -q +next'

@@ -1,6 +1,9 @@
 #!/usr/bin/env python3
-"""Tries that `lockstep place` opens no file that was closed and deletes none unasked, and other commands that need no more
-than its one node. As root; it has mounts and an /etc/fstab of its own."""
+"""Tests that `lockstep place` never makes private files readable, and never deletes files without confirmation.
+
+The script also tests other commands that need only one node. Run it as root. It uses its own mount namespace and its
+own /etc/fstab.
+"""
 
 import json
 import os
@@ -112,7 +115,7 @@ def joining(name, *options, wrapper=()):
 
 
 def new_server_is_offered_the_places() -> None:
-    """The new server has mounts and an /etc/fstab of its own, and `apart` is empty there."""
+    """The new server has its own mount namespace and /etc/fstab, and sees the directory `apart` as empty."""
     odd = os.path.realpath("apart/it's $(touch ran) \x1b[31m\n\u202e")
     write(f"{odd}/file", "text")
     assert place(odd, "--as=-odd name")[0] == 0
@@ -229,7 +232,7 @@ def preview_of_a_join_counts_ignored_files_apart():
 
 
 def place_is_removed_after_the_program_was_purged():
-    """Ends the node."""
+    """This case stops the node, so it has to run last."""
     own = placed("left")
     node = os.pidfd_open(json.loads(ask("status"))["pid"])
     signal.pidfd_send_signal(node, signal.SIGTERM)

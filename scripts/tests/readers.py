@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""Does what docs/readers.md and docs/moving.md say about joining, with real processes, and prints what it measures.
+"""Tests joining a cluster as described in docs/readers.md and docs/moving.md, and prints measurements.
 
     sudo scripts/tests/readers.py [READERS [FILES]]
 
-The leader is in a network namespace of its own, so that its bytes can be counted. All other nodes share a second one.
+The nodes are real processes. The leader has its own network namespace, so that its traffic can be counted. All other
+nodes share a second namespace.
 """
 
 import concurrent.futures
@@ -23,7 +24,7 @@ from servers import PROGRAM, Network, run
 from two_servers import MEGABYTE, until
 
 READERS, FILES = (int(number) for number in (sys.argv[1:] + ["10", "10000"][len(sys.argv) - 1:]))
-# A folder that joins has this many pages, two thirds of them under names that the cluster has.
+# The number of web pages in a joining folder. Two thirds of their names also exist in the cluster.
 PAGES = FILES * 15 // 100
 FILM_MEBIBYTES = max(20, FILES * 6 // 1000)
 

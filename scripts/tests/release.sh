@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
-# Runs scripts/build/release.sh with a Docker engine on a machine of scripts/tests/machines.sh, and checks what it has made.
+# Runs scripts/build/release.sh with a Docker engine on a simulated machine from scripts/tests/machines.sh, and checks
+# the resulting release.
 #
-#   sudo scripts/tests/release.sh DIRECTORY     a checkout without uncommitted changes; the release stays in its target/release
+#   sudo scripts/tests/release.sh DIRECTORY
 #
-# There is no network, so `mvn -Pdist package` has to have run before. The base of the image for amd64 is the Debian that
-# .ci/install-docker has unpacked. That for arm64 is empty, and the image is not run.
-# Exit status 0 means that everything held.
+# DIRECTORY is a checkout without uncommitted changes. The release is left in its target/release. The script has no
+# network access, so `mvn -Pdist package` must have run before. The amd64 image is based on the Debian system that
+# .ci/install-docker has unpacked. The arm64 image has an empty base, and is not run. Exit status 0 means that all
+# checks passed.
 set -eu -o pipefail
 
 root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
@@ -20,7 +22,7 @@ release=$checkout/target/release
 
 docker() { on host docker "$@"; }
 
-# prints ARCHIVE PATH: a file of one of the release's archives or packages.
+# prints ARCHIVE PATH: prints a file from one of the release's archives or packages.
 prints() {
   case $1 in
     *.deb) dpkg-deb --fsys-tarfile "$release/$1" | tar --extract --to-stdout --wildcards "*usr/$2" ;;
@@ -29,19 +31,19 @@ prints() {
   esac
 }
 
-# contains ARCHIVE DIRECTORY MAN_PAGE
+# contains ARCHIVE DIRECTORY MAN_PAGE: checks that the archive has the licence notices and the man page.
 contains() {
   check "$1 has the notices" '' cmp "$release/NOTICES.txt" <(prints "$1" "$2NOTICES.txt")
   check "$1 has man pages" ".TH LOCKSTEP.*" eval "prints $1 'share/man/man1/$3' | zcat --force"
 }
 
-# The training runs a cluster.
+# The ahead-of-time training runs a cluster, which needs the loopback interface.
 ip link set lo up
 start_machine host
 start_docker host
 tar --create --files-from /dev/null | docker import --platform linux/arm64 - eclipse-temurin:25-jre >/dev/null
 
-# The client that was unpacked with that engine, and no settings of the user.
+# Use the Docker client that was unpacked with the test engine, and ignore the user's Docker settings.
 export DOCKER_CONFIG=$machines/client DOCKER_HOST=unix:///proc/${first_process[host]}/root/run/docker.sock
 unset DOCKER_CONTEXT
 mkdir "$DOCKER_CONFIG"

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Proves that the tests can see: puts one fault at a time into a copy of the program and runs the tests that must fail.
-# Each fault is a patch in src/test/sabotage whose first lines say what it is and what catches it.
+# Checks that the tests detect bugs. The script injects one bug at a time into a copy of the program, and runs the tests
+# that must then fail. Each bug is a patch in src/test/sabotage, whose first lines describe the bug and name those
+# tests.
 set -eu
 root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
 faults=$root/src/test/sabotage
@@ -22,7 +23,7 @@ list() {
   done
 }
 
-# Where the changed sources are, compiled into the copy and packed into its program.
+# Compiles the changed source files in the copy, and updates the copy's jar.
 compile() {
   local copy=$1
   shift
@@ -32,7 +33,7 @@ compile() {
   "$JAVA_HOME/bin/jar" --update --file "$copy/target/lockstep.jar" -C "$copy/target/classes" dev
 }
 
-# Prints what became of one fault; fails if no test saw it.
+# Injects one bug and prints the result. Fails if no test detected the bug.
 try() {
   local patch=$1 name copy changed tests began
   name=$(basename "$patch" .patch)

@@ -1,5 +1,7 @@
-"""Servers for the scripts beside this one: network namespaces of this machine with disks of their own, and programs that
-edit files on them."""
+"""Provides simulated servers for the other scripts in this directory, and programs that edit files on them.
+
+Each server is a network namespace on this machine with its own disk.
+"""
 
 import math
 import os
@@ -83,7 +85,7 @@ class Network:
     def names_are_known(self, are_known):
         names = "".join(f"10.9.0.{i} srv{i}\n" for i in self.hosts) if are_known else ""
         for i in self.hosts:
-            # In place: what a process sees is mounted from this file.
+            # The file is rewritten in place, because running processes see it through a bind mount.
             with open(f"/etc/netns/{self.space(i)}/hosts", "w") as file:
                 file.write("127.0.0.1 localhost\n" + names)
 
@@ -97,7 +99,7 @@ class Network:
 
 
 class Server:
-    """A node, and a program that edits files of its own in the folder all the time."""
+    """A node, together with a simulated program that continuously edits its own files in the folder."""
 
     STOP_SECONDS = 30
 
@@ -130,7 +132,7 @@ class Server:
         command = ["ip", "netns", "exec", self.space, *self.launcher, self.program, *words]
         self.process = subprocess.Popen(
             command, env=self.environment, stdin=subprocess.DEVNULL, stdout=self.log, stderr=self.log,
-            # Shells let what runs in their background ignore interrupts.
+            # A shell starts background jobs with SIGINT ignored, and the node would inherit that setting.
             preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
 
     def ask(self, *words, seconds=60):
@@ -160,7 +162,7 @@ class Server:
         self.process.wait(self.STOP_SECONDS)
 
     def edit_tree(self, chance):
-        """Copies or moves in, renames, edits or deletes one tree that nobody else touches."""
+        """Creates, moves in, renames, edits or deletes one directory tree that only this server changes."""
         top = f"srv{self.number}-tree{chance.randrange(TREES)}"
         with self.may_edit:
             self.edits += 1
@@ -193,7 +195,7 @@ class Server:
                     file.write(content)
 
     def edit(self, chance):
-        """Writes, appends to, replaces, renames or deletes one file that nobody else touches."""
+        """Writes, appends to, replaces, renames or deletes one file that only this server changes."""
         name = f"srv{self.number}-{chance.randrange(40)}"
         path = os.path.join(self.folder, name)
         with self.may_edit:
@@ -249,8 +251,11 @@ def differences(servers):
 
 
 def confirm_deletions(servers: list[Server]) -> None:
-    """An editor may delete more than half of the files while its node is down. The node then waits for an administrator.
-    If it took files for missing that are not, they are now deleted everywhere, and the comparison fails."""
+    """Confirms halted deletions, as an administrator would.
+
+    A node halts deletions if the simulated program has deleted more than half of the files while the node was down. If
+    the node wrongly considers files missing, the confirmation deletes them everywhere and the comparison fails.
+    """
     for server in servers:
         if "entries are missing" in " ".join(server.ask("status").stdout.split()):
             print(f"  srv{server.number} has halted deletions, which are confirmed", flush=True)
@@ -258,7 +263,7 @@ def confirm_deletions(servers: list[Server]) -> None:
 
 
 def await_same(servers):
-    """Returns after how many seconds all folders had all that was expected."""
+    """Waits until all folders contain exactly the expected files, and returns the number of seconds that this took."""
     began = time.time()
     while found := differences(servers):
         if time.time() - began > 120:
@@ -276,5 +281,5 @@ def editing(server, seed, is_over):
             server.edit_tree(chance)
         else:
             server.edit(chance)
-        # On a busy machine the programs slow down, too, or their edits would take the processors from the nodes.
+        # The pause grows with the system load, so that the edits do not starve the nodes of processor time.
         is_over.wait(chance.uniform(0.02, 0.2) * max(1, 2 * os.getloadavg()[0] / os.cpu_count()))

@@ -1,19 +1,28 @@
 #!/usr/bin/env python3
-"""Troubles real servers while programs write on all of them, and checks everything that `sync` has confirmed.
+"""Injects faults into real servers while programs write on them, and checks everything that `sync` has confirmed.
 
     sudo scripts/tests/soak.py [--minutes 20] [--seed N] [--witness] [--troubles NAME,...]
     sudo scripts/tests/soak.py --away [--minutes 60]
 
-There are three servers, two of them with a second folder, and a reader; with --witness two servers, a witness and a
-reader. All have the default heap, and the first folder is so large that every newcomer needs a snapshot.
-Each round has one trouble, during which the programs continue: each server has one with a directory of its own, and one
-that saves the same files as the others. Afterwards all nodes come to rest, no content has too few holders, every folder is
-as it was written, and any server gives the confirmed bytes of each path at its log index, except as `Site.may_be_gone` says.
-In the end `staged/` is empty, and `verify --deep` finds nothing.
-With --away, one of two servers is off while a log grows, and the state directory must not.
+The cluster has three servers and a reader, and two of the servers have a second folder. With --witness, it has two
+servers, a witness and a reader. All nodes have the default heap size. The first folder is so large that every new node
+needs a snapshot.
 
-Everything runs in namespaces of its own. Exit status 0 means that all held; otherwise the logs of the nodes are kept,
-and with LOCKSTEP_KEEP_DISKS=1 the images of their disks.
+Each round injects one fault (a "trouble") while the programs continue to write. On each server, one program writes to
+its own directory, and another saves the same files as the programs on the other servers. After each round, the script
+waits until all nodes are idle, and checks that:
+
+- all file contents are stored on enough nodes,
+- every folder contains exactly what the programs wrote, and
+- any server returns the confirmed bytes of each path at its log index (see `Site.may_be_gone` for the exception).
+
+At the end, `staged/` must be empty, and `verify --deep` must find no damage.
+
+With --away, one of two servers is offline while an application's log file grows. The state directory of the running
+server must not grow with that file.
+
+Everything runs in separate namespaces. Exit status 0 means that all checks passed. After a failure, the logs of the
+nodes are kept. With LOCKSTEP_KEEP_DISKS=1, the images of their disks are kept, too.
 """
 
 import argparse
@@ -49,9 +58,9 @@ AWAY_BYTES_MAX = 16 * MEGABYTE
 EARLIER_STATES_READ = 40
 # A node that cannot commit syncs its disk every second.
 SYNC_POINTS_SECONDS = 5
-# The kernel gives its boot time in whole seconds.
+# The wait after a simulated boot. It is needed because the kernel reports its boot time in whole seconds.
 BOOT_SECONDS = 2
-# Together more than the 64 MiB at which the log is compacted.
+# Together, these files exceed the 64 MiB at which the Raft log is compacted.
 ARCHIVE_FILES, ARCHIVE_FILE_BYTES = 2400, 30_000
 BEGAN = time.monotonic()
 
@@ -73,13 +82,13 @@ def bytes_below(directory: str) -> int:
 
 
 class Machine(Server):
-    # Beside busy loops a node may need all the time that it allows itself.
+    # When busy loops compete for the processor, a node may need its whole shutdown timeout.
     STOP_SECONDS = 90
 
     def __init__(self, network: Network, home: str, host: int, name: str, role: str) -> None:
         super().__init__(network, tempfile.mkdtemp(dir=home, prefix=name + "."), host, "16G")
         self.name, self.role = name, role
-        # Without the second compiler, as other tests run, TLS and digests take most of the time.
+        # Other tests disable the optimizing JIT compiler. Without it, TLS and hashing would take most of the time.
         self.environment["LOCKSTEP_JAVA_OPTS"] = ""
         self.folders: dict[str, Folder] = {}
         self.writers: list[Writer] = []
@@ -105,7 +114,7 @@ class Machine(Server):
         return all(folder.request("/readyz")[0] == 200 for folder in self.folders.values())
 
     def lose_power(self) -> None:
-        """From now on the disk takes nothing, and what was not synced is lost."""
+        """Shuts the file system down. It accepts no more writes, and data that was not synced is lost."""
         disk = os.open(self.home, os.O_RDONLY)
         fcntl.ioctl(disk, EXT4_SHUTDOWN, struct.pack("I", WITHOUT_FLUSH))
         os.close(disk)
@@ -114,7 +123,7 @@ class Machine(Server):
         until("the disk is free", lambda: subprocess.run(["umount", self.home], capture_output=True).returncode == 0, 60)
 
     def boot(self) -> None:
-        """The node sees a new boot id and boot time. Programs may begin to write before it runs."""
+        """Simulates a reboot with a new boot id and boot time. Programs may start writing before the node runs."""
         self.mount()
         with open("/proc/stat") as real, open(self.home + ".stat", "w") as shown, open(self.home + ".boot", "w") as boot:
             boot.write(f"{uuid.uuid4()}\n")
@@ -125,14 +134,14 @@ class Machine(Server):
         time.sleep(BOOT_SECONDS)
 
     def set_clock(self, offset: str) -> None:
-        """For the node's next start. The offset is one of libfaketime, such as `+2h`."""
+        """Shifts the node's clock from its next start. The offset is in libfaketime's syntax, such as `+2h`."""
         self.environment.update(
             LD_PRELOAD="" if offset == "+0" else glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0], FAKETIME=offset,
             FAKETIME_DONT_FAKE_MONOTONIC="1", FAKETIME_FORCE_MONOTONIC_FIX="0", NO_FAKE_STAT="1")
 
     @contextlib.contextmanager
     def paused(self) -> Iterator[None]:
-        """Its programs are not running, whatever they have left unconfirmed."""
+        """Pauses the programs on this machine, without waiting until their changes are confirmed."""
         with contextlib.ExitStack() as pauses:
             for writer in self.writers:
                 pauses.enter_context(writer.paused())
@@ -148,7 +157,7 @@ class Machine(Server):
 
 
 class Site:
-    """The machines, the programs on them, and the oracle."""
+    """The machines, the programs that write on them, and the checks of the expected state (the oracle)."""
 
     def __init__(self, home: str, seed: int) -> None:
         self.home, self.chance, self.network = home, random.Random(seed), Network(HOSTS)
@@ -173,7 +182,7 @@ class Site:
         return self.machines[-1]
 
     def add(self, role: str, folders: tuple[str, ...] = (FIRST,), name: str = "") -> Machine:
-        """Founds the folders, or joins them. The machine may not have its place yet."""
+        """Adds a machine that creates the folders or joins them. It may not be a full member yet on return."""
         members = {folder: self.having(folder, "server")[:1] for folder in folders}
         machine = self.build(role, name)
         for folder in folders:
@@ -212,7 +221,7 @@ class Site:
     # --- programs ---
 
     def fill(self, folder: Folder) -> None:
-        """Gives the first folder many files that no program changes."""
+        """Fills the first folder with many files that no program changes."""
         chance = random.Random(0)
         for i in range(ARCHIVE_FILES):
             path, content = f"archive/{i // 100}/{i}", chance.randbytes(ARCHIVE_FILE_BYTES)
@@ -242,12 +251,12 @@ class Site:
                         self.failures.append(failure)
                         return
                     writer.is_interrupted = True
-            # On a busy machine the programs slow down, too, or no newcomer would ever catch up.
+            # The programs slow down on a busy machine. Otherwise a new node would never catch up.
             time.sleep(random.uniform(0.3, 1.7) * pause + min(pause, time.monotonic() - began))
 
     @contextlib.contextmanager
     def confirmed(self, *machines: Machine) -> Iterator[None]:
-        """The programs of these machines wait, with all their changes confirmed."""
+        """Pauses the programs on these machines, and waits until `sync` has confirmed all their changes."""
         with contextlib.ExitStack() as pauses:
             for writer in (writer for machine in machines for writer in machine.writers):
                 pauses.enter_context(writer.paused())
@@ -271,11 +280,14 @@ class Site:
             yield
 
     def loses_copies(self, machine: Machine) -> None:
-        """If one of two servers loses its files, the other one has the only copies until the round ends."""
+        """Records that the machine loses its files. With two servers, the other then has the only copies this round."""
         self.without_copies |= {name for name in machine.folders if machine.role == "server" and len(self.having(name, "server")) == 2}
 
     def may_be_gone(self, folder: str, state: Confirmed) -> bool:
-        """A limit in docs/guarantees.md: programs have overwritten the version on every server that held it."""
+        """Returns whether the version may be lost because programs overwrote it on every server that had it.
+
+        docs/guarantees.md documents this limit.
+        """
         rivals = [writer.rival for writer in self.writers if writer.ledger is self.ledgers[folder]]
         return state in self.single_copies or sum(state.digest in rival.destroyed for rival in rivals) >= 2
 
@@ -329,7 +341,7 @@ class Site:
 
 
 class Troubles:
-    """Each public method is one trouble, which is over when it returns."""
+    """The faults to inject. Each public method injects one fault, and ends the fault before it returns."""
 
     def __init__(self, site: Site) -> None:
         self._site, self._chance = site, site.chance
@@ -369,19 +381,19 @@ class Troubles:
                 machine.is_disk_failing = False
 
     def _start_again(self, machine: Machine) -> None:
-        """A node exits if it cannot write its log."""
+        """Restarts the node if it has exited, which it does when it cannot write its Raft log."""
         self._pause(3)
         if not machine.runs():
             machine.start("node")
 
     @staticmethod
     def _doubt(machine: Machine) -> None:
-        """An image of this moment brings back the changes that are not committed yet."""
+        """Marks the uncommitted paths as uncertain, because restoring an image taken now would repeat their changes."""
         for writer in machine.writers:
             writer.doubtful |= writer.unsettled()
 
     def _dispensable(self) -> Machine:
-        """The second folder has two members, which both have to stay."""
+        """Chooses a machine that may be removed. The two members of the second folder both have to remain."""
         return self._one([one for one in self._site.machines if SECOND not in one.folders])
 
     def _other_server(self, machine: Machine) -> Folder:
@@ -397,7 +409,7 @@ class Troubles:
         self._restart(self._site.machines, signal.SIGKILL)
 
     def killed_in_turn(self) -> None:
-        """The first one returns only when the second one has gone."""
+        """Kills two servers in turn. The first is restarted only after the second has been killed."""
         first, second = self._chance.sample(self._site.having(FIRST, "server"), 2)
         first.end(signal.SIGKILL)
         self._pause(10)
@@ -431,7 +443,7 @@ class Troubles:
         machine.start("node")
 
     def full_disk(self) -> None:
-        """Other programs leave the node less than its spare, so it takes no large file and prunes its history."""
+        """Fills the disk beyond the node's free space reserve, so the node refuses large files and prunes history."""
         machine = self._one()
         filler = os.path.join(machine.home, "filler")
         self._site.loses_copies(machine)
@@ -444,7 +456,7 @@ class Troubles:
         self._start_again(machine)
 
     def write_errors(self) -> None:
-        """The node may write no large file."""
+        """Limits the node's file size, so that writing a large file fails."""
         machine = self._one()
         until("it is up", machine.is_up)
         resource.prlimit(machine.process.pid, resource.RLIMIT_FSIZE, (self._chance.choice((2, 9)) * MEGABYTE, resource.RLIM_INFINITY))
@@ -465,7 +477,7 @@ class Troubles:
         self._lose_power([self._one()])
 
     def power_loss_after_work_alone(self) -> None:
-        """Programs work and sync on a server that is cut off. Nothing of that may be undone."""
+        """A partitioned server loses power after its disk was synced. None of its changes may be reverted."""
         machine = self._one(self._site.having(FIRST, "server"))
         self._site.network.connect(f"port{machine.number}", False)
         self._pause(15)
@@ -479,7 +491,7 @@ class Troubles:
         self._lose_power(self._site.machines)
 
     def restart_and_reboot(self) -> None:
-        """Of a server with two folders, if there is one, beside two busy loops."""
+        """Restarts and reboots a server, preferably one with two folders, while two busy loops use the processor."""
         machine = self._one(self._site.having(SECOND, "server"))
         loops = [subprocess.Popen([sys.executable, "-c", "while True: pass"]) for _ in range(2)]
         self._restart([machine], signal.SIGTERM)
@@ -494,7 +506,7 @@ class Troubles:
             loop.wait()
 
     def older_disk(self) -> None:
-        """As an image of a virtual machine that is restored. Its clock may have been ahead in between."""
+        """Rolls a disk back, like restoring a virtual machine image. The clock may have been ahead in between."""
         machine = self._one(self._site.having(FIRST, "server"))
         machine.end(signal.SIGKILL)
         with machine.paused():
@@ -516,7 +528,7 @@ class Troubles:
             machine.boot()
 
     def older_folder(self) -> None:
-        """The folder alone returns to a snapshot, and the administrator has it brought up to date."""
+        """Rolls only the folder back to a snapshot. The administrator then tells the node to update the folder."""
         machine = self._one(self._site.having(FIRST, "server"))
         folder, snapshot = machine.folders[FIRST], os.path.join(machine.home, "snapshot")
         machine.end(signal.SIGTERM)
@@ -537,7 +549,7 @@ class Troubles:
         assert folder.ask("/v1/deletions/restore", {}).get("done")
 
     def keys_renewed_at_once(self) -> None:
-        """Each of the commands succeeds or is refused."""
+        """Runs `renew-key` on all servers simultaneously. Each command must either succeed or be refused."""
         servers = self._site.having(FIRST, "server")
         with ThreadPoolExecutor() as threads:
             for done in threads.map(lambda one: one.ask("renew-key", "--folder", one.folders[FIRST].path, seconds=400), servers):
@@ -553,7 +565,10 @@ class Troubles:
         self._site.admit(self._site.add(machine.role, name=machine.name))
 
     def exchanged(self) -> None:
-        """A new machine joins, and an old one is removed at once. A cluster has one witness at most."""
+        """Adds a new machine, and immediately removes an old one.
+
+        A witness is removed before its successor is added, because a cluster can have only one witness.
+        """
         machine = self._dispensable()
         member = self._other_server(machine)
         if machine.role != "witness":
@@ -566,7 +581,7 @@ class Troubles:
 
 
 def scribble(site: Site) -> None:
-    """Changes files on the readers, which have to undo that."""
+    """Modifies files on the readers, which have to revert these changes."""
     for reader in site.having(FIRST, "reader"):
         paths = sorted(reader.folders[FIRST].digests().keys() - site.archive[FIRST].keys())
         for path in random.sample(paths, min(2, len(paths))):
@@ -585,7 +600,7 @@ def soak(site: Site, options: argparse.Namespace) -> None:
     names = options.troubles.split(",") if options.troubles else [name for name in vars(Troubles) if name[0] != "_"]
     troubles, left, rounds, began = Troubles(site), [], 0, time.monotonic()
     site.is_writing.set()
-    # Named troubles run once at least, however slow the machine is.
+    # Each fault named with --troubles runs at least once, however slow the machine is.
     while time.monotonic() - began < 60 * options.minutes or rounds < (len(names) if options.troubles else 1):
         left = left or (list(names) if options.troubles else site.chance.sample(names, len(names)))
         rounds += 1
@@ -631,7 +646,7 @@ def main() -> None:
     options = parser.parse_args()
     if os.getpid() != 1:
         os.execvp("unshare", ["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc", sys.executable, *sys.argv])
-    # The nodes have mount namespaces of their own, from which an unmounted disk has to go, too.
+    # The nodes have their own mount namespaces, and unmounting a disk has to propagate to them.
     run("mount", "--make-rshared", "/")
     for directory in ("/run/netns", "/etc/netns"):
         os.makedirs(directory, exist_ok=True)
@@ -644,7 +659,7 @@ def main() -> None:
     except BaseException:
         for machine in site.machines:
             if hasattr(machine, "process"):
-                # The stacks of its threads go to its log.
+                # SIGQUIT makes the JVM write a thread dump to the node's log.
                 machine.signal(signal.SIGQUIT)
             for folder in machine.folders.values():
                 print(folder.request("/v1/status", seconds=5)[1].decode(), file=sys.stderr)

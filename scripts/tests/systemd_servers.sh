@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Sourced by the scripts that need servers with a fresh Debian and systemd: containers of this machine, in namespaces of their
-# own. They end with the script; if that has failed, their files are kept.
+# Scripts source this file to get servers with a fresh Debian and systemd. The servers are containers on this machine,
+# with their own namespaces. They are stopped when the script exits. If the script has failed, their files are kept.
 set -eu
 
 root=$(cd -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/../.." && pwd)
@@ -62,15 +62,15 @@ wait_for() {
 
 # --- servers ---
 
-# The first process of server $1, in namespaces of its own. What it changes goes to upper/.
+# Runs as PID 1 of server $1, in the server's namespaces. Changes to its root file system are stored in upper/.
 boot() {
   cd "$work/server$1"
-  # This /proc is still that of the machine.
+  # /proc is still the host's at this point, so this reads the pid as the host sees it.
   read -r pid _ </proc/self/stat
   echo "$pid" >init
   mount -t overlay overlay -o "lowerdir=$debian,upperdir=upper,workdir=work" root
   cd root
-  # As on a real machine, services see later mounts.
+  # A shared mount lets services see later mounts, as on a real machine.
   mount --make-shared .
   mount -t proc proc proc
   mount -t sysfs -o ro sysfs sys
@@ -86,13 +86,13 @@ boot() {
     mknod -m 666 "dev/${device%:*}" c 1 "${device#*:}"
   done
   mknod -m 666 dev/tty c 5 0
-  # Kernel settings are those of the whole machine.
+  # /proc/sys is made read-only, because the kernel settings are shared with the host.
   mount --bind proc/sys proc/sys
   mount -o remount,bind,ro proc/sys
   exec env -i container=lockstep-test PATH=/usr/sbin:/usr/bin:/sbin:/bin chroot . /sbin/init
 }
 
-# The network of the servers, in the namespace $name.
+# Creates the bridge that connects the servers, in the network namespace $name.
 hub() {
   check "there is a Debian in $debian" test -e "$debian/.complete"
   ip netns add "$name"
@@ -100,14 +100,15 @@ hub() {
   ip -n "$name" link set hub up
 }
 
-# Makes and starts server $1 at 10.0.0.$1. It has the files of $debian, and those that are in $work/server$1/upper.
+# Creates and starts server $1 with the address 10.0.0.$1. Its root file system is $debian, overlaid with the files in
+# $work/server$1/upper.
 server() {
   local i=$1 dir=$work/server$1
   servers+=("$i")
   mkdir -p "$dir/upper/etc/apt/apt.conf.d" "$dir/upper/root" "$dir/work" "$dir/root"
   echo "server$i" >"$dir/upper/etc/hostname"
   echo 'APT::Get::Assume-Yes "true";' >"$dir/upper/etc/apt/apt.conf.d/yes"
-  # The tests' options for Java. /etc/default/lockstep overrides them.
+  # All services get the tests' Java options by default. /etc/default/lockstep can override them.
   mkdir -p "$dir/upper/etc/systemd/system.conf.d"
   printf '[Manager]\nDefaultEnvironment="LOCKSTEP_JAVA_OPTS=%s"\n' "${LOCKSTEP_JAVA_OPTS:-}" >"$dir/upper/etc/systemd/system.conf.d/java.conf"
   ip netns add "$name-$i"
@@ -142,14 +143,14 @@ halt() {
   find "$cgroups/$name-$1" -depth -type d -exec rmdir {} \; 2>/dev/null || true
 }
 
-# Runs a command in the shell of root on server $1.
+# Runs a command in a root shell on server $1.
 inside() {
   nsenter --target "$(cat "$work/server$1/init")" --all --root --wd \
     env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root DEBIAN_FRONTEND=noninteractive \
     LOCKSTEP_JAVA_OPTS="${LOCKSTEP_JAVA_OPTS:-}" bash -c "cd; ${*:2}" </dev/null
 }
 
-# The same, and shows it.
+# Like `inside`, but prints the command and its output, and saves the output in $work/answer.
 on() {
   say "server$1\$ ${*:2}"
   inside "$@" 2>&1 | tee "$work/answer" | sed 's/^/         /'

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Tries a cluster of its own from outside: three nodes in a temporary directory on free ports. Exit status 0 means that
-# everything held; otherwise the checks that failed are named, and what the nodes logged is kept.
+# Runs a black-box test on a new cluster of three nodes, in a temporary directory and on free ports. Exit status 0 means
+# that all checks passed. Otherwise, the script names the failed checks and keeps the logs of the nodes.
 set -eu
 
 root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
@@ -54,13 +54,13 @@ free_base() {
 
 api() { echo "127.0.0.1:$((base + 1000 + $1 - 1))"; }
 
-# Waits until everything done in the folder of node $1 stands in every folder.
+# Waits until all changes in the folder of node $1 have reached every folder.
 sync_all() { "$root/lockstep" sync --all --api "$(api "$1")" >/dev/null; }
 
 same_file() { cmp -s -- "$data/node1/$1" "$data/node2/$1" && cmp -s -- "$data/node1/$1" "$data/node3/$1"; }
 gone() { [ ! -e "$data/node1/$1" ] && [ ! -e "$data/node2/$1" ] && [ ! -e "$data/node3/$1" ]; }
 
-# Names, types, modes and bytes of a folder.
+# Prints the names, types, modes and checksums of all entries in a folder.
 tree() {
   (cd -- "$data/$1" && find . -mindepth 1 -printf '%P %y %m %l\n' | LC_ALL=C sort
     find . -type f -exec sha256sum -- {} + | LC_ALL=C sort)

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Goes through the failures of docs/two-servers.md while files are edited on both servers, and checks that nothing is lost.
+"""Causes the failures in docs/two-servers.md while files are edited on both servers, and checks that nothing is lost.
 
     sudo scripts/tests/two_servers.py [OLDER_PROGRAM]
 
-Servers and witness are network namespaces of this machine. With OLDER_PROGRAM the second server runs that build. A
-visitor asks for a page through haproxy and nginx while each server is restarted.
+The servers and the witness are network namespaces on this machine. If OLDER_PROGRAM is given, the second server runs
+that version. In the last scenario, a client requests a page through haproxy and nginx while each server is restarted.
 """
 
 import contextlib
@@ -30,7 +30,7 @@ def until(fact, holds, seconds=120):
     while not holds():
         if time.time() - began > seconds:
             sys.exit(f"not within {seconds} s: {fact}")
-        # Most looks start a program, which takes processor time from the servers.
+        # The pauses grow, because most checks start a program that takes processor time away from the servers.
         time.sleep(min(2, 0.2 + (time.time() - began) / 4))
 
 
@@ -91,7 +91,7 @@ class Site:
     def witness_joins(self):
         self.witness.start(*self.invitation(), "--witness", *naming(self.witness))
         says(self.one, "srv3:8001 witness", "members")
-        # While a member lags behind the edits, the summary is about that member.
+        # The edits are paused, because `status` would otherwise report a lagging member instead of this summary.
         with self.one.may_edit, self.two.may_edit:
             for server in (self.one, self.witness):
                 says(server, "2 servers and a witness", "status")
@@ -124,7 +124,7 @@ class Site:
         self.two.end(signal.SIGKILL)
         agree(self.one, "large", 10 * MEGABYTE)
         agree(self.one, "small", 20_000)
-        # Enough for every member to cut its log.
+        # These edits are enough to make every member compact its Raft log.
         for number in range(250):
             save(self.one, "counter", number)
             time.sleep(0.02)

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Does what docs/upgrading.md says on three servers of scripts/tests/systemd_servers.sh. They run the package of an earlier
-# commit, and get that of a release one after the other, while a program writes on each.
+# Tests the rolling upgrade in docs/upgrading.md on three servers from scripts/tests/systemd_servers.sh. The servers
+# start with the package of an earlier commit. They are upgraded to a release one at a time, while a program writes on
+# each of them.
 #
-#   sudo scripts/tests/upgrade.sh RELEASE COMMIT     RELEASE is a directory that scripts/build/release.sh has filled
+#   sudo scripts/tests/upgrade.sh RELEASE COMMIT     RELEASE is the output directory of scripts/build/release.sh
 #
-# The package of COMMIT is built once, in target/released/COMMIT-package.
-# Exit status 0 means that everything held; otherwise the files of the servers are kept.
+# The package of COMMIT is built once, in target/released/COMMIT-package. Exit status 0 means that all checks passed.
+# After a failure, the files of the servers are kept.
 # shellcheck disable=SC2016 # commands in single quotes are expanded on the servers
 set -eu -o pipefail
 
@@ -18,7 +19,7 @@ commit=${version##*.g}
 version=${version%%[+~]*}
 built=$root/target/released/$earlier-package
 
-# Runs a command that docs/upgrading.md gives, word for word.
+# Runs a command on a server, after checking that docs/upgrading.md contains exactly this command.
 page() {
   grep -qF -- "${*:2}" "$root/docs/upgrading.md" || check "docs/upgrading.md has the command: ${*:2}" false
   on "$@"
@@ -28,7 +29,8 @@ said() { grep -qF -- "$1" "$work/answer"; }
 is_same() { inside "$1" lockstep status >"$work/answer" && said 'All 3 nodes hold the same folder.'; }
 has() { inside "$1" test -e "/srv/shared/$2"; }
 
-# install SERVER PACKAGE [OPTION]: and waits as the page says.
+# install SERVER PACKAGE [OPTION]: installs the package, and waits until `status` reports identical folders, as
+# docs/upgrading.md instructs.
 install() {
   inside "$1" "rm -f lockstep_*.deb && ln $2/lockstep_*_amd64.deb ."
   page "$1" "apt install ${3:+$3 }./lockstep_*_amd64.deb"
@@ -36,7 +38,7 @@ install() {
   sed 's/^/         /' "$work/answer"
 }
 
-# Files that each writer saves from now on reach both other servers.
+# Checks that new files from each server still reach both other servers.
 flows() {
   local from to next
   for from in 1 2 3; do
@@ -48,7 +50,7 @@ flows() {
   say "ok    new files of each server reach the others"
 }
 
-# The revisions of the first files, with a digest of each one's content.
+# Prints the revisions of the files that were created first, each with the digest of its content.
 history_of() {
   inside "$1" 'cd /srv/shared && for file in report.txt large team/gone; do
     for revision in $(lockstep log --json $file | grep -o "\"revision\":\"[0-9.]*" | cut -d \" -f 4); do

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Lets real programs watch a file, changes it on their server and on another one, and prints the table of docs/open-files.md.
+"""Tests which real file watchers notice local and replicated changes, and prints the table for docs/open-files.md.
 
     scripts/tests/watchers.py
 
-Needs inotify-tools, nodejs, python3-watchdog, nginx and a JDK. Exit status 0 means that each program noticed at least as
-many changes of the other server as local saves by renaming.
+The script needs inotify-tools, nodejs, python3-watchdog, nginx and a JDK. Exit status 0 means that each program noticed
+changes from the other server at least as often as local saves that rename a temporary file.
 """
 
 import contextlib
@@ -21,7 +21,7 @@ PORT = int(os.environ.get("TEST_PORT", "8001"))
 CHANGES = 5
 WAYS = ("saved here in place", "saved here by renaming", "saved on another server", "grown on another server")
 
-# Each prints the file `f` of its directory whenever it learns of a change.
+# Each of these programs prints the file `f` in its working directory whenever it is notified of a change.
 NODE = "const fs = require('fs'); fs.watch('%s', () => console.log(fs.readFileSync('f', 'utf8')))"
 WATCHERS = {
     "`inotifywait -m -e close_write DIR`": "inotifywait -qm -e close_write . | while read -r _; do cat f; done",
@@ -73,7 +73,10 @@ def start(running, command, **how):
 
 
 def await_noticed(outputs, way, text):
-    """Waits for each program that docs/open-files.md expects to notice the change, and until it watches again."""
+    """Waits until each program that should notice the change has noticed it, and is watching again.
+
+    docs/open-files.md says which programs should notice it.
+    """
     for name, output in zip(WATCHERS, outputs):
         is_deaf = (way == 1 and "close" in name) or (way in (1, 2) and "fs.watch(FILE)" in name)
         if not is_deaf:
@@ -81,7 +84,7 @@ def await_noticed(outputs, way, text):
 
 
 def noticed(home, way):
-    """Returns for each program how many changes it has noticed."""
+    """Returns the number of changes that each program has noticed."""
     here, there = (f"{home}/{node}/{way}/f" for node in ("here", "there"))
     os.makedirs(os.path.dirname(there))
     write(there, "first\n")
@@ -91,7 +94,8 @@ def noticed(home, way):
         for script, output in zip(WATCHERS.values(), outputs):
             start(running, ["sh", "-c", script], cwd=os.path.dirname(here), env=dict(os.environ, OWN=output),
                   stdout=running.enter_context(open(output, "w")))
-        # All programs watch once each has noticed a change of nothing.
+        # The file is touched without changing its content until every program reacts, which shows that all are
+        # watching.
         until = time.time() + 120
         while not all(map(read, outputs)) and time.time() < until:
             write(here, "", "a")

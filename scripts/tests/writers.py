@@ -1,4 +1,4 @@
-"""Programs that write on one server of the soak, and the ledger of the states that `sync` has confirmed to them."""
+"""Simulates the programs that write on one server in soak.py, and records the states that `sync` has confirmed."""
 
 import contextlib
 import dataclasses
@@ -17,7 +17,8 @@ from typing import Any
 from servers import node_modules, office_share, photo_album
 
 MEGABYTE = 1 << 20
-# The share of the files up to each size: in the log, in batches, with deltas, over a stream.
+# Each tuple is a cumulative share of the files and their size range. The ranges cover the four transfer methods: inside
+# the Raft log, in batches, with deltas, and over a stream.
 SIZES = ((0.55, 100, 32 << 10), (0.93, 32 << 10, MEGABYTE), (0.99, MEGABYTE, 8 * MEGABYTE), (1, 8 * MEGABYTE, 20 * MEGABYTE))
 FILES_MAX = 12
 TREE_FILES_MAX = 30
@@ -41,7 +42,7 @@ class Folder:
         return os.path.join(os.path.dirname(self.path), ".lockstep", os.path.basename(self.path))
 
     def request(self, path: str, body: dict[str, Any] | None = None, seconds: float = 30) -> tuple[int, bytes]:
-        """The status is 0 if the node does not answer."""
+        """Returns the HTTP status and the body of the response. The status is 0 if the node does not respond."""
         connection = http.client.HTTPConnection("localhost")
         connection.sock = socket.socket(socket.AF_UNIX)
         with contextlib.closing(connection):
@@ -73,7 +74,10 @@ class Folder:
 
 @dataclasses.dataclass(frozen=True)
 class Confirmed:
-    """At this log index the path has a file that begins with these bytes, or none if the digest is None."""
+    """The state of a path that `sync` has confirmed at a log index.
+
+    The file begins with `size` bytes that have this digest. If the digest is None, the file does not exist.
+    """
 
     index: int
     path: str
@@ -88,7 +92,7 @@ class Confirmed:
 
 
 class Writer:
-    """Changes files in a directory that nobody else touches, and appends to a log there. Thread-safe."""
+    """Changes files in a directory that only this writer uses, and appends to a log file in it. Thread-safe."""
 
     def __init__(self, folder: Folder, top: str, seed: int, ledger: list[Confirmed]) -> None:
         self.folder, self.top, self.ledger = folder, top, ledger
@@ -98,7 +102,8 @@ class Writer:
         self.log, self.lines = "", bytearray()
         self.names = self.changes = 0
         self.is_retired = False
-        # A fault may have undone the unconfirmed changes, and those of the doubtful paths. See `recover`.
+        # After an interruption, a fault may have reverted the unconfirmed changes and the changes to the paths in
+        # `doubtful`. See `recover`.
         self.is_interrupted = False
         self.doubtful: set[str] = set()
         self.confirmed_lines = b""
@@ -117,11 +122,11 @@ class Writer:
         return not self.is_retired and not self.is_interrupted
 
     def unsettled(self) -> set[str]:
-        """The paths whose last change may not be committed."""
+        """Returns the paths whose last change may not be committed yet."""
         return self.unconfirmed | {self.log}
 
     def recover(self, folder: Folder) -> None:
-        """Continues with the files that an interruption has left in a folder at rest. Confirmed ones must be unchanged."""
+        """Adopts the files in an idle folder after an interruption. Confirmed files must be unchanged."""
         doubtful = self.doubtful | self.unsettled()
         found = {path: known for path, known in folder.digests().items() if path.startswith(self.top + "/")}
         lines = folder.read(self.log) if self.log in found else b""
@@ -162,7 +167,7 @@ class Writer:
                 log, lines = self.log, bytes(self.lines)
             answer = self.folder.ask("/v1/sync", {"timeoutMillis": 1000 * seconds}, seconds + 10)
             if answer.get("done") and not self.is_interrupted:
-                # `sync` names the files that it has left out, as docs/guarantees.md says.
+                # `sync` lists the files that it skipped because they keep changing, see docs/guarantees.md.
                 changing = {one["path"] for one in answer.get("changing", ())}
                 log = "" if log in changing else log
                 self.confirmed_lines = lines if log else self.confirmed_lines
@@ -228,7 +233,7 @@ class Writer:
         self.move(path + ".tmp", path)
 
     def patch(self, path: str) -> None:
-        """In the middle, or at the end."""
+        """Overwrites a part of the file, or appends to it."""
         before, part = self.read(path), self.chance.randbytes(self.chance.choice((10, 5_000, 300_000)))
         offset = self.chance.choice((len(before), self.chance.randrange(len(before) + 1)))
         self.unconfirmed.add(path)
@@ -265,7 +270,7 @@ class Writer:
             self.delete(trees[0])
 
     def rotate(self) -> None:
-        """A long log becomes one of the other files."""
+        """Rotates the log file if it is too long. The rotated file is then treated like the other files."""
         with self.appending:
             if len(self.lines) > LOG_BYTES_MAX:
                 rotated = self.new_name("f")
@@ -278,17 +283,17 @@ class Writer:
 
 
 class Rival:
-    """Saves the same few files as the rivals on the other servers. Thread-safe."""
+    """Saves the same few files as the rivals on the other servers, in order to cause conflicts. Thread-safe."""
 
     def __init__(self, folder: Folder, seed: int, ledger: list[Confirmed]) -> None:
         self.folder, self.ledger, self.chance = folder, ledger, random.Random(seed)
-        # The digests of the contents that it has overwritten or deleted.
+        # The digests of the file contents that this rival has overwritten or deleted.
         self.destroyed: set[str] = set()
         self.saves = 0
         self.saving = threading.RLock()
 
     def save(self) -> None:
-        """Once `sync` has answered, the bytes must be committed: as the file, or as a conflict copy."""
+        """Saves a file. When `sync` returns, the bytes must be committed, as the file or as a conflict copy."""
         with self.saving:
             since = self.folder.ask("/v1/status").get("appliedIndex")
             directory = os.path.join(self.folder.path, COMMON)

@@ -36,7 +36,7 @@ final class ManualTest {
     }
 
     @Test
-    void everyLinkLeadsSomewhere() throws IOException {
+    void everyRelativeLinkAndAnchorExists() throws IOException {
         List<Path> pages = new ArrayList<>(files(".", 1, ".md"));
         pages.addAll(files("docs", 3, ".md"));
         List<String> broken = new ArrayList<>();
@@ -86,7 +86,7 @@ final class ManualTest {
     }
 
     @Test
-    void workAroundsAndTheirTestsExist() throws IOException {
+    void classesAndTestsNamedInTheRatisPageExist() throws IOException {
         List<Path> sources = files("src", 10, ".java");
         assertThat(TYPE.matcher(Files.readString(Path.of("docs/inside/ratis.md")))
                         .results())

@@ -14,30 +14,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Commands and scripts that root runs, with files and names of other users.
+/// Tests commands and scripts that root runs, including on files and names that other users control.
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
 final class CommandsIT {
     @Test
-    void namesStayText() throws Exception {
+    void specialCharactersInFileNamesAreNeverInterpreted() throws Exception {
         Scripts.assumeInstalled("zsh", "fish");
         Scripts.run("names.py");
     }
 
     @Test
-    void placeOpensNothing() throws Exception {
+    void placeCommandNeverMakesPrivateFilesReadable() throws Exception {
         Scripts.assumeRoot();
         Scripts.assumeInstalled("setfacl", "curl");
         Scripts.run("places.py");
     }
 
-    /// The manual adds administrators to the group, so removing the user leaves it. Works on a copy of `/etc`.
+    /// The manual adds administrators to the group `lockstep`, so the group remains when its user is removed. The
+    /// test works on an overlay of `/etc`.
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "sh $0/control/postinst configure",
                 "sed -n '/^%pre$/,/^$/p' $0/lockstep.spec | tail -n +2 | sh -e"
             })
-    void packageIsInstalledAgainAfterAPurge(String installation, @TempDir Path home) throws Exception {
+    void packageCanBeReinstalledAfterAPurge(String installation, @TempDir Path home) throws Exception {
         Scripts.assumeRoot();
         String script = """
                 mkdir upper work
@@ -64,7 +65,7 @@ final class CommandsIT {
         assertThat(ended.output()).isEqualTo("lockstep\n");
     }
 
-    /// In a mount namespace whose only Java is a directory that claims a version.
+    /// Runs in a mount namespace whose only JDK is a fake directory with the given version number.
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -75,7 +76,7 @@ final class CommandsIT {
                 "25.0.1|javac|. scripts/build/jdk.sh; echo chosen: $JAVA_HOME|chosen: HOME/jdk",
                 "17.0.9|javac|cp lockstep $0; $0/lockstep|only Java 17.0.9 in HOME/jdk was found; set JAVA_HOME, or install it: apt "
             })
-    void javaThatWasFoundIsNamed(String version, String tool, String command, String expected, @TempDir Path home)
+    void foundJavaIsReported(String version, String tool, String command, String expected, @TempDir Path home)
             throws Exception {
         Scripts.assumeRoot();
         String script = """

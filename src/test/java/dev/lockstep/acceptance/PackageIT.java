@@ -11,17 +11,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
-/// From a checkout that was never built to packages that servers install.
+/// Starts with a checkout that has never been built, builds the packages, and installs them on servers.
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // each uses what the one before has built
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // later tests use what earlier tests have built
 final class PackageIT {
-    /// It outlasts the class, for a test that is repeated alone.
+    /// The copy of the checkout is kept after the class has finished, so that a single test can be repeated.
     private static final String CHECKOUT =
             Scripts.ROOT.resolve("target/packaged").toString();
 
     @Test
     @Order(1)
-    void firstStartRunsTheDemoAlthoughTheTrainingFails() throws Exception {
+    void firstStartRunsTheDemoEvenIfAotTrainingFails() throws Exception {
         Shell.in(Scripts.ROOT, "rm -rf target/packaged");
         Scripts.run("first_start.sh", CHECKOUT);
     }
@@ -37,7 +37,7 @@ final class PackageIT {
 
     @Test
     @Order(3)
-    void ansibleAndCloudInitSetServersUp() throws Exception {
+    void ansibleAndCloudInitSetUpServers() throws Exception {
         Scripts.assumeRoot();
         Scripts.assumeInstalled("ansible-playbook", "ansible-lint", "ssh");
         assumeTrue(

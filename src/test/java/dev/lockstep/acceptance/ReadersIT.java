@@ -5,11 +5,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Joining as `docs/readers.md` and `docs/moving.md` describe it.
+/// Tests joining a cluster as described in `docs/readers.md` and `docs/moving.md`.
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
 final class ReadersIT {
     @Test
-    void readersAndOlderCopiesJoin() throws Exception {
+    void readersAndServersWithOutdatedFilesCanJoin() throws Exception {
         Scripts.assumeRoot();
         Scripts.run("readers.py", Integer.toString(Effort.of(3, 10)), Integer.toString(Effort.of(400, 10_000)));
     }

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Runs the scripts of `scripts/tests`.
+/// Runs the scripts in `scripts/tests`.
 final class Scripts {
     static final Path ROOT = Path.of("").toAbsolutePath();
     static final int MINUTES_MAX = 30;
@@ -34,7 +34,8 @@ final class Scripts {
         }
     }
 
-    /// The script has to succeed. It may listen on ten ports from `$TEST_PORT` on.
+    /// Runs a script, and asserts that it succeeds. The script may listen on ten consecutive ports, starting at
+    /// `$TEST_PORT`.
     static void run(String script, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 "env",
@@ -42,13 +43,15 @@ final class Scripts {
                 "LOCKSTEP_JAVA_OPTS=" + System.getProperty("lockstep.it.flags", ""),
                 ROOT.resolve("scripts/tests").resolve(script).toString()));
         command.addAll(List.of(arguments));
-        // Not in the checkout, where commands would find the folders of a demo.
+        // The script runs in `target`, because in the checkout's root its commands could find the folders of a
+        // demo.
         Shell.Ended ended = Shell.run(ROOT.resolve("target"), command, Duration.ofMinutes(MINUTES_MAX - 1));
         System.out.println(ended.output());
         assertThat(ended.code()).as(() -> failure(ended.output())).isZero();
     }
 
-    /// The failed check first, because summaries show one line, and then the end of the output.
+    /// Builds the failure message. The failed check comes first, because summaries show only one line. The end of
+    /// the script's output follows.
     private static String failure(String output) {
         List<String> lines = output.lines().toList();
         String check = lines.stream()

@@ -4,11 +4,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The beginning of the soak with real servers.
+/// Runs the first minute of the soak test, which injects faults into real servers.
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
 final class SoakIT {
     @Test
-    void confirmedStatesOutlastTroubles() throws Exception {
+    void changesConfirmedBySyncSurviveFaults() throws Exception {
         Scripts.assumeRoot();
         Scripts.run("soak.py", "--seed", "1", "--minutes", "1");
     }

@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The failures of `docs/two-servers.md`.
+/// Tests the failure scenarios that `docs/two-servers.md` describes.
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
 final class TwoServersIT {
     @Test

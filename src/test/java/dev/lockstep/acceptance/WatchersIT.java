@@ -4,11 +4,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The table of `docs/open-files.md`.
+/// Checks the table in `docs/open-files.md` that shows which file watchers notice replicated changes.
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
 final class WatchersIT {
     @Test
-    void programsNoticeChangesOfAnotherServer() throws Exception {
+    void fileWatchersNoticeChangesFromAnotherServer() throws Exception {
         Scripts.assumeInstalled("inotifywait", "node", "watchmedo", "nginx", "curl");
         Scripts.run("watchers.py");
     }

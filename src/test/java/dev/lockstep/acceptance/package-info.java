@@ -1,5 +1,5 @@
-/// Lockstep as its users get it: built from a checkout, installed from its packages, seen in a browser, and on the
-/// servers of the manual. Each test runs a script of `scripts/tests`.
+/// Tests Lockstep as its users get it: built from a checkout, installed from its packages, viewed in a browser,
+/// and set up on servers as the manual describes. Most of these tests run a script from `scripts/tests`.
 @NullMarked
 package dev.lockstep.acceptance;
 

@@ -50,7 +50,7 @@ class ArchitectureTest {
     private static final Set<String> OPEN_TO_ALL = Set.of("model", "model.naming", "failpoint", "periodic");
 
     @Test
-    void packagesUseOnlyThoseThatTheirDescriptionsName() throws IOException {
+    void packagesUseOnlyThePackagesListedInTheirPackageInfo() throws IOException {
         Map<String, Set<String>> forbidden = arrows();
         for (Map.Entry<String, Set<String>> uses : forbidden.entrySet()) {
             String name = uses.getKey();
@@ -79,7 +79,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void commandsUseOnlyTheRecordsOfPackagesBehindTheApi() {
+    void cliUsesOnlyRecordsFromServerSidePackages() {
         assertThat(written()
                         .filter(type -> topPackageOf(type).equals("cli"))
                         .flatMap(type ->
@@ -96,7 +96,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyOnePackageRunsRaft() {
+    void onlyTheRatisPackageRunsARaftServer() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
@@ -117,7 +117,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void kubernetesUsesOnlyTheGrpcAndNettyOfRatis() {
+    void kubernetesPackageUsesOnlyGrpcAndNettyFromRatis() {
         assertThat(written()
                         .filter(type -> type.getPackageName().equals(ROOT + "interfaces.volumes.kubernetes"))
                         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
@@ -127,10 +127,11 @@ class ArchitectureTest {
                 .allMatch(name -> name.matches("org\\.apache\\.ratis\\.thirdparty\\.io\\.(grpc|netty)\\..*"));
     }
 
-    /// A scheduled task that throws is never run again, and nobody is told. The exception repeats a message while
-    /// one change of members lasts, which has a time limit of its own.
+    /// A scheduled task that throws an exception silently stops running, so background loops have to use
+    /// `Periodic`. `MemberChanges` is exempt: it repeats a message only during one membership change, which has
+    /// its own timeout.
     @Test
-    void backgroundLoopsArePeriodic() {
+    void backgroundLoopsUseThePeriodicClass() {
         assertThat(written()
                         .filter(type -> type.getMethodCallsFromSelf().stream()
                                 .anyMatch(call -> call.getName().matches("schedule(AtFixedRate|WithFixedDelay)")))
@@ -138,9 +139,10 @@ class ArchitectureTest {
                 .containsExactly("MemberChanges");
     }
 
-    /// The exceptions turn the cause of a failure, or one failure among several, into an outcome of their own.
+    /// Code should wait for futures through `Futures`. The other listed classes are exempt, because they convert
+    /// the cause of a failure, or one failure among several, into a result of their own.
     @Test
-    void oneClassAwaitsFutures() {
+    void onlyListedClassesCatchExecutionException() {
         assertThat(written()
                         .filter(type -> type.getCodeUnits().stream()
                                 .flatMap(code -> code.getTryCatchBlocks().stream())
@@ -151,7 +153,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void oneClassLinksNativeCode() {
+    void onlyOneClassLinksNativeCode() {
         noClasses()
                 .that()
                 .doNotHaveSimpleName("NativeCalls")
@@ -183,7 +185,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void packagesMatchTheDrawingAndUseOnlyTheirOwnAndLowerLayers() throws IOException {
+    void packagesMatchTheDiagramAndUseOnlyTheirOwnAndLowerLayers() throws IOException {
         List<String> layers = new ArrayList<>();
         Set<String> drawn = new TreeSet<>();
         for (String line : Files.readAllLines(Path.of("ARCHITECTURE.md"))) {
@@ -218,7 +220,7 @@ class ArchitectureTest {
                 .isEmpty();
     }
 
-    /// From the first annotation to the closing brace, as the compiler's parser finds them.
+    /// A method is measured from its first annotation to its closing brace, using the compiler's parser.
     @Test
     void noFunctionHasMoreThan70Lines() throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
@@ -245,7 +247,8 @@ class ArchitectureTest {
                 .isEmpty();
     }
 
-    /// A record of values may have any number of components, and a system call has six arguments of its own.
+    /// There are two exemptions. A record that holds only values may have any number of components.
+    /// `NativeCalls.call` has to pass on the six arguments of a system call.
     @Test
     void noFunctionHasMoreThan7Parameters() {
         assertThat(written()
@@ -260,7 +263,7 @@ class ArchitectureTest {
                 .containsExactly("NativeCalls.call");
     }
 
-    /// A function, or an object of the program that has an identity.
+    /// Returns whether the type is a callback, or a Lockstep class that is compared by identity and not by value.
     private static boolean isCollaborator(JavaClass type) {
         return type.getPackageName().equals("java.util.function")
                 || type.isEquivalentTo(Runnable.class)
@@ -270,7 +273,7 @@ class ArchitectureTest {
                         && type.tryGetMethod("equals", Object.class).isEmpty());
     }
 
-    /// Records are values, and commands have a field for each option.
+    /// Records are exempt because they are values, and commands because they have one field per option.
     @Test
     void noClassHasMoreThan20Fields() {
         assertThat(written()
@@ -292,7 +295,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void nameOfFileIsThatOfNoOtherType() {
+    void topLevelTypeSharesItsNameWithNoOtherType() {
         Map<String, List<JavaClass>> named = written().collect(Collectors.groupingBy(JavaClass::getSimpleName));
         assertThat(named.values().stream()
                         .filter(same -> same.size() > 1 && same.stream().anyMatch(JavaClass::isTopLevelClass))
@@ -300,9 +303,10 @@ class ArchitectureTest {
                 .isEmpty();
     }
 
-    /// The cases of a sealed interface are always written with its name, as in `Outcome.Refused`.
+    /// The nested cases of a sealed interface are exempt, because they are always qualified, as in
+    /// `Outcome.Refused`.
     @Test
-    void noFileUsesTwoTypesOfOneName() {
+    void noFileUsesTwoTypesWithTheSameName() {
         Map<String, Set<JavaClass>> used = new TreeMap<>();
         written()
                 .forEach(type -> Stream.concat(
@@ -352,7 +356,7 @@ class ArchitectureTest {
         }
     }
 
-    /// The name of a package without its layer, such as `catalog.records`.
+    /// Returns the name of the type's package without its layer, such as `catalog.records`.
     private static String packageOf(JavaClass type) {
         String name = type.getPackageName().substring(ROOT.length());
         return name.substring(name.indexOf('.') + 1);
@@ -362,7 +366,7 @@ class ArchitectureTest {
         return type.getPackageName().substring(ROOT.length()).split("\\.")[0];
     }
 
-    /// All classes except the main class and the descriptions of the layers.
+    /// Returns all classes except the main class and the `package-info` classes of the layers.
     private static Stream<JavaClass> inLayers() {
         return CLASSES.stream()
                 .filter(type -> type.getPackageName().substring(ROOT.length()).contains("."));

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The rules that keep every test in CI, and plain `./test` free of chance.
+/// Checks the rules that ensure that CI runs every test, and that `./test` without options is deterministic.
 final class TestLevelsTest {
     private static List<String> filesWith(String ending, String regex) throws IOException {
         Pattern pattern = Pattern.compile(regex);
@@ -36,13 +36,13 @@ final class TestLevelsTest {
     }
 
     @Test
-    void noTestIsTaggedOrSwitchedOff() throws IOException {
+    void noTestIsTaggedOrDisabled() throws IOException {
         assertThat(filesWith(".java", "@(Tag|Disabled\\w*|EnabledIfSystemProperty)\\b"))
                 .isEmpty();
     }
 
     @Test
-    void noSeedComesFromTheDateOrFromChance() throws IOException {
+    void noTestUsesAnUnseededRandomOrTheCurrentDate() throws IOException {
         assertThat(filesWith(".java", "new \\w*Random\\(\\)|LocalDate\\.now|Math\\.random|ThreadLocalRandom"))
                 .containsExactly("FreshSeeds.java");
     }

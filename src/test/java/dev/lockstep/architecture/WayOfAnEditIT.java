@@ -32,12 +32,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Follows one saved file through two real nodes, and compares its way with the table in `ARCHITECTURE.md`. To step
-/// through it, set a breakpoint in [#passed]: it stops at each station, with the way there on the stack.
+/// Follows one saved file through two real nodes, and compares the stations that it passes with the table in
+/// `ARCHITECTURE.md`. To step through an edit, set a breakpoint in [#passed]. The debugger then stops at each
+/// station, and the stack shows how the edit got there.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class WayOfAnEditIT {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| \\d+ \\| `([a-z.]+)` \\| ([^|]+) \\| `(\\w+)` \\|");
-    /// These may come at any moment of the way.
+    /// These fail points belong to background work, and can be reached at any time during the edit.
     private static final Pattern ASIDE = Pattern.compile("(sync|snapshot|deciding|periodic)\\..*");
 
     @TempDir
@@ -53,13 +54,13 @@ final class WayOfAnEditIT {
     private record Station(String name, String thread, String type) {}
 
     @Test
-    void editPassesTheStationsOfTheArchitecture() throws Exception {
+    void editPassesTheStationsListedInTheArchitectureDocument() throws Exception {
         Peers peers = Peers.parse("a=127.0.0.1:" + FreePorts.next() + ",b=127.0.0.1:" + FreePorts.next());
         try (ExecutorService starting = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<Node> other = starting.submit(() -> start("b", peers));
             try (Node a = start("a", peers);
                     Node b = other.get()) {
-                // On a busy machine the leader may change meanwhile, which makes it another way.
+                // On a busy machine the leader may change during the edit, which would change the stations.
                 Awaitility.await("an edit under one leader")
                         .atMost(Duration.ofMinutes(1))
                         .pollInSameThread()
@@ -78,7 +79,7 @@ final class WayOfAnEditIT {
         }
         boolean isLeading = before.role().equals("leader");
         Path follower = home.resolve(isLeading ? "b" : "a");
-        // A node's first change is preceded by the commit that opens its session.
+        // A node's first edit does not count, because it is preceded by a commit that opens the node's session.
         boolean hasSession = !withSession.add(follower);
         save("hello" + before.appliedIndex(), follower, home.resolve(isLeading ? "a" : "b"));
         return hasSession
@@ -101,7 +102,7 @@ final class WayOfAnEditIT {
         assertThat(leader.resolve(name)).hasContent("Hello");
     }
 
-    /// Stations that both nodes pass count once.
+    /// Records that the edit has reached a fail point. A station that both nodes pass is recorded only once.
     private void passed(FailPoint point) {
         String station = point.toString();
         if (!ASIDE.matcher(station).matches()) {
@@ -110,7 +111,7 @@ final class WayOfAnEditIT {
                             .filter(file -> !file.equals("WayOfAnEditIT.java") && !file.equals("FailPoint.java"))
                             .findFirst()
                             .orElseThrow());
-            // Without the names of the node and its cluster, and without a number.
+            // The names of the node and its cluster, and a trailing number, are removed from the thread name.
             String thread = Thread.currentThread().getName().replaceAll("^.*@.*-|[-\\d]+$", "");
             way.putIfAbsent(station, new Station(station, thread, caller.replace(".java", "")));
         }

@@ -1,4 +1,4 @@
-/// Holds the code to the design that ARCHITECTURE.md describes.
+/// Checks that the code follows the design that ARCHITECTURE.md describes.
 @NullMarked
 package dev.lockstep.architecture;
 

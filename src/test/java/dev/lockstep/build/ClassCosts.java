@@ -16,16 +16,18 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// Records the processor time and the node starts of each class of integration tests, for [Summary].
+/// Records the processor time and the number of node starts of each integration test class, for [Summary].
 ///
-/// Scripts, services and containers start nodes, too, so this looks at the processes below the test's JVM every
-/// three seconds. A node that exits sooner may be missed. JUnit finds the class through `META-INF/services`.
+/// Scripts, services and containers also start nodes, so this class samples the descendant processes of the
+/// test's JVM every three seconds. A node that exits sooner may be missed. JUnit finds this class through
+/// `META-INF/services`.
 public final class ClassCosts implements BeforeAllCallback, AfterAllCallback {
     static final String SUFFIX = ".costs";
     private static final Path REPORTS = Path.of("target/failsafe-reports");
     private static final int TICKS_PER_SECOND = 100;
 
-    /// Nodes may outlast a class. Guarded by this object, like the other fields.
+    /// All node processes seen so far. They are remembered because a node may outlive a test class. Like the
+    /// other fields, this set is guarded by `this`.
     private final Set<ProcessHandle> nodes = new HashSet<>();
 
     private @Nullable ScheduledExecutorService sampling;
@@ -64,19 +66,21 @@ public final class ClassCosts implements BeforeAllCallback, AfterAllCallback {
         ProcessHandle.current().descendants().filter(ClassCosts::isNode).forEach(nodes::add);
     }
 
-    /// The launcher gives a node the file with its options as the first argument.
+    /// Recognizes a node by its first argument, which the launcher sets to the file `node.options`.
     private static boolean isNode(ProcessHandle process) {
         String[] words = read(process, "cmdline").split("\0", 3);
         return words.length > 2 && words[0].endsWith("java") && words[1].endsWith("node.options");
     }
 
-    /// Of this process and all below it, including those that have exited.
+    /// Returns the processor time, in clock ticks, of this process and all its descendants, including those that
+    /// have exited.
     private static long ticks() {
         return Stream.concat(
                         Stream.of(ProcessHandle.current()),
                         ProcessHandle.current().descendants())
                 .map(process -> read(process, "stat"))
-                // Fields 14 to 17 of proc_pid_stat(5). The name before field 3 may contain spaces.
+                // The times are fields 14 to 17 of proc_pid_stat(5). The process name before field 3 may contain
+                // spaces.
                 .flatMap(stat -> Stream.of(stat.substring(stat.lastIndexOf(')') + 1)
                                 .strip()
                                 .split(" ", -1))

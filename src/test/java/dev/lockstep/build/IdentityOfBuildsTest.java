@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The version, commit and package version that `identify.sh` gives a build.
+/// Tests the version, the commit and the package version that `identify.sh` assigns to a build.
 final class IdentityOfBuildsTest {
     private static final Path SCRIPT = Path.of("scripts/build/identify.sh").toAbsolutePath();
 
@@ -33,7 +33,7 @@ final class IdentityOfBuildsTest {
         return written;
     }
 
-    /// All in the same second.
+    /// Creates a commit, and returns its short hash. All commits get the same timestamp.
     private String commit(String text) throws IOException, InterruptedException {
         return Shell.in(home, """
                 git init --quiet && echo %s > source && git add source
@@ -44,7 +44,7 @@ final class IdentityOfBuildsTest {
     }
 
     @Test
-    void commitIsNamedAndChangedSourcesAreMarked() throws Exception {
+    void buildRecordsItsCommitAndMarksUncommittedChangesAsDirty() throws Exception {
         assertThat(identify("1.0")).containsEntry("version", "1.0").containsEntry("commit", "");
         String commit = commit("one");
         assertThat(identify("1.0")).containsEntry("commit", commit);
@@ -79,7 +79,7 @@ final class IdentityOfBuildsTest {
                 "dpkg; dpkg --compare-versions %s lt %s",
                 "rpm; test $(rpm --eval '%%{lua: print(rpm.vercmp(\"%s\", \"%s\"))}') = -1"
             })
-    void eachBuildIsAnUpgradeOfTheOneBefore(String program, String isOlder) throws Exception {
+    void eachBuildHasAHigherPackageVersionThanThePreviousBuild(String program, String isOlder) throws Exception {
         assumeTrue(succeeds("command -v " + program), program + " is not installed");
         // The packages of the first releases had this version.
         List<String> versions = new ArrayList<>(List.of("0.1.0~SNAPSHOT"));

@@ -14,7 +14,8 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the build of the packages refuses. `package.sh` checks the list that it makes of the real libraries.
+/// Tests which libraries the package build rejects because of missing licence information. `package.sh` checks
+/// the list that is generated for the real libraries.
 final class LicencesTest {
     private static final Path PROGRAM =
             Path.of("src/dist/java/dev/lockstep/dist/Licences.java").toAbsolutePath();
@@ -27,7 +28,7 @@ final class LicencesTest {
         Files.writeString(home.resolve(path), text);
     }
 
-    /// Makes a jar with one file, and returns the line by which Maven lists it.
+    /// Creates a jar with one file, and returns the line for this jar in Maven's dependency list.
     private String library(String name, String file, String text) throws IOException {
         Path jar = Files.createDirectories(home.resolve("target/lib")).resolve(name + "-1.jar");
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(jar))) {
@@ -38,7 +39,7 @@ final class LicencesTest {
     }
 
     @Test
-    void eachLibraryWithoutLicenceOrNoticeIsNamed() throws Exception {
+    void eachLibraryWithoutLicenceOrNoticeIsReported() throws Exception {
         write("src/dist/licences/libraries.txt", """
                 example:good:*  | MIT
                 example:bare:*  | MIT

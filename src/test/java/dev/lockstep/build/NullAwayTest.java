@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.NodeList;
 
-/// The compiler, with the arguments that the pom gives it, refuses what NullAway is there for. A check that fell
-/// asleep would look like code without faults.
+/// Tests that NullAway really rejects null errors when the compiler runs with the arguments from the pom. If the
+/// check were accidentally disabled, the build would look the same as for correct code.
 final class NullAwayTest {
     private static final String SOUND = """
             package sample;
@@ -32,22 +32,22 @@ final class NullAwayTest {
     private Path directory;
 
     @Test
-    void nullWhereNoneMayBeIsRefused() throws Exception {
+    void returningNullFromANonNullMethodFailsToCompile() throws Exception {
         Compiled faulty = compile(SOUND.replace("maybe == null ? \"\" : maybe", "maybe"));
         assertThat(faulty.output()).contains("[NullAway] returning @Nullable expression");
         assertThat(faulty.code()).isNotZero();
     }
 
     @Test
-    void theSameWithoutTheFaultIsTaken() throws Exception {
+    void codeWithANullCheckCompiles() throws Exception {
         Compiled sound = compile(SOUND);
         assertThat(sound.output()).isEmpty();
         assertThat(sound.code()).isZero();
     }
 
-    /// NullAway looks only where it is told to.
+    /// NullAway checks only the packages that are annotated with `@NullMarked`.
     @Test
-    void everyRoomIsNullMarked() throws IOException {
+    void everyPackageIsNullMarked() throws IOException {
         List<Path> unmarked = new ArrayList<>();
         try (Stream<Path> all = Files.walk(Path.of("src", "main", "java"))) {
             for (Path directoryOfRoom : all.filter(NullAwayTest::holdsSources).toList()) {

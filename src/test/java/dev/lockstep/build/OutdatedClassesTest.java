@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// `scripts/build/outdated.sh`, on files that only look like sources and classes.
+/// Tests `scripts/build/outdated.sh` with dummy source and class files.
 final class OutdatedClassesTest {
     @TempDir
     private Path home;
@@ -59,7 +59,7 @@ final class OutdatedClassesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"rm src/main/java/dev/Other.java", "touch src/main/protobuf/lockstep.proto", "touch pom.xml"})
-    void allClassesAreDeletedAfterAChangeThatMayAffectAny(String change) throws Exception {
+    void allClassesAreDeletedAfterAChangeThatMayAffectAnyClass(String change) throws Exception {
         assertThat(classesAfter(change)).isEmpty();
     }
 }

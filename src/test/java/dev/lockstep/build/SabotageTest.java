@@ -10,12 +10,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The faults that `scripts/tests/sabotage.sh` puts into the program fit today's sources.
+/// Checks that the patches with which `scripts/tests/sabotage.sh` injects bugs still apply to the current
+/// sources.
 final class SabotageTest {
     private static final Path FAULTS = Path.of("src/test/sabotage");
 
     @Test
-    void everyFaultFitsTheProgram() throws IOException {
+    void everySabotagePatchAppliesToTheCurrentSources() throws IOException {
         List<String> misfits = new ArrayList<>();
         List<Path> patches;
         try (Stream<Path> all = Files.list(FAULTS)) {
@@ -42,7 +43,7 @@ final class SabotageTest {
                 .allMatch(source::contains);
     }
 
-    /// The lines that a hunk expects, with those that it removes.
+    /// Returns the lines that a hunk expects in the source file: its context lines and the lines that it removes.
     private static String before(String hunk) {
         StringBuilder before = new StringBuilder();
         hunk.lines()

@@ -15,8 +15,8 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
-/// The last lines of `./test`, from Maven's reports: the cost of each class, and the tests that failed, were repeated
-/// or were skipped.
+/// Prints the summary at the end of `./test`, based on Maven's reports. The summary shows the cost of each class,
+/// and the tests that failed, were repeated or were skipped.
 final class Summary {
     private final List<String> failed = new ArrayList<>();
     private final List<String> repeated = new ArrayList<>();
@@ -36,7 +36,7 @@ final class Summary {
         }
     }
 
-    /// @param directories with reports
+    /// @param directories the directories that contain Maven's test reports
     public static void main(String[] directories) throws IOException, ParserConfigurationException, SAXException {
         Summary summary = new Summary();
         for (String directory : directories) {
@@ -102,7 +102,8 @@ final class Summary {
         out.println(passed + " passed, " + failed.size() + " failed, " + skipped.size() + " skipped");
     }
 
-    /// The slowest class comes last. Those that took no second count only in the sum.
+    /// Prints the cost of each class, with the slowest class last. Classes whose time rounds to zero seconds are
+    /// included only in the total.
     private void printCosts(PrintStream out) {
         if (costs.size() > 1) {
             out.println("seconds processor starts  class");

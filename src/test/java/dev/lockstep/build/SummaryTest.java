@@ -14,7 +14,7 @@ final class SummaryTest {
     @TempDir
     private Path reports;
 
-    /// Of a test that passed, and of one with this result.
+    /// Returns the summary of two tests: one that passed, and one with the given result.
     private Summary with(String result) throws Exception {
         Files.writeString(reports.resolve("TEST-a.xml"), """
                 <testsuite>
@@ -34,13 +34,13 @@ final class SummaryTest {
     }
 
     @Test
-    void runWithAFailureOrWithoutTestsIsRed() throws Exception {
+    void runWithAFailureOrWithoutTestsFails() throws Exception {
         assertThat(new Summary().isGreen(false)).isFalse();
         assertThat(with("<error/><rerunError/>").isGreen(false)).isFalse();
     }
 
     @Test
-    void repeatedTestPassesAndIsListed() throws Exception {
+    void testThatPassesOnRetryCountsAsPassedAndIsListed() throws Exception {
         Summary summary = with("<flakyFailure message='too late'/>");
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         summary.print(new PrintStream(printed, true, StandardCharsets.UTF_8));

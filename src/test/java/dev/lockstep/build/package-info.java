@@ -1,4 +1,4 @@
-/// Holds the build to what it is trusted to find.
+/// Tests of the build itself, such as its static checks and scripts, and the summary that `./test` prints.
 @NullMarked
 package dev.lockstep.build;
 

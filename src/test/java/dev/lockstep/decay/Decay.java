@@ -13,17 +13,20 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Set;
 
-/// Changes a byte of a file as a failing disk does: none of its stamps changes. A page that is mapped and was
-/// written to can be written to again without the kernel noticing, until it writes the page back; in memory
-/// (tmpfs) it never does.
+/// Simulates silent corruption: changes a byte of a file without changing its stat data (size, mtime, ctime,
+/// inode).
+///
+/// This uses mmap. Once a mapped page is dirty, the kernel does not notice further writes to it until the page
+/// has been written back. On tmpfs, pages are never written back.
 public final class Decay implements AutoCloseable {
     private final Path file;
     private final Arena arena = Arena.ofShared();
     private final MemorySegment bytes;
 
-    /// Writes the first byte as it is: the stamps change now for the last time.
+    /// Maps the file and rewrites its first byte with the same value. This is the last time that the stat data
+    /// changes.
     ///
-    /// @param file not empty
+    /// @param file a file that is not empty
     public Decay(Path file) throws IOException {
         this.file = file;
         Set<StandardOpenOption> options = Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -33,13 +36,13 @@ public final class Decay implements AutoCloseable {
         bytes.set(ValueLayout.JAVA_BYTE, 0, bytes.get(ValueLayout.JAVA_BYTE, 0));
     }
 
-    /// A directory on a file system in memory, if there is one.
+    /// Returns `/dev/shm`, which is in memory, or the temporary directory if `/dev/shm` is not writable.
     public static Path memory() {
         Path memory = Path.of("/dev/shm");
         return Files.isWritable(memory) ? memory : Path.of(System.getProperty("java.io.tmpdir"));
     }
 
-    /// Turns one bit of the byte at `offset` within the first page.
+    /// Flips one bit of the byte at `offset`, which has to be within the first page of the file.
     public void spoil(int offset) throws IOException {
         Map<String, Object> before = stamp();
         bytes.set(ValueLayout.JAVA_BYTE, offset, (byte) (bytes.get(ValueLayout.JAVA_BYTE, offset) ^ 1));

@@ -1,4 +1,4 @@
-/// Files that go bad, for tests of several packages.
+/// Simulates silent corruption of files, for the tests of several packages.
 @NullMarked
 package dev.lockstep.decay;
 

@@ -4,11 +4,11 @@ import java.util.Locale;
 
 /// The level of a test run, from `-Dlockstep.effort`. It sets the number of rounds and seeds, never which tests run.
 public enum Effort {
-    /// `./test`
+    /// The level of `./test` without options.
     QUICK,
-    /// `./test --all`, and tests that are run by name
+    /// The level of `./test --all`, and of tests that are run by name.
     ALL,
-    /// `./test --soak`
+    /// The level of `./test --soak`.
     SOAK;
 
     private static final Effort CHOSEN =
@@ -22,7 +22,7 @@ public enum Effort {
         };
     }
 
-    /// The same at both everyday levels.
+    /// Returns `soak` in a soak run, and `all` at the two other levels.
     public static int of(int all, int soak) {
         return of(all, all, soak);
     }

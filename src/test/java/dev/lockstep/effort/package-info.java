@@ -1,4 +1,4 @@
-/// How many rounds tests make.
+/// Determines how many rounds the tests run, depending on the level of the test run.
 @NullMarked
 package dev.lockstep.effort;
 

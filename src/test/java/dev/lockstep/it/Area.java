@@ -15,8 +15,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// A directory below the root of every node's folder that one test works in, and the ledger of what it wrote
-/// there.
+/// The working directory of one test, directly below the root of every node's folder. The area records in a
+/// [Ledger] the files that the test writes.
 final class Area {
     private static final Duration ARRIVAL = Duration.ofMinutes(1);
 
@@ -33,7 +33,7 @@ final class Area {
         Area area = new Area(cluster, name);
         Files.createDirectory(cluster.running().get(0).folder().resolve(name));
         for (Node node : cluster.running()) {
-            Await.until(name + " stands on " + node.id(), ARRIVAL, () -> Files.isDirectory(area.on(node)));
+            Await.until(name + " exists on " + node.id(), ARRIVAL, () -> Files.isDirectory(area.on(node)));
         }
         return area;
     }
@@ -50,12 +50,14 @@ final class Area {
         return node.folder().resolve(name);
     }
 
-    /// @param number 1 for the first node
+    /// Returns the path of this area in the folder of a node.
+    ///
+    /// @param number the number of the node, starting at 1
     Path on(int number) {
         return on(cluster.node(number));
     }
 
-    /// Writes a file in place (cut to nothing, then written) as the next version of what stood there.
+    /// Overwrites a file in place (truncate, then write), and records the content as the file's next version.
     void write(Node node, String path, byte[] content) throws IOException {
         ledger.written(path, content);
         Files.write(on(node).resolve(path), content);
@@ -65,7 +67,8 @@ final class Area {
         write(node, path, content.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Writes without having seen what other nodes wrote to the same path: both contents have to be kept.
+    /// Writes a file concurrently with other nodes, whose writes to the same path this node has not seen. The
+    /// ledger then expects all of these contents to survive.
     void writeUnseen(Node node, String path, String content) throws IOException {
         byte[] bytes = content.getBytes(StandardCharsets.UTF_8);
         ledger.writtenUnseen(path, bytes);
@@ -113,7 +116,8 @@ final class Area {
         }
     }
 
-    /// Folders equal, and everything the ledger knows is kept on every running node.
+    /// Waits until the folders are identical, and asserts that no running node has lost content that the ledger
+    /// expects.
     void awaitSameAndKept(Duration atMost) throws IOException {
         cluster.awaitSame(atMost);
         for (Node node : cluster.running()) {
@@ -121,11 +125,12 @@ final class Area {
         }
     }
 
-    /// Exactly these entries stand on every running node, at any depth, spelled as [RawName] does.
+    /// Asserts that the area contains exactly these paths, at any depth, on every running node. The paths are
+    /// percent-encoded, see [RawName].
     void assertPaths(List<String> paths) throws IOException {
         for (Node node : cluster.running()) {
             assertThat(TreeImage.of(on(node)).replicated().items().keySet())
-                    .as("what stands in %s on %s", name, node.id())
+                    .as("the entries of %s on %s", name, node.id())
                     .containsExactlyElementsOf(new TreeSet<>(paths));
         }
     }
@@ -152,7 +157,7 @@ final class Area {
         assertThat(on(node).resolve(path)).as("on %s", node.id()).hasContent(content);
     }
 
-    /// The files of the area and their digests, as they stand on a node.
+    /// Returns the digests of the area's files on a node, by path.
     SortedMap<String, String> files(Node node) throws IOException {
         SortedMap<String, String> files = new TreeMap<>();
         TreeImage.of(on(node)).items().forEach((path, item) -> {

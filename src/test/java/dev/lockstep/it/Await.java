@@ -10,10 +10,10 @@ import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ThrowingRunnable;
 import org.awaitility.pollinterval.IterativePollInterval;
 
-/// Waiting for facts. A look that fails with an exception is a look that saw nothing yet.
+/// Polls until a condition holds. A check that throws an exception counts as "not yet", and is repeated.
 final class Await {
-    /// Each pause is longer than the one before, about an eighth of the wait so far: looks take processor time
-    /// from what is waited for.
+    /// The first pause between two checks. Each later pause is longer, about an eighth of the time waited so far,
+    /// because the checks take processor time away from the nodes.
     private static final Duration FIRST_PAUSE = Duration.ofMillis(2);
 
     private static final Duration LAST_PAUSE = Duration.ofMillis(250);
@@ -30,17 +30,18 @@ final class Await {
         patient(fact, atMost).untilAsserted(look);
     }
 
-    /// For checks that start a command of Lockstep, which takes about a second of processor time.
+    /// Polls at long intervals. Use this for checks that run a Lockstep command, which takes about a second of
+    /// processor time.
     static void byCommand(String fact, Duration atMost, Callable<Boolean> look) {
         patient(fact, atMost).pollInterval(COMMAND_PAUSE).until(look);
     }
 
-    /// As [#byCommand], until an assertion holds.
+    /// Polls at long intervals, like [#byCommand], until an assertion passes.
     static void assertedByCommand(String fact, Duration atMost, ThrowingRunnable look) {
         patient(fact, atMost).pollInterval(COMMAND_PAUSE).untilAsserted(look);
     }
 
-    /// The fact holds now and for as long as said.
+    /// Asserts that the condition holds now and at every check during the given time.
     static void stays(String fact, Duration howLong, Callable<Boolean> look) {
         long endNanos = System.nanoTime() + howLong.toNanos();
         AtomicBoolean hasHeld = new AtomicBoolean(true);

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/// Files of medium and large size between servers that prove their keys.
+/// Tests the transfer of medium-sized and large files between servers that authenticate each other with their
+/// keys.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @EnabledIf("dev.lockstep.it.Servers#arePossible")
 final class BatchesIT {
@@ -24,7 +25,7 @@ final class BatchesIT {
     private static final Duration SOON = Duration.ofMinutes(1);
 
     @Test
-    void manyFilesArriveAlsoWhileAServerIsUnplugged() throws Exception {
+    void manyFilesArriveEvenWhileAServerIsDisconnected() throws Exception {
         try (Servers servers = Servers.forLargeFiles(3)) {
             servers.server(2).logDetails();
             servers.server(3).logDetails();
@@ -43,7 +44,7 @@ final class BatchesIT {
             servers.connect(servers.server(3), false);
             save(servers.server(2).folder().resolve("third"));
             Await.until(
-                    "the others have them",
+                    "the connected servers have all files",
                     SOON,
                     () -> isWhole(servers.server(1), "third") && isWhole(servers.server(2), "second"));
             servers.connect(servers.server(3), true);
@@ -58,7 +59,7 @@ final class BatchesIT {
                 .sum();
     }
 
-    /// Large enough for a stream of its own.
+    /// Returns content that is large enough to be transferred over a dedicated stream.
     private static byte[] large() {
         byte[] content = new byte[20 << 20];
         new Random(1).nextBytes(content);

@@ -16,9 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Files whose size, name or path is just below a bound, at it, and just above it. The bounds are in [Limits], and
-/// where
-/// contents travel beside the log.
+/// Tests files whose size, name or path is just below a limit, exactly at it, and just above it. The limits are
+/// those in [Limits], and the size thresholds for content that is transferred outside the Raft log.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class BoundsIT {
     @RegisterExtension
@@ -30,7 +29,7 @@ final class BoundsIT {
     private final Node first = cluster.node(1);
 
     @Test
-    void filesAroundEachBoundOfSizeArrive() throws Exception {
+    void filesAroundEachSizeThresholdAreReplicated() throws Exception {
         Area area = SHARED.area();
         Path album = Files.createDirectory(cluster.home().resolve(area.name()));
         Random random = new Random(1);
@@ -55,20 +54,20 @@ final class BoundsIT {
                 .isEmpty();
     }
 
-    /// No program can name the last one as a whole.
+    /// The longest of these paths is too long to be passed to a system call in one piece.
     @Test
-    void pathsAroundTheirBoundArrive() throws Exception {
+    void pathsAroundTheLengthLimitAreReplicated() throws Exception {
         Area area = SHARED.area();
         String name = "x".repeat(Name.BYTES_MAX);
         int room = Limits.PATH_BYTES_MAX - area.name().length() - 1;
         int depth = room / (Name.BYTES_MAX + 1);
         String last = "y".repeat(room % (Name.BYTES_MAX + 1));
-        // Only some shells go down step by step.
+        // The script uses bash, because not every shell can `cd` into a directory whose full path is too long.
         String enter = "bash -euc 'for i in $(seq %d); do mkdir -p %s; cd %s; done; ".formatted(depth, name, name);
         Shell.in(area.on(first), enter + "for end in \"\" z zz; do printf content > " + last + "$end; done'");
         for (Node node : cluster.nodes()) {
             Await.until(
-                    "all three are on " + node.id(),
+                    "all three files are on " + node.id(),
                     SOON,
                     () -> Shell.in(area.on(node), enter + "cat *'").equals("content".repeat(3)));
         }

@@ -16,9 +16,11 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The work for one file of a burst, counted on real nodes. Unlike a time, a count does not depend on how fast the
-/// machine is today. **Budgets are only ever lowered.** `./test` runs it alone: nodes that wait for the processor plan
-/// the same files more often.
+/// Counts the work that real nodes do per file during a bulk copy, and compares it with a budget. Unlike a time,
+/// a count does not depend on the current speed of the machine. **Budgets may be lowered, but never raised.**
+///
+/// `./test` runs this class while no other test runs, because nodes that have to wait for the processor plan the
+/// same files more often.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class BudgetIT {
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -26,11 +28,11 @@ final class BudgetIT {
     private static final int SMALL_FILES = 3000;
     private static final int MEDIUM_FILES = 300;
 
-    // In the order of Count: system calls, store operations, hash passes, comparisons, allocated KB. The margins are
-    // for busy machines, where batches fall differently.
+    // The numbers are in the order of Count: system calls, store operations, hash passes, comparisons, allocated
+    // KB. They include a margin for busy machines, where files are grouped into batches differently.
     private static final Budget SMALL =
             new Budget(List.of(12.0, 15.0, 1.2, 1.6, 46.0), List.of(12.5, 15.0, 1.2, 0.3, 42.0));
-    // A follower also sends each content to the leader, and receives it again with the log.
+    // A follower also sends each file's content to the leader, and receives it again in the Raft log.
     private static final Budget FORWARDED = new Budget(List.of(12.0, 15.0, 1.2, 1.6, 50.0), SMALL.receiver());
     private static final Budget MEDIUM =
             new Budget(List.of(34.0, 18.0, 1.2, 1.8, 170.0), List.of(34.0, 19.0, 1.2, 0.3, 56.0));
@@ -42,21 +44,22 @@ final class BudgetIT {
     private final SoftAssertions budgets = new SoftAssertions();
 
     @Test
-    void workForOneFileStaysWithinItsBudget() throws Exception {
-        // Nodes that compile late are slower in the first burst, and their batches fall differently.
-        // The flight recorder does the counting.
+    void workPerFileStaysWithinItsBudget() throws Exception {
+        // With delayed JIT compilation, nodes would be slower in the first burst and form different batches. The
+        // flight recorder is enabled because it does the counting.
         List<String> flags = List.of("-XX:CompileThresholdScaling=1", "-XX:+FlightRecorder");
         try (LocalCluster cluster = LocalCluster.founded(flags)) {
             sources(cluster.home().resolve("first"), FILES_IN_DIRECTORY, 20_000);
             sources(cluster.home().resolve("small"), SMALL_FILES, 4_000);
             sources(cluster.home().resolve("other"), SMALL_FILES, 4_001);
             sources(cluster.home().resolve("medium"), MEDIUM_FILES, 100_000);
-            // Methods are counted once their classes are loaded.
+            // A first copy loads the classes, because only methods of loaded classes are counted.
             Node leader = cluster.leader();
             Node follower = cluster.followers().getFirst();
             run(cluster, leader, "cp -r ../first .");
 
-            // The few files first: background work for a burst before them would count ten times as much.
+            // The smallest burst comes first. Background work left over from an earlier burst would add ten times
+            // as much to its count per file.
             count(cluster, leader, "medium", "cp -r ../medium .", MEDIUM_FILES, MEDIUM);
             count(cluster, leader, "small", "cp -r ../small .", SMALL_FILES, SMALL);
             count(cluster, follower, "forwarded", "cp -r ../other .", SMALL_FILES, FORWARDED);
@@ -87,7 +90,9 @@ final class BudgetIT {
         });
     }
 
-    /// The barrier begins once the mark has arrived: earlier it would hurry files, which is more work.
+    /// Runs a script, and waits until its changes are on all nodes. The sync barrier is requested only after a
+    /// marker file has arrived, because an earlier barrier would make the node send files sooner, which is more
+    /// work.
     private static void run(LocalCluster cluster, Node writer, String script) throws Exception {
         Path mark = Path.of("done-" + System.nanoTime());
         Shell.in(writer.folder(), script + "; touch " + mark);

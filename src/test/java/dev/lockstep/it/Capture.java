@@ -14,12 +14,12 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Writes all frames that it sees on the network interfaces to a file, one after the other, until it is killed. A
-/// program of its own, because it has to run where the interfaces are.
+/// Appends every frame that it sees on the network interfaces to a file, until the process is killed. This is a
+/// separate program because it has to run in the network namespace of those interfaces.
 final class Capture {
     private static final int PACKETS = 17;
     private static final int WHOLE_FRAMES = 3;
-    /// `ETH_P_ALL` in the order of the network.
+    /// `ETH_P_ALL` in network byte order.
     private static final int ALL_PROTOCOLS = 0x0300;
 
     private static final int FRAME_BYTES_MAX = 1 << 18;
@@ -46,7 +46,7 @@ final class Capture {
         }
     }
 
-    @SuppressWarnings("restricted") // the runtime opens no such sockets
+    @SuppressWarnings("restricted") // the JDK has no API for packet sockets
     private static MethodHandle handle(String name, FunctionDescriptor what) {
         return LINKER.downcallHandle(LINKER.defaultLookup().find(name).orElseThrow(), what);
     }

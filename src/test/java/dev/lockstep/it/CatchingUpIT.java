@@ -11,14 +11,15 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// What the commands and the API report while a server lacks files.
+/// Tests what the commands and the API report while a server does not have all files yet.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class CatchingUpIT {
     private static final Duration SOON = Duration.ofMinutes(1);
 
-    /// Over the slow link the newcomer would need minutes for the large file. The test then deletes it.
+    /// The new server would need minutes to receive the large file over the slow link, so the test deletes the
+    /// file after the checks.
     @Test
-    void newcomerIsReportedUntilItHasTheFiles() throws Exception {
+    void newServerIsReportedAsCatchingUpUntilItHasAllFiles() throws Exception {
         Assumptions.assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
         try (Servers servers = Servers.forLargeFiles(2)) {
             Server one = servers.server(1);
@@ -26,7 +27,8 @@ final class CatchingUpIT {
             one.shell("echo small > shared/page; head -c 50000000 /dev/urandom > shared/video");
             one.start("init", "--folder", one.folder().toString());
             one.done("sync");
-            // Not by `receive-rate`, which applies only once the node has measured the link.
+            // The link is throttled with `tc`, because `receive-rate` applies only after the node has measured
+            // the link.
             assertThat(one.shell("tc qdisc add dev eth0 root tbf rate 2mbit burst 32kb latency 50ms"))
                     .isEmpty();
             two.beginToJoin(one.invite());

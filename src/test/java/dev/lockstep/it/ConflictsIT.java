@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Two nodes that did not know of each other's edits. "Apart" means: node3's process stands still meanwhile, so
-/// that what is done in its folder has an old base for certain.
+/// Tests concurrent edits on nodes that have not seen each other's changes. Most tests pause node3 with SIGSTOP,
+/// so that changes in its folder are certain to be based on an old revision. The file names and contents call
+/// such changes "apart".
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class ConflictsIT {
     @RegisterExtension
@@ -31,10 +32,10 @@ final class ConflictsIT {
     private final Node first = cluster.node(1);
     private final Node third = cluster.node(3);
 
-    /// The same file on three nodes in the same instant. What one node saw arrive before it wrote may be
-    /// history; what it did not see stands in a copy.
+    /// Three nodes write the same file simultaneously. A version that arrived on a node before that node wrote
+    /// may end up in the history. A version that the node had not seen ends up in a conflict copy.
     @Test
-    void editsOfTheSameInstantLeaveOneWinnerAndCopiesThatAreTheSameEverywhere() throws Exception {
+    void simultaneousEditsLeaveOneWinnerAndTheSameConflictCopiesOnAllNodes() throws Exception {
         Area area = SHARED.area();
         int rounds = Integer.getInteger("lockstep.rounds", Effort.of(26, 800));
         for (int round = 0; round < rounds; round++) {
@@ -67,7 +68,7 @@ final class ConflictsIT {
         }
     }
 
-    /// In each fifth round, the third node only reads.
+    /// Returns the nodes that write in this round. In every fifth round, node3 only reads.
     private List<Node> writers(int round) {
         return cluster.nodes().subList(0, round % 5 == 0 ? 2 : 3);
     }
@@ -98,7 +99,7 @@ final class ConflictsIT {
     }
 
     @Test
-    void editOnAnOldBaseAndTheEditItMissedAreBothKept() throws Exception {
+    void editOfStaleRevisionAndTheNewerEditAreBothKept() throws Exception {
         Area area = SHARED.area();
         area.write(first, "f.txt", "base");
         area.awaitSameAndKept(SOON);
@@ -113,7 +114,7 @@ final class ConflictsIT {
     }
 
     @Test
-    void copyGoesOnceItsFileHasTheSameContentAndCanBeRestored() throws Exception {
+    void conflictCopyIsRemovedOnceTheFileHasItsContentAndCanBeRestored() throws Exception {
         Area area = SHARED.area();
         area.write(first, "f.txt", "base");
         area.awaitSameAndKept(SOON);
@@ -122,13 +123,13 @@ final class ConflictsIT {
         area.awaitContent(cluster.node(2), "f.txt", "release 1");
         Files.writeString(area.on(third).resolve("f.txt"), "release 2");
         third.cont();
-        Await.until("there is a copy", SOON, () -> area.files(first).size() == 2);
+        Await.until("there is a conflict copy", SOON, () -> area.files(first).size() == 2);
         cluster.awaitSame(SOON);
         String copy = area.files(first).firstKey();
 
         area.write(first, "f.txt", "release 2");
 
-        Await.until("the copy is gone", SOON, () -> area.files(first).size() == 1);
+        Await.until("the conflict copy is removed", SOON, () -> area.files(first).size() == 1);
         cluster.awaitSame(SOON);
         area.assertPaths("f.txt");
         assertThat(first.face().restore(area.name() + "/" + copy).statusCode()).isEqualTo(200);
@@ -137,7 +138,7 @@ final class ConflictsIT {
     }
 
     @Test
-    void editOfNodeThatWasDownAndTheEditItMissedAreBothKept() throws Exception {
+    void offlineEditAndConcurrentOnlineEditAreBothKept() throws Exception {
         Area area = SHARED.area();
         area.write(first, "f.txt", "base");
         area.write(first, "mine.txt", "base");
@@ -154,7 +155,7 @@ final class ConflictsIT {
         assertThat(area.files(first)).hasSize(3);
     }
 
-    /// In both orders.
+    /// Covers both orders: the deletion is committed first for one file, and the edit for the other.
     @Test
     void editSurvivesDeletionOnAnotherNode() throws Exception {
         Area area = SHARED.area();
@@ -166,7 +167,7 @@ final class ConflictsIT {
         Files.delete(area.on(first).resolve("edited-apart"));
         Files.delete(area.on(third).resolve("deleted-apart"));
         area.write(first, "deleted-apart", "edit of what is deleted");
-        Await.until("node2 has followed", SOON, () -> !Files.exists(area.on(2).resolve("edited-apart")));
+        Await.until("node2 has the changes of node1", SOON, () -> !Files.exists(area.on(2).resolve("edited-apart")));
         third.cont();
         area.awaitSameAndKept(SOON);
         area.assertPaths("edited-apart", "deleted-apart");
@@ -175,7 +176,7 @@ final class ConflictsIT {
     }
 
     @Test
-    void oneNameMadeTwiceIsOneFileIfEqualAndTwoIfNot() throws Exception {
+    void concurrentCreationsMakeAConflictCopyOnlyIfContentsDiffer() throws Exception {
         Area area = SHARED.area();
         third.stop();
         area.write(first, "equal.txt", "the same");
@@ -195,28 +196,28 @@ final class ConflictsIT {
     }
 
     @Test
-    void fileMadeInDirectoryThatIsDeletedElsewhereSurvives() throws Exception {
+    void newFileSurvivesConcurrentDeletionOfItsDirectory() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(first), "mkdir d && printf old > d/old");
         cluster.awaitSame(SOON);
         third.stop();
         area.write(third, "d/new", "made apart");
         Shell.in(area.on(first), "rm -r d");
-        Await.until("node2 has followed", SOON, () -> !Files.exists(area.on(2).resolve("d")));
+        Await.until("node2 has the changes of node1", SOON, () -> !Files.exists(area.on(2).resolve("d")));
         third.cont();
         area.awaitSameAndKept(SOON);
         area.assertPaths("d", "d/new");
     }
 
     @Test
-    void directoryKeepsTheNameAgainstFileAndTheFileIsKept() throws Exception {
+    void directoryWinsNameConflictWithFileAndTheFileIsKept() throws Exception {
         Area area = SHARED.area();
         third.stop();
         Shell.in(area.on(first), "mkdir x && printf in > x/f");
         area.writeUnseen(third, "x", "a file of that name");
         area.writeUnseen(first, "y", "another file");
         Shell.in(area.on(third), "mkdir y && printf in > y/f");
-        Await.until("node2 has followed", SOON, () -> Files.exists(area.on(2).resolve("x/f")));
+        Await.until("node2 has the changes of node1", SOON, () -> Files.exists(area.on(2).resolve("x/f")));
         area.awaitContent(cluster.node(2), "y", "another file");
         third.cont();
         cluster.awaitSame(SOON);
@@ -227,7 +228,7 @@ final class ConflictsIT {
     }
 
     @Test
-    void manyConflictsAtOnceKeepEveryEdit() throws Exception {
+    void manySimultaneousConflictsKeepEveryEdit() throws Exception {
         Area area = SHARED.area();
         for (int i = 0; i < 200; i++) {
             area.write(first, "f" + i + ".txt", "base " + i);
@@ -247,16 +248,16 @@ final class ConflictsIT {
         }
     }
 
-    /// Moves that would make a cycle.
+    /// Applying both moves would create a cycle of directories.
     @Test
-    void movesIntoEachOtherLoseNoSubtree() throws Exception {
+    void movingTwoDirectoriesIntoEachOtherLosesNoFiles() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(first), "mkdir a b && printf a > a/in-a && printf b > b/in-b");
         cluster.awaitSame(SOON);
         third.stop();
         Shell.in(area.on(first), "mv a b/a");
         Shell.in(area.on(third), "mv b a/b");
-        Await.until("node2 has followed", SOON, () -> Files.exists(area.on(2).resolve("b/a/in-a")));
+        Await.until("node2 has the changes of node1", SOON, () -> Files.exists(area.on(2).resolve("b/a/in-a")));
         third.cont();
         cluster.awaitSame(SOON);
         List<String> files = new ArrayList<>(area.files(first).keySet());

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The processes of a container, without Docker. A container that runs a node has namespaces of its own, with a name,
-/// a network without a way out, and a volume at `srv`.
+/// Tests the processes of the container image, without Docker. A simulated container that runs a node has its own
+/// namespaces, with a host name, an isolated network, and a volume mounted at `srv`.
 final class ContainerIT {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final int ENDED_BY_SIGTERM = 143;
@@ -31,7 +31,7 @@ final class ContainerIT {
     @TempDir
     private Path home;
 
-    /// The program is found by its name, as in the image.
+    /// Puts Lockstep on the PATH under the names that it has in the image.
     @BeforeEach
     void install() throws IOException {
         List<String> program = Launch.program(List.of("node"));
@@ -58,7 +58,7 @@ final class ContainerIT {
         return start(List.of(), arguments);
     }
 
-    /// @param mounts a shell command
+    /// @param mounts a shell command that sets up the container's mounts
     private Process container(String name, String mounts, String... arguments) throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can make the namespaces");
         String setUp = """
@@ -84,7 +84,7 @@ final class ContainerIT {
                 "LC_ALL=C.UTF-8");
     }
 
-    /// As `docker exec`.
+    /// Runs a script in the container, like `docker exec`.
     private Shell.Ended inside(Process container, String script) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(
                 List.of("nsenter", "--target", "" + container.pid(), "--uts", "--net", "--mount", "env"));
@@ -93,7 +93,7 @@ final class ContainerIT {
         return Shell.run(home, command, SOON);
     }
 
-    /// The exit status of the image's health check.
+    /// Runs the image's health check, and returns its exit status.
     private int health(Process container) throws IOException, InterruptedException {
         String check = Files.readAllLines(Path.of("Dockerfile")).stream()
                 .filter(line -> line.startsWith("HEALTHCHECK"))
@@ -124,7 +124,7 @@ final class ContainerIT {
     }
 
     @Test
-    void nodeThatOnlySomebodyCanHelpLeavesTheContainerWaiting() throws Exception {
+    void containerWaitsAfterAnErrorThatNeedsAnAdministrator() throws Exception {
         Process container = start("node", "--folder", "/", "--listen", "127.0.0.1:1");
         Await.until("it waits or has ended", SOON, () -> output().contains("waits") || !container.isAlive());
         assertThat(container.isAlive()).as(output()).isTrue();
@@ -134,28 +134,28 @@ final class ContainerIT {
     }
 
     @Test
-    void containerEndsWithNodeThatMayStartLater() throws Exception {
+    void containerExitsAfterAnErrorThatARestartMayFix() throws Exception {
         String late = home.resolve("disk/shared").toString();
         Process container = start("node", "--folder", late, "--listen", "127.0.0.1:1");
         assertThat(container.waitFor()).as(output()).isEqualTo(1);
     }
 
-    /// The node's address is the name of its machine, as in `compose.yaml`.
+    /// The node's address is the container's host name, as in `compose.yaml`.
     @Test
-    void blankContainerWaitsForItsSetUpAndInvitesAsSoonAsItIsHealthy() throws Exception {
+    void newContainerWaitsForSetupAndCanInviteOnceHealthy() throws Exception {
         Process container = container("node1", VOLUME, "node");
         awaitOutput("waits until its node is set up");
         assertThat(health(container)).isEqualTo(1);
 
         Shell.Ended init = inside(container, "lockstep init --no-start");
         assertThat(init.code()).as(init.output()).isZero();
-        Await.until("it is healthy", SOON, () -> health(container) == 0);
+        Await.until("the container is healthy", SOON, () -> health(container) == 0);
         assertThat(inside(container, "lockstep invite").output()).startsWith("lockstep join node1:8001 ");
         assertThat(init.output() + output()).doesNotContain("is lost with this container");
     }
 
     @Test
-    void podFoundsItsClusterOnceTheDriverHasWrittenItsFiles() throws Exception {
+    void podCreatesItsClusterOnceTheVolumeDriverHasWrittenItsFiles() throws Exception {
         Process container = container("node1", VOLUME, "pod");
         awaitOutput("waiting for the container \"volumes\"");
         Path handed = Files.createDirectories(home.resolve("volume/.lockstep/kubernetes"));
@@ -168,9 +168,10 @@ final class ContainerIT {
         assertThat(container.waitFor()).isEqualTo(ENDED_BY_SIGTERM);
     }
 
-    /// A program that only prints its arguments takes the place of Lockstep. Its first `up` ends by the timeout.
+    /// Lockstep is replaced by a stub that prints its arguments. The stub's first `up` exits with the status for
+    /// a timeout.
     @Test
-    void podThatIsNoFounderOnlyJoinsAndReadsTheAddressesAgain() throws Exception {
+    void nonFoundingPodOnlyJoinsAndRereadsThePeerAddresses() throws Exception {
         Files.writeString(home.resolve("lockstep-program"), """
                 #!/bin/sh
                 echo "ran $*"
@@ -191,9 +192,10 @@ final class ContainerIT {
                 .containsExactly("ran up 192.0.2.11 --join-only", "ran up 192.0.2.13 --join-only");
     }
 
-    /// Libraries ask for the local host. The node then looks its own address up, to listen and to invite.
+    /// Libraries look up the local host. This must not change the result when the node later resolves its own
+    /// host name, to listen and to write invitations.
     @Test
-    void nameOfTheMachineKeepsItsAddress() throws Exception {
+    void hostNameResolvesToItsAddressAfterALocalHostLookup() throws Exception {
         Process container = container("node1", VOLUME, "node");
         awaitOutput("waits until its node is set up");
         List<String> java = new ArrayList<>(Launch.main(OwnName.class));
@@ -214,7 +216,7 @@ final class ContainerIT {
     }
 
     @Test
-    void nextContainerHasTheSettingsAndTheNameOfTheNode() throws Exception {
+    void recreatedContainerKeepsTheSettingsAndTheNodeName() throws Exception {
         assertThat(container("first", VOLUME, "init", "--no-start", "--history-age", "400d")
                         .waitFor())
                 .as(output())
@@ -225,9 +227,9 @@ final class ContainerIT {
         assertThat(inside(next, "lockstep config check").output()).contains("400");
     }
 
-    /// An older image has left no settings on the volume.
+    /// Simulates a volume from an older image, which did not store the settings on the volume.
     @Test
-    void volumeWithoutSettingsStillRuns() throws Exception {
+    void nodeRunsOnAVolumeWithoutAConfigurationFile() throws Exception {
         assertThat(container("node1", VOLUME, "init", "--no-start").waitFor())
                 .as(output())
                 .isZero();
@@ -238,9 +240,9 @@ final class ContainerIT {
         assertThat(health(next)).isZero();
     }
 
-    /// Docker gives `/srv` an anonymous volume then.
+    /// If only the folder is mounted, Docker creates an anonymous volume for `/srv`.
     @Test
-    void mountOfTheFolderAloneGetsAWarning() throws Exception {
+    void mountingOnlyTheFolderProducesAWarning() throws Exception {
         String anonymous = "volumes/" + "5e".repeat(32) + "/_data";
         String mounts =
                 "mkdir -p %s/shared; mount --bind %1$s srv; mount --bind volume srv/shared".formatted(anonymous);

@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Files of the state directory are changed, cut short or removed while the node is down. It is repaired, or the node
-/// refuses with a line that names the thing; the others never get a wrong byte, and nothing is voted with.
+/// Corrupts, truncates or deletes files in the state directory while the node is down. The node must either
+/// repair the damage or refuse to start with a message that names the damaged file or its directory. Other nodes
+/// must never receive wrong data, and the node must not vote with damaged state.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class CorruptionIT {
     @RegisterExtension
@@ -52,7 +53,7 @@ final class CorruptionIT {
         area.awaitSameAndKept(SOON);
     }
 
-    /// What is done to one file.
+    /// One way to damage a file.
     @FunctionalInterface
     private interface Harm {
         void to(Path file) throws IOException;
@@ -77,7 +78,7 @@ final class CorruptionIT {
     // --- one flipped bit ---
 
     @Test
-    void flippedBitInAnyKindOfFileIsRepairedOrRefused() throws Exception {
+    void flippedBitInAnyStateFileIsRepairedOrPreventsTheStart() throws Exception {
         tryEach(Stream.of(0.1, 0.5, 0.95)
                 .<Harm>map(where -> file -> flip(file, where))
                 .toList());
@@ -86,12 +87,13 @@ final class CorruptionIT {
     // --- each kind of file deleted in turn ---
 
     @Test
-    void missingFileOfAnyKindIsRepairedOrRefused() throws Exception {
+    void missingStateFileOfAnyKindIsRepairedOrPreventsTheStart() throws Exception {
         tryEach(List.of(Files::delete));
     }
 
-    /// What a node has answered for is never taken back here: only the harmed file is put back, after a refusal.
-    /// The kinds of files take the harms in turn; in a soak each takes all.
+    /// Damages one file of each kind and starts the node. If the node refuses to start, only the damaged file is
+    /// restored, so that nothing the node has acknowledged is rolled back. Normally each kind of file gets one of
+    /// the harms, in rotation. In a soak run, each kind gets all of them.
     private void tryEach(List<Harm> harms) throws Exception {
         victim.kill9();
         List<String> told = new ArrayList<>();
@@ -118,7 +120,7 @@ final class CorruptionIT {
         area.awaitSameAndKept(SOON);
     }
 
-    /// One file of each kind, as the directory tells.
+    /// Returns one example of each kind of file that exists in the state directory.
     private List<Path> kinds() throws IOException {
         List<Path> kinds = new ArrayList<>();
         List<String> seen = new ArrayList<>();
@@ -142,7 +144,7 @@ final class CorruptionIT {
         return kinds;
     }
 
-    /// @return how it went; beginning with WRONG if not as it should
+    /// @return a description of the outcome, which begins with WRONG if the node did not behave correctly
     private String start(Path harmed) throws Exception {
         Path log = cluster.home().resolve(victim.id() + ".out");
         long logged = Files.exists(log) ? Files.size(log) : 0;
@@ -176,11 +178,11 @@ final class CorruptionIT {
         }
     }
 
-    // --- the log cut short ---
+    // --- a truncated Raft log ---
 
-    /// What a crash can leave: the beginning of a record that nobody was told of.
+    /// A crash can leave the beginning of a log record that the node has never acknowledged.
     @Test
-    void tornLastRecordHeals() throws Exception {
+    void partiallyWrittenLastLogRecordIsRepaired() throws Exception {
         for (double part : new double[] {0.1, 0.5, 0.99}) {
             victim.kill9();
             tear(segments().getLast(), part);
@@ -191,7 +193,7 @@ final class CorruptionIT {
         }
     }
 
-    /// Entries that the node has answered for are gone: it does not vote without them.
+    /// The node has lost log entries that it had acknowledged, and must not vote without them.
     @Test
     void lostEndOrMiddleOfTheLogIsRefused() throws Exception {
         long applied = killBehindSnapshot();
@@ -212,7 +214,7 @@ final class CorruptionIT {
         area.awaitSameAndKept(SOON);
     }
 
-    /// Writes the first part of a record behind the last one.
+    /// Simulates a torn write: appends the first part of a record after the last complete record.
     private static void tear(Path segment, double part) throws IOException {
         List<long[]> records = records(segment);
         long start = records.getLast()[0];
@@ -226,7 +228,8 @@ final class CorruptionIT {
         }
     }
 
-    /// Where each record begins and ends: its size, itself and its checksum.
+    /// Returns the start and end offsets of each record. A record consists of its size, its data and its
+    /// checksum.
     private static List<long[]> records(Path segment) throws IOException {
         byte[] all = Files.readAllBytes(segment);
         List<long[]> records = new ArrayList<>();
@@ -246,8 +249,8 @@ final class CorruptionIT {
         return records;
     }
 
-    /// Ends the victim when the open segment has an entry that it has applied, and the one before has an entry
-    /// that no snapshot covers: such entries nothing replaces.
+    /// Kills the victim at a time when its log has irreplaceable entries in two segments. The open segment then
+    /// has an entry that the node has applied, and the previous segment has an entry that no snapshot covers.
     ///
     /// @return the index of an applied entry in the open segment
     private long killBehindSnapshot() throws Exception {
@@ -293,10 +296,10 @@ final class CorruptionIT {
         return Long.parseLong(segment.getFileName().toString().replaceAll("log_(inprogress_)?(\\d+).*", "$2"));
     }
 
-    // --- contents ---
+    // --- file contents ---
 
     @Test
-    void damagedHistoryIsNeverServedAndIsGotAgain() throws Exception {
+    void damagedOldRevisionIsNeverServedAndIsFetchedAgain() throws Exception {
         byte[] old = new SelfDescribing(area.name(), 1, 90_000).bytes();
         area.write(cluster.node(1), "large", new SelfDescribing("n", 2, 90_001).bytes());
         area.awaitSameAndKept(SOON);
@@ -308,7 +311,7 @@ final class CorruptionIT {
                 .get(1)
                 .get("revision")
                 .asString();
-        // In the first node's folder it was overwritten in place.
+        // node1 has no copy of the old revision, because the file was overwritten in place in its folder.
         for (int number : List.of(2, 3)) {
             Path kept = cluster.node(number).state().resolve("history").resolve(name);
             Await.until(kept + " is history", SOON, () -> Files.exists(kept));
@@ -319,7 +322,7 @@ final class CorruptionIT {
             assertThat(answer.statusCode()).as("on %s", node.id()).isEqualTo(200);
             assertThat(Sha256.of(answer.body())).as("on %s", node.id()).isEqualTo(Sha256.of(old));
         }
-        Await.until("a majority holds it again", SOON, () -> {
+        Await.until("a majority has an intact copy again", SOON, () -> {
             int holders = 0;
             for (Node node : cluster.nodes()) {
                 Path kept = node.state().resolve("history").resolve(name);

@@ -15,14 +15,16 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordedMethod;
 import jdk.jfr.consumer.RecordingFile;
 
-/// Counts the work of a running node with the JDK's flight recorder. The program has no code for it.
+/// Counts the work of a running node with the JDK's flight recorder, so that Lockstep itself needs no counters
+/// for this.
 final class Counting {
     private final Node node;
     private final Path file;
 
-    /// What is counted, and the methods whose calls are its count.
+    /// A kind of work, with the methods whose calls are counted for it.
     enum Count {
-        /// On the folder, its watch and the contents. Those of the stores and of the network are not among them.
+        /// System calls for the folder, its inotify watch and the content store. Calls by the databases and for
+        /// the network are not included.
         SYSTEM_CALLS("dev.lockstep.disk.linux.NativeCalls::call"),
         STORE_OPERATIONS(
                 "dev.lockstep.disk.index.rocksdb.RocksIndexStore::get",
@@ -66,7 +68,8 @@ final class Counting {
         Map<String, Long> calls = calls(events);
         Map<Count, Double> counts = new EnumMap<>(Count.class);
         for (Count count : Count.values()) {
-            // A method that was renamed would count as no work.
+            // A renamed method would silently count as zero work, so each listed method has to be in the
+            // recording.
             assertThat(calls.keySet()).containsAll(count.methods().toList());
             counts.put(count, count.methods().mapToDouble(calls::get).sum());
         }
@@ -74,7 +77,8 @@ final class Counting {
         return counts;
     }
 
-    /// Methods of one name call each other, so the most frequent of them counts.
+    /// Returns the number of calls by method name. Overloads of one name call each other, so only the overload
+    /// with the most calls counts.
     private static Map<String, Long> calls(List<RecordedEvent> events) {
         Map<String, Long> calls = new HashMap<>();
         for (RecordedEvent event : of("jdk.MethodTiming", events)) {
@@ -84,7 +88,8 @@ final class Counting {
         return calls;
     }
 
-    /// What the heap has grown by between collections, from the first requested one on.
+    /// Returns the total growth of the heap between garbage collections, starting at the first requested
+    /// collection.
     private static long allocatedBytes(List<RecordedEvent> events) {
         long sum = 0;
         long leftBytes = -1;

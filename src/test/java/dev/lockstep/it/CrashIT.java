@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Nodes that are killed wherever they are: at any time, and at each fail point.
+/// Kills nodes at random times and at each fail point, and checks that no data is lost.
 @Timeout(value = 90, unit = TimeUnit.MINUTES)
 final class CrashIT {
     private static final int SNAPSHOT_ENTRIES = 40;
@@ -55,9 +55,9 @@ final class CrashIT {
         area = SHARED.area();
     }
 
-    /// Any of the nodes, or all, at any moment under mixed load.
+    /// Kills one, two or all three nodes at a random time during a mixed workload.
     @Test
-    void killsAtRandomLoseNothing() throws Exception {
+    void killsAtRandomTimesLoseNothing() throws Exception {
         Random random = new Random(1);
         for (int cycle = 0; cycle < CYCLES; cycle++) {
             int first = cycle * 1_000;
@@ -85,7 +85,7 @@ final class CrashIT {
         }
     }
 
-    /// One writer for each path, so that each change knows what it changes.
+    /// Makes one random change. Each path is written on only one node, so that no conflicts arise.
     private void work(Random random, int sequence) throws IOException {
         Node node = cluster.node(1 + random.nextInt(3));
         String path = node.id() + "-" + random.nextInt(25);
@@ -119,7 +119,8 @@ final class CrashIT {
         }
     }
 
-    /// The process ends at a fail point; the same command brings it back. [EraseIT] has the points of an erasure.
+    /// The process dies at a fail point, and is restarted with the same command. [EraseIT] covers the fail points
+    /// of `lockstep erase`.
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "ERASING_.*")
     void killAtFailPointLosesNothing(FailPoint point) throws Exception {
@@ -128,7 +129,7 @@ final class CrashIT {
         Path triggers = Files.createDirectories(cluster.home().resolve("triggers"));
         Path trigger = triggers.resolve(point.toString());
         List<String> armed = armed(triggers);
-        // The process that the last case started can die at any point, which saves most cases a start.
+        // The process from the previous case already has all fail points armed, so most cases need no restart.
         boolean needsStart = AT_A_START.contains(point) || !victim.runsWith(armed);
         if (needsStart) {
             victim.kill9();
@@ -142,7 +143,7 @@ final class CrashIT {
             victim.start();
         }
         Await.until(
-                "it is ready or dead",
+                "the node is ready or has exited",
                 SOON,
                 () -> !victim.isAlive() || victim.face().isReady());
         if (point == FailPoint.LOG_ENTERING) {
@@ -163,19 +164,21 @@ final class CrashIT {
         judge(point.toString());
     }
 
-    /// Makes a node die at each point as soon as the directory has a file of its name.
+    /// Returns the JVM flags that arm all fail points. The node dies at a fail point once the directory contains
+    /// a file with the name of that point.
     static List<String> armed(Path triggers) {
         return List.of(Stream.of(FailPoint.values())
                 .map(point -> point + "=panic-if:" + triggers)
                 .collect(Collectors.joining(",", "-Dlockstep.failpoints=", "")));
     }
 
-    /// Commits until the running nodes have taken so many snapshots that a third node needs one.
+    /// Commits changes until the running nodes have compacted their logs so far that the stopped node needs a
+    /// snapshot.
     private void cutLogPast() throws Exception {
         Node leader = cluster.leader();
         long wanted = leader.commitIndex() + 4 * SNAPSHOT_ENTRIES;
         AtomicInteger round = new AtomicInteger();
-        Await.until("the log is cut", SOON, () -> {
+        Await.until("the log is compacted", SOON, () -> {
             for (int i = 0; i < SNAPSHOT_ENTRIES / 2; i++) {
                 area.write(cluster.node(1), "counter", new SelfDescribing("n1", round.incrementAndGet(), 300).bytes());
                 cluster.node(1).face().sync(false, SOON);
@@ -200,7 +203,7 @@ final class CrashIT {
     private void deleteLargeDirectory() throws Exception {
         Shell.in(area.on(1), "mkdir tree; for i in $(seq 100); do echo $i > tree/$i; done");
         cluster.awaitSame(SOON);
-        // While the origin stands still, so that one commit has the whole directory.
+        // node1 is paused during the deletion, so that the whole directory is deleted in one commit.
         cluster.node(1).stop();
         Shell.in(area.on(1), "rm -r tree");
         cluster.node(1).cont();
@@ -213,7 +216,7 @@ final class CrashIT {
         area.awaitSameAndKept(SOON);
     }
 
-    /// In the victim's folder and in another one's.
+    /// Creates, edits, renames and deletes files, both in the victim's folder and in the folder of node1.
     private void everyKindOfChange(int round) throws IOException {
         for (int number : List.of(1, 2)) {
             Node node = cluster.node(number);
@@ -227,7 +230,7 @@ final class CrashIT {
                 area.delete(node, last + "-large");
             }
             if (round >= LIVES_ROUNDS) {
-                // By now it stands on the other nodes, which have to remove it.
+                // This file is old enough to have reached the other nodes, so they have to delete it.
                 area.delete(node, "moved-n" + number + "-" + (round - LIVES_ROUNDS));
             }
         }
@@ -236,9 +239,9 @@ final class CrashIT {
         area.write(cluster.node(1), "edited-" + round % 4, new SelfDescribing("edit", round, 800).bytes());
     }
 
-    /// Killed again and again before it is up.
+    /// The node is killed repeatedly before it has finished starting.
     @Test
-    void killsDuringTheStartDoNoHarm() throws Exception {
+    void killsDuringStartupLoseNothing() throws Exception {
         prepare();
         Node victim = cluster.node(3);
         victim.kill9();
@@ -256,9 +259,10 @@ final class CrashIT {
         judge("kills during the start");
     }
 
-    /// While a large file is placed the old one is whole; then nothing is left over.
+    /// The old version remains intact while the new one is received, and no partial file is left after the
+    /// restart.
     @Test
-    void killWhileLargeFileIsPlacedLeavesTheOldOneWhole() throws Exception {
+    void killWhileLargeFileIsReceivedLeavesTheOldVersionIntact() throws Exception {
         int length = Effort.of(10_000_000, 40_000_000);
         byte[] old = new SelfDescribing("n1", 1, length).bytes();
         area.write(cluster.node(1), "large", old);
@@ -280,15 +284,15 @@ final class CrashIT {
         }
     }
 
-    /// A node without memory ends, and does not stay half alive.
+    /// A node that runs out of heap must exit, instead of continuing in a partly working state.
     @Test
-    void nodeWithoutMemoryEnds() throws Exception {
+    void nodeExitsWhenItRunsOutOfMemory() throws Exception {
         Node victim = cluster.node(3);
         victim.kill9();
         victim.startWith(List.of("-Xms14m", "-Xmx14m", "-XX:MaxNewSize=4m"));
         victim.start();
         AtomicInteger round = new AtomicInteger();
-        Await.until("it has ended", SOON, () -> {
+        Await.until("the node has exited", SOON, () -> {
             int next = round.incrementAndGet();
             area.write(cluster.node(1), "f" + next % 50, new SelfDescribing("n1", next, 30_000).bytes());
             return !victim.isAlive();
@@ -302,7 +306,7 @@ final class CrashIT {
     }
 
     @Test
-    void defectInABackgroundLoopEndsTheNodeWithOneLine() throws Exception {
+    void bugInABackgroundLoopStopsTheNodeWithAOneLineMessage() throws Exception {
         Node victim = cluster.node(3);
         victim.kill9();
         victim.startWith(List.of("-Dlockstep.failpoints=" + FailPoint.PERIODIC_ROUND + "=defect"));

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 
-/// Bytes of users' files that went bad below the stamps. The folders lie in memory, where that can be done without
-/// being root, see [Decay].
+/// Tests `verify --deep` on silent corruption: bytes in users' files change while the stat data stays the same.
+/// The folders are on tmpfs, where this can be simulated without root, see [Decay].
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 final class DeepVerifyIT {
     private static final Duration SOON = Duration.ofSeconds(40);
@@ -36,10 +36,10 @@ final class DeepVerifyIT {
         cluster.close();
     }
 
-    /// Once all nodes agree on the files. Their nodes are down meanwhile: the end of a mapping is an event, and
-    /// after an event a node rightly takes other bytes for an edit.
+    /// Corrupts files once all nodes agree on them. The affected nodes are stopped first, because unmapping a
+    /// file causes an inotify event, after which a node would correctly treat the changed bytes as an edit.
     ///
-    /// @param names of files in the folder of each of the nodes
+    /// @param names the files to corrupt in the folder of each of the given nodes
     private void spoil(List<Node> nodes, String... names) throws Exception {
         List<Decay> decays = new ArrayList<>();
         try {
@@ -62,7 +62,7 @@ final class DeepVerifyIT {
     }
 
     @Test
-    void damagedFilesAreFoundAndRepairedFromPeersAndNeverProposed() throws Exception {
+    void damagedFilesAreRepairedFromPeersAndNeverReplicated() throws Exception {
         Node second = cluster.node(2);
         byte[] large = new SelfDescribing("node1", 1, 3_000_000).bytes();
         Files.write(cluster.node(1).folder().resolve("large"), large);
@@ -73,7 +73,7 @@ final class DeepVerifyIT {
         cluster.startAll();
         assertThat(second.face().scan(Duration.ofSeconds(20)).statusCode()).isEqualTo(200);
         JsonNode shallow = cluster.node(1).face().verify(false);
-        assertThat(shallow.get("same").asBoolean()).as("stamps tell nothing").isTrue();
+        assertThat(shallow.get("same").asBoolean()).as("the stat data does not reveal the damage").isTrue();
         assertThat(Files.readAllBytes(second.folder().resolve("large"))).isNotEqualTo(large);
 
         Shell.Ended ended = Launch.command(
@@ -101,7 +101,7 @@ final class DeepVerifyIT {
         }
     }
 
-    /// Where no node has good bytes left that says so, and nothing is made up.
+    /// If no node has an intact copy, `verify` reports this and the damaged file is left unchanged.
     @Test
     void fileThatIsDamagedEverywhereIsReported() throws Exception {
         Files.writeString(cluster.node(1).folder().resolve("f"), "content ".repeat(10_000));
@@ -128,7 +128,7 @@ final class DeepVerifyIT {
         assertThat(cluster.node(3).folder().resolve("f")).hasContent("written anew");
     }
 
-    /// What history still has of it goes; a content of this size is not in the log either.
+    /// Deletes the node's copies in `history` and `staged`. The test file is too large to be in the Raft log.
     private static void dropCopies(Node node) throws Exception {
         for (String part : List.of("history", "staged")) {
             try (var kept = Files.list(node.state().resolve(part))) {

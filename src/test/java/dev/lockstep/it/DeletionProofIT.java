@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Files that are missing because their folder is not there are deleted nowhere.
+/// Tests the protection against mass deletion: files that are missing only because the folder is unmounted or
+/// replaced must not be deleted on other nodes.
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 final class DeletionProofIT {
     @RegisterExtension
@@ -50,9 +51,10 @@ final class DeletionProofIT {
         });
     }
 
-    /// The folder is renamed away, then a directory, then a symlink stands in its place; then it is back.
+    /// The folder is renamed and replaced, first by an empty directory and then by a symlink. Finally it is
+    /// restored.
     @Test
-    void folderThatIsReplacedWhileTheNodeRunsDeletesNothing() throws Exception {
+    void replacingTheFolderWhileTheNodeRunsDeletesNothing() throws Exception {
         Node first = cluster.node(1);
         Path aside = cluster.home().resolve("aside");
         Files.move(first.folder(), aside);
@@ -75,9 +77,9 @@ final class DeletionProofIT {
         assertThat(first.status().get("deletionsHalted").isNull()).isTrue();
     }
 
-    /// The mount is missing at the start.
+    /// Simulates a file system that is not mounted when the node starts.
     @Test
-    void nodeWhoseFolderIsEmptyAndWithoutMarkerDoesNotStart() throws Exception {
+    void nodeRefusesToStartWithAnEmptyFolderWithoutMarker() throws Exception {
         Node first = cluster.node(1);
         first.term();
         Path aside = cluster.home().resolve("aside");
@@ -95,7 +97,7 @@ final class DeletionProofIT {
     }
 
     @Test
-    void haltHasEndedWhenTheOrderToRestoreIsAnswered() throws Exception {
+    void deletionsAreNoLongerHaltedWhenTheRestoreRequestReturns() throws Exception {
         Node first = cluster.node(1);
         first.term();
         Shell.in(first.folder(), "rm -r d");
@@ -111,7 +113,8 @@ final class DeletionProofIT {
         assertAllStandOn(first);
     }
 
-    /// Most is deleted while the node is down. It waits for a word, and history has all of it afterwards.
+    /// Almost all files are deleted while the node is down. The node waits for confirmation, and afterwards the
+    /// files can be restored from the history.
     @Test
     void massDeletionFoundAtStartWaitsForTheAdministrator() throws Exception {
         Node first = cluster.node(1);
@@ -121,7 +124,7 @@ final class DeletionProofIT {
         awaitHalted(first, "lockstep resume --deletions");
         assertThat(first.status().get("deletionsHalted").asString()).startsWith(FILES + 1 + " of " + (FILES + 1));
         assertAllStandOn(cluster.node(2));
-        // Everything else goes on.
+        // Other changes are still replicated while deletions are halted.
         Files.writeString(first.folder().resolve("new"), "made meanwhile");
         Await.until(
                 "an edit arrives",
@@ -140,9 +143,9 @@ final class DeletionProofIT {
         assertThat(first.folder().resolve("d/f17")).hasContent("content 17");
     }
 
-    /// What is seen as it happens needs no word.
+    /// Deletions that the node observes while it is running need no confirmation.
     @Test
-    void massDeletionUnderTheEyesOfTheNodeIsReplicatedAndCanBeUndone() throws Exception {
+    void massDeletionWhileTheNodeRunsIsReplicatedAndCanBeUndone() throws Exception {
         Shell.in(cluster.node(2).folder(), "cd d && for i in $(seq 0 199); do rm f$i; done");
         Await.until(
                 "the deletion is everywhere",
@@ -158,9 +161,9 @@ final class DeletionProofIT {
         assertThat(cluster.node(1).folder().resolve("d/f160")).hasContent("content 160");
     }
 
-    /// Needs root: the file system goes while the node runs, and comes back.
+    /// The file system is unmounted while the nodes run, and then mounted again. This test requires root.
     @Test
-    void fileSystemUnmountedWhileTheNodeRunsDeletesNothing() throws Exception {
+    void unmountingTheFileSystemWhileTheNodeRunsDeletesNothing() throws Exception {
         cluster.nodes().forEach(DeletionProofIT::end);
         Path home = cluster.home();
         Path real = Files.createDirectory(home.resolveSibling(home.getFileName() + "-disk"));
@@ -177,7 +180,8 @@ final class DeletionProofIT {
         }
     }
 
-    /// Moves what is in `home` to `real` and mounts that at `home`.
+    /// Moves the contents of `home` to `real`, and bind-mounts `real` at `home`. Returns whether the mount
+    /// succeeded.
     private static boolean isMounted(Path real, Path home) throws Exception {
         Shell.in(home, "cp -a . '" + real + "' && find . -mindepth 1 -delete");
         return Shell.run(real, List.of("mount", "--bind", real.toString(), home.toString()), SOON)
@@ -185,7 +189,8 @@ final class DeletionProofIT {
                 == 0;
     }
 
-    /// All folders lie on it: what the nodes see missing they would delete everywhere at once.
+    /// Unmounts the file system that holds all three folders. A node that treated the missing files as deleted
+    /// would delete them on all nodes.
     private void unmountUnderNodes(Path real, Path home) throws Exception {
         cluster.startAll();
         cluster.awaitSame(SOON);
@@ -195,9 +200,9 @@ final class DeletionProofIT {
             Shell.in(real, "umount -l '" + home + "'");
             scanning.join();
             scanQuietly(node);
-            // A node whose state went with the folder may end instead.
+            // The state directory is on the same file system, so the node may exit instead of halting deletions.
             Await.until(
-                    "it says so",
+                    "the node halts deletions or exits",
                     SOON,
                     () -> !node.isAlive() || haltReason(node).contains("not in its place"));
             Shell.in(real, "mount --bind '" + real + "' '" + home + "'");
@@ -223,7 +228,8 @@ final class DeletionProofIT {
         try {
             node.face().scan(Duration.ofSeconds(5));
         } catch (IOException ended) {
-            // A node whose state is gone may end; it deletes nothing then either.
+            // The node may exit because its state directory has disappeared. In that case it deletes nothing
+            // either.
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

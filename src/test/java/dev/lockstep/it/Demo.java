@@ -11,8 +11,8 @@ import java.util.List;
 
 /// A running `lockstep demo` with three nodes.
 ///
-/// @param home  the directory it was started in; its folders are in `data`
-/// @param ports the options that name its ports
+/// @param home  the working directory of the demo; the folders are in its subdirectory `data`
+/// @param ports the command-line options that set the demo's ports
 record Demo(Path home, List<String> ports, Process process, List<ProcessHandle> nodes) implements AutoCloseable {
     private static final Duration START_MAX = Duration.ofMinutes(3);
 
@@ -21,7 +21,7 @@ record Demo(Path home, List<String> ports, Process process, List<ProcessHandle> 
                 home, List.of("--raft-port", "" + FreePorts.nextRange(3), "--http-port", "" + FreePorts.nextRange(3)));
     }
 
-    /// Ctrl-C, and the same command again.
+    /// Stops the demo with SIGINT, as Ctrl-C does, and runs the same command again.
     Demo restart() throws IOException, InterruptedException {
         Shell.in(home, "kill -INT " + process.pid());
         process.waitFor();
@@ -30,7 +30,7 @@ record Demo(Path home, List<String> ports, Process process, List<ProcessHandle> 
 
     private static Demo start(Path home, List<String> ports) throws IOException {
         Path log = home.resolve("demo.out");
-        // A shell starts what runs in the background with Ctrl-C ignored, and that is inherited.
+        // A shell starts background jobs with SIGINT ignored, and the demo would inherit that setting.
         List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
         command.addAll(Launch.program(List.of("demo", "--nodes", "3")));
         command.addAll(ports);
@@ -57,8 +57,8 @@ record Demo(Path home, List<String> ports, Process process, List<ProcessHandle> 
     @Override
     public void close() {
         nodes.forEach(ProcessHandle::destroyForcibly);
-        // Else they may write to the directory that the test is deleting.
-        Await.until("the nodes have ended", START_MAX, () -> nodes.stream().noneMatch(ProcessHandle::isAlive));
+        // Nodes that are still running could write to the directory while the test deletes it.
+        Await.until("the nodes have exited", START_MAX, () -> nodes.stream().noneMatch(ProcessHandle::isAlive));
         process.destroyForcibly();
     }
 }

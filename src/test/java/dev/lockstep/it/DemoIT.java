@@ -8,13 +8,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The README's first minute, with three real nodes: the one integration test that plain `./test` runs.
+/// Tests the first steps of the README with three real nodes. This is the only integration test that `./test`
+/// runs without options.
 final class DemoIT {
     @TempDir
     private Path home;
 
     @Test
-    void savedFilesAreOnAllNodesAfterTheBarrier() throws Exception {
+    void savedFilesAreOnAllNodesAfterSyncAll() throws Exception {
         byte[] large = new SelfDescribing("node1", 1, 2_000_000).bytes();
         try (Demo _ = Demo.start(home)) {
             Files.writeString(home.resolve("data/node1/hello.txt"), "Hello World!");

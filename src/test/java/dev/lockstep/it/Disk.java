@@ -15,12 +15,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// A file system of its own in an image file, mounted by loop. Only for the superuser, on systems with loop
-/// devices.
+/// A separate file system in an image file, mounted through a loop device. It requires root and a system with
+/// loop devices.
 final class Disk implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    /// `EXT4_IOC_SHUTDOWN` with `EXT4_GOING_FLAGS_NOLOGFLUSH`: nothing more reaches the disk, not even the
-    /// journal.
+    /// The ioctl `EXT4_IOC_SHUTDOWN`. With `EXT4_GOING_FLAGS_NOLOGFLUSH`, no further write reaches the disk, not
+    /// even the ext4 journal.
     private static final long SHUTDOWN = 0x8004587dL;
 
     private static final int WITHOUT_LOG_FLUSH = 2;
@@ -39,7 +39,7 @@ final class Disk implements AutoCloseable {
         this.options = options;
     }
 
-    /// Whether this user may mount an image on this system.
+    /// Returns whether the current user can mount an image file on this system.
     static boolean isPossible() throws IOException, InterruptedException {
         Path home = Files.createTempDirectory("lockstep-disk");
         try (Disk _ = ext4(home, "probe", 8)) {
@@ -51,21 +51,25 @@ final class Disk implements AutoCloseable {
         }
     }
 
-    /// @param megabytes its size
+    /// Creates and mounts an ext4 file system.
+    ///
+    /// @param megabytes the size of the image
     static Disk ext4(Path home, String name, int megabytes) throws IOException, InterruptedException {
         Path image = home.resolve(name + ".image");
         Path mount = Files.createDirectories(home.resolve(name));
-        // The journal is written often, so that names are there before bytes are.
+        // ext4 commits its journal every second, so that directory entries reach the disk before the file data.
         return made(home, image, mount, megabytes, "mkfs.ext4 -q -F", "loop,commit=1");
     }
 
-    /// @param maker makes the file system in the image whose name is added
+    /// Creates and mounts a file system with a custom command.
+    ///
+    /// @param maker the command that creates the file system; the path of the image is appended to it
     static Disk madeBy(Path home, String name, int megabytes, String maker) throws IOException, InterruptedException {
         Path mount = Files.createDirectories(home.resolve(name));
         return made(home, home.resolve(name + ".image"), mount, megabytes, maker, "loop");
     }
 
-    /// One that is in memory.
+    /// Mounts a file system that is in memory (tmpfs).
     static Disk tmpfs(Path home, String name, int megabytes) throws IOException, InterruptedException {
         Path mount = Files.createDirectories(home.resolve(name));
         Path image = Files.createFile(home.resolve(name + ".image"));
@@ -89,8 +93,8 @@ final class Disk implements AutoCloseable {
         Shell.in(HERE, "mount -o " + options + " '" + image + "' '" + mount + "'");
     }
 
-    /// From now on the disk holds what it held at this instant; what was written but not synced is lost. Nothing
-    /// can be read or written until [#comeBack].
+    /// Simulates a power loss: data that was written but not synced is lost. Nothing can be read or written until
+    /// [#comeBack] is called.
     void losePower() throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MethodHandle open = handle(
@@ -114,12 +118,13 @@ final class Disk implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("restricted") // no other program calls it at the right moment
+    @SuppressWarnings("restricted") // an external program could not time the ioctl precisely
     private static MethodHandle handle(String name, FunctionDescriptor what, Linker.Option... options) {
         return LINKER.downcallHandle(LINKER.defaultLookup().find(name).orElseThrow(), what, options);
     }
 
-    /// After [#losePower], when no process uses it any more: the journal is replayed, as after a boot.
+    /// Mounts the disk again after [#losePower], once no process uses it. ext4 replays its journal, as it does
+    /// after a boot.
     void comeBack() throws IOException, InterruptedException {
         unmount();
         mount();
@@ -127,7 +132,7 @@ final class Disk implements AutoCloseable {
 
     private void unmount() throws IOException, InterruptedException {
         List<String> command = List.of("umount", mount.toString());
-        // A process that was killed a moment ago may still hold it.
+        // A process that was just killed may still keep the file system busy.
         Await.until(
                 mount + " is unmounted",
                 PATIENCE,

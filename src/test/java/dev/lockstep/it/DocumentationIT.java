@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Types the commands of the pages, beside a running demo or on a server of its own.
+/// Runs the commands shown in the manual, either against a running demo or on a separate server.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class DocumentationIT {
     private static final Path CHECKOUT = Path.of("").toAbsolutePath();
@@ -40,7 +40,7 @@ final class DocumentationIT {
         demo.close();
     }
 
-    /// One page has a node killed, and then says: Ctrl-C, and start it again.
+    /// One page of the manual kills a node, and then tells the reader to press Ctrl-C and start the demo again.
     @BeforeEach
     void startKilledNodes() throws Exception {
         if (!areAllAlive()) {
@@ -49,15 +49,15 @@ final class DocumentationIT {
     }
 
     @Test
-    void commandsOfTheFirstPagesWork() throws Exception {
+    void commandsOfReadmeTutorialAndMonitoringPageWork() throws Exception {
         Terminal terminal = new Terminal(home, Map.of(), Map.of());
         for (String page : List.of("README.md", "docs/tutorial.md", "docs/monitor.md")) {
             for (String commands : blocks(page)) {
                 startKilledNodes();
                 terminal.type(commands);
                 if (commands.contains("kill -9")) {
-                    // The others go on sooner than the process is gone.
-                    Await.until("a node is gone", Terminal.BLOCK_MAX, () -> !areAllAlive());
+                    // The other nodes may resume work before the killed process has exited.
+                    Await.until("a node has exited", Terminal.BLOCK_MAX, () -> !areAllAlive());
                 }
             }
         }
@@ -68,7 +68,7 @@ final class DocumentationIT {
     }
 
     @Test
-    void folderComesBackFromTheBackup() throws Exception {
+    void folderIsRestoredFromABackupAsDocumented() throws Exception {
         assumeInstalled("rsync");
         List<String> blocks = blocks("docs/backup.md");
         assertThat(blocks).hasSize(2);
@@ -90,7 +90,7 @@ final class DocumentationIT {
     }
 
     @Test
-    void programsUseTheApiFromOtherMachines() throws Exception {
+    void documentedCommandsForLocalAndRemoteApiAccessWork() throws Exception {
         assumeInstalled("curl");
         assumeInstalled("openssl");
         List<String> blocks = blocks("docs/api.md");

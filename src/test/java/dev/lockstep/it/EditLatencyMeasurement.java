@@ -10,9 +10,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/// How long a small edit takes until it stands on both other nodes, one edit after the other, once the nodes are
-/// warm. The floor to compare with is one durable Raft commit: an fdatasync on leader and follower in parallel and
-/// two round trips between them.
+/// Measures how long a small edit takes to appear on both other nodes. The edits are made one at a time, after
+/// the JVMs have warmed up. The lower bound is one durable Raft commit: an fdatasync on the leader and a follower
+/// in parallel, plus two round trips between them.
 final class EditLatencyMeasurement {
     private static final int WARM_UP_EDITS = 1500;
     private static final int EDITS = 500;
@@ -61,7 +61,7 @@ final class EditLatencyMeasurement {
                 FailoverMeasurement.quantile(taken, 0.99).toNanos() / 1e6);
     }
 
-    /// By hand: `java -cp ... dev.lockstep.it.EditLatencyMeasurement [edits]`.
+    /// Run this manually: `java -cp ... dev.lockstep.it.EditLatencyMeasurement [edits]`.
     public static void main(String[] arguments) throws IOException {
         int times = arguments.length > 0 ? Integer.parseInt(arguments[0]) : EDITS;
         try (LocalCluster cluster = LocalCluster.founded()) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Contents of files: versions, order, sizes.
+/// Tests the replication of file contents: successive versions, their order, and different sizes.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class EditsIT {
     @RegisterExtension
@@ -28,7 +28,7 @@ final class EditsIT {
     private final LocalCluster cluster = SHARED.cluster();
 
     @Test
-    void answerToFreshlyArrivedFileIsNeverTakenBack() throws Exception {
+    void editOfAFileThatJustArrivedIsNeverReverted() throws Exception {
         Area area = SHARED.area();
         for (int round = 0; round < 50; round++) {
             String name = "f" + round;
@@ -61,7 +61,7 @@ final class EditsIT {
     }
 
     @Test
-    void lastOfTwoQuickVersionsStaysEverywhere() throws Exception {
+    void secondOfTwoQuickEditsWinsOnAllNodes() throws Exception {
         Area area = SHARED.area();
         Node writer = cluster.followers().get(0);
         Rhythm.play(Duration.ofMillis(100), 51, beat -> {
@@ -83,7 +83,7 @@ final class EditsIT {
     }
 
     @Test
-    void ownFileNeverGoesBackOnTheNodeThatWritesIt() throws Exception {
+    void fileNeverRevertsToAnOlderVersionOnTheWritingNode() throws Exception {
         Area area = SHARED.area();
         Node writer = cluster.followers().get(0);
         area.write(writer, "f", version(0));
@@ -139,7 +139,7 @@ final class EditsIT {
     }
 
     @Test
-    void oddSizesZeroBlocksAndTwinsArriveWhole() throws Exception {
+    void oddSizesZeroFilledFilesAndDuplicatesArriveIntact() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         for (int power = 15; power <= 23; power++) {
@@ -174,7 +174,7 @@ final class EditsIT {
     }
 
     @Test
-    void editWithSameSizeAndSameMtimeIsFound() throws Exception {
+    void editWithSameSizeAndSameMtimeIsDetected() throws Exception {
         Area area = SHARED.area();
         Path file = area.on(1).resolve("f");
         area.write(cluster.node(1), "f", "one.");
@@ -193,9 +193,9 @@ final class EditsIT {
         }
     }
 
-    /// A slow writer keeps its file open.
+    /// The writer keeps the file open for eight seconds while it writes.
     @Test
-    void fileIsNotReplacedUnderSlowWriter() throws Exception {
+    void fileIsNotReplacedWhileASlowWriterHasItOpen() throws Exception {
         Area area = SHARED.area();
         Path file = area.on(1).resolve("f");
         byte[] piece = noise(4096, 3);

@@ -12,8 +12,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.CountDownLatch;
 
-/// A node with its API in the test's own JVM, which stands in for a process. It starts several times faster once its
-/// classes are loaded, but has no pid, user, namespace or heap limit of its own, and cannot be killed.
+/// A node, including its API, that runs in the test's JVM instead of a separate process. It starts several times
+/// faster once its classes are loaded. It has no pid, user, namespace or heap limit of its own, and it cannot be
+/// killed.
 final class EmbeddedNode extends Process {
     private final Thread running;
     private final CountDownLatch stop = new CountDownLatch(1);

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/// `lockstep erase` on real nodes: afterwards no file of any node has the bytes.
+/// Tests `lockstep erase` on real nodes. Afterwards, no file on any node may contain the erased bytes.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EraseIT {
     @RegisterExtension
@@ -36,7 +36,8 @@ final class EraseIT {
     private Area area;
     private String secret;
 
-    /// One version of the secret travels in the log, one beside it, and one as the end of a growing file.
+    /// The secret is replicated in three ways: inside the Raft log, as a separately transferred file, and as data
+    /// appended to a growing file.
     @BeforeEach
     void saveAndDeleteTheSecret() throws Exception {
         area = SHARED.area();
@@ -102,7 +103,7 @@ final class EraseIT {
     }
 
     @Test
-    void serverThatIsOffIsNamedAndErasesWhenItReturns() throws Exception {
+    void offlineServerIsReportedAndErasesWhenItReturns() throws Exception {
         save("db.env", "still in the folder of the third server: " + password);
         long before = cluster.node(1).commitIndex();
         cluster.node(3).term();
@@ -124,7 +125,7 @@ final class EraseIT {
         assertThat(erased.code()).isEqualTo(ExitCode.NOT_IN_TIME);
         assertThat(erased.output()).contains("node3");
         Await.until(
-                "the others have finished",
+                "the running nodes have finished erasing",
                 SOON,
                 () -> cluster.node(1).status().at("/history/erasing").size() == 1);
         assertThat(command("status").output()).contains("An erasure is not finished on node3.");

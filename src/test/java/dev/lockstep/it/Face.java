@@ -13,7 +13,7 @@ import java.time.Duration;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/// The HTTP face of one node.
+/// A client for the HTTP API of one node.
 final class Face {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -24,7 +24,7 @@ final class Face {
     private final ObjectMapper json = new ObjectMapper();
     private final String base;
 
-    /// @param address host and port
+    /// @param address the address of the API, as `host:port`
     Face(String address) {
         this.base = "http://" + address;
     }
@@ -45,14 +45,15 @@ final class Face {
         }
     }
 
-    /// The barrier.
+    /// Requests the sync barrier, as `lockstep sync` does.
     ///
-    /// @param isAll wait until everything is placed on every node too
+    /// @param isAll whether to wait also until every node has written all changes to its folder
     HttpResponse<String> sync(boolean isAll, Duration timeout) throws IOException, InterruptedException {
         return sync("{\"all\":%b,\"timeoutMillis\":%d}".formatted(isAll, timeout.toMillis()), timeout);
     }
 
-    /// The barrier that compares the whole folder first, and waits until everything is placed everywhere.
+    /// Requests a sync barrier that first scans the whole folder, and then waits until every node has written all
+    /// changes to its folder.
     HttpResponse<String> syncWithScan(Duration timeout) throws IOException, InterruptedException {
         String body = "{\"all\":true,\"scan\":true,\"timeoutMillis\":%d}".formatted(timeout.toMillis());
         return sync(body, timeout);
@@ -67,9 +68,9 @@ final class Face {
         return client.send(request, BodyHandlers.ofString());
     }
 
-    /// The report of a comparison of all nodes.
+    /// Compares the folders of all nodes, as `lockstep verify` does, and returns the report.
     ///
-    /// @param isDeep read every content again
+    /// @param isDeep whether the nodes read the content of every file again
     JsonNode verify(boolean isDeep) throws IOException, InterruptedException {
         String body = "{\"deep\":%b,\"timeoutMillis\":60000}".formatted(isDeep);
         HttpResponse<String> answer = post("/v1/verify", body, Duration.ofMinutes(2));
@@ -85,7 +86,7 @@ final class Face {
         return client.send(request, BodyHandlers.ofString());
     }
 
-    /// The barrier, with a comparison of the whole folder.
+    /// Requests a sync barrier that first scans the whole folder of this node.
     HttpResponse<String> scan(Duration timeout) throws IOException, InterruptedException {
         String body = "{\"scan\":true,\"timeoutMillis\":%d}".formatted(timeout.toMillis());
         return post("/v1/sync", body, timeout.plus(PATIENCE));
@@ -98,7 +99,7 @@ final class Face {
         return client.send(request, BodyHandlers.ofString());
     }
 
-    /// @param headers names and values in turn
+    /// @param headers alternating header names and values
     HttpResponse<byte[]> bytes(String path, String... headers) throws IOException, InterruptedException {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(base + path)).timeout(PATIENCE.multipliedBy(4));
@@ -108,8 +109,8 @@ final class Face {
         return client.send(request.build(), BodyHandlers.ofByteArray());
     }
 
-    /// @param path    percent-encoded
-    /// @param headers names and values in turn
+    /// @param path    the percent-encoded path of the file
+    /// @param headers alternating header names and values
     HttpResponse<String> put(String path, byte[] body, String... headers) throws IOException, InterruptedException {
         return change(path, "PUT", BodyPublishers.ofByteArray(body), headers);
     }
@@ -129,7 +130,7 @@ final class Face {
         return client.send(request.build(), BodyHandlers.ofString());
     }
 
-    /// The history of a path, newest first.
+    /// Returns the history of a path, with the newest revision first.
     JsonNode history(String path) throws IOException, InterruptedException {
         HttpResponse<String> answer = get("/v1/history/" + path);
         if (answer.statusCode() != 200) {
@@ -138,8 +139,8 @@ final class Face {
         return json.readTree(answer.body());
     }
 
-    /// @param path    percent-encoded, with a query if one is needed
-    /// @param headers names and values in turn
+    /// @param path    the percent-encoded path of the file, optionally followed by a query string
+    /// @param headers alternating header names and values
     HttpResponse<String> restore(String path, String... headers) throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + "/v1/restore/" + path))
                 .timeout(PATIENCE.multipliedBy(10))
@@ -151,9 +152,9 @@ final class Face {
         return client.send(request.build(), BodyHandlers.ofString());
     }
 
-    /// Sends a request line as it is, which no client library would.
+    /// Sends a request line without validating or normalizing it, which an HTTP client library would not do.
     ///
-    /// @return all that is answered
+    /// @return the complete response, including the status line and the headers
     String raw(String method, String target) throws IOException {
         URI address = URI.create(base);
         try (Socket socket = new Socket(address.getHost(), address.getPort())) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Leaders and majorities that go away and come back.
+/// Tests the loss and the return of the leader, and of the majority.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class FailoverIT {
     @RegisterExtension
@@ -48,7 +48,7 @@ final class FailoverIT {
     }
 
     @Test
-    void changesOfNodeWithoutMajorityWaitAndThenReachAll() throws Exception {
+    void changesMadeWithoutAMajorityAreReplicatedOnceItReturns() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "modified", "old");
         area.write(cluster.node(1), "deleted", "old");
@@ -60,7 +60,7 @@ final class FailoverIT {
         area.write(alone, "modified", "alone");
         area.delete(alone, "deleted");
         Await.until(
-                "it is not ready without a majority", SOON, () -> !alone.face().isReady());
+                "the node is not ready without a majority", SOON, () -> !alone.face().isReady());
         Await.until(
                 "its changes are shown as pending",
                 SOON,
@@ -75,9 +75,9 @@ final class FailoverIT {
         area.assertContent("modified", "alone");
     }
 
-    /// A script restarts a server and then asks for the barrier.
+    /// Simulates a script that restarts a server and immediately runs `lockstep sync`.
     @Test
-    void barrierWaitsForTheLeader() throws Exception {
+    void syncWaitsUntilALeaderIsElected() throws Exception {
         cluster.node(1).kill9();
         cluster.node(2).kill9();
         Node alone = cluster.node(3);
@@ -108,7 +108,7 @@ final class FailoverIT {
     }
 
     @Test
-    void streamOfFilesOutlivesTheLeader() throws Exception {
+    void continuousWritesSurviveAKillOfTheLeader() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         Node writer = cluster.followers().get(0);
@@ -127,7 +127,7 @@ final class FailoverIT {
     }
 
     @Test
-    void leaderThatStoodStillAcceptsWhatHappenedMeanwhile() throws Exception {
+    void pausedLeaderAcceptsTheChangesCommittedInItsAbsence() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f", "old");
         area.awaitSameAndKept(SOON);
@@ -140,7 +140,7 @@ final class FailoverIT {
         area.awaitContent("g", "new");
         Node successor = cluster.leader();
         assertThat(successor.id()).isNotEqualTo(old.id());
-        Await.stays("the old leader stands still", Duration.ofSeconds(5), () -> !old.isRunning());
+        Await.stays("the old leader is paused", Duration.ofSeconds(5), () -> !old.isRunning());
         old.cont();
         area.awaitSameAndKept(SOON);
         area.assertPaths("f", "g");
@@ -154,7 +154,7 @@ final class FailoverIT {
     }
 
     @Test
-    void readinessAndStatusTellTheTruth() throws Exception {
+    void readinessAndStatusAreAccurateWithAndWithoutAMajority() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(2), "f", "counted");
         area.awaitSameAndKept(SOON);
@@ -178,7 +178,7 @@ final class FailoverIT {
         cluster.node(1).kill9();
         cluster.node(3).kill9();
         Node alone = cluster.node(2);
-        Await.until("it is not ready", SOON, () -> alone.face().get("/readyz").statusCode() == 503);
+        Await.until("the node is not ready", SOON, () -> alone.face().get("/readyz").statusCode() == 503);
         assertThat(alone.face().get("/healthz").statusCode()).isEqualTo(200);
         var barrier = alone.face().sync(false, Duration.ofSeconds(2));
         area.write(alone, "g", "without a majority");
@@ -188,9 +188,9 @@ final class FailoverIT {
         assertThat(alone.status().get("inSync").asBoolean()).isFalse();
     }
 
-    /// Whoever leads is killed while all nodes write.
+    /// The current leader is killed in each round, while files are written on all nodes.
     @Test
-    void nothingIsLostWhileLeadersComeAndGo() throws Exception {
+    void nothingIsLostWhenLeadersAreKilledDuringWrites() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         for (int kill = 0; kill < KILLS; kill++) {

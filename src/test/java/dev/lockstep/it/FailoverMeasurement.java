@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 
-/// How long a cluster takes to go on when its leader is killed: from the kill until a file written on one survivor
-/// at that moment stands on the other.
+/// Measures the failover time. The leader is killed, and a file is immediately written on one surviving node. The
+/// time runs from the kill until the file appears on the other surviving node.
 final class FailoverMeasurement {
     private static final int ROUNDS = 20;
 
@@ -21,8 +21,9 @@ final class FailoverMeasurement {
         this.area = area;
     }
 
-    /// Files are being written before and after the kill; the one that counts is written right after it. All nodes
-    /// are up and equal on return.
+    /// Kills the leader once, and returns the failover time. Ten files are written before the kill, and the
+    /// measured file right after it. When the method returns, all nodes are running again and their folders are
+    /// identical.
     Duration round(int number) throws IOException, InterruptedException {
         Node leader = cluster.leader();
         List<Node> survivors = cluster.followers();
@@ -46,13 +47,13 @@ final class FailoverMeasurement {
         return taken;
     }
 
-    /// The smallest duration that at least this share does not exceed.
+    /// Returns the smallest duration that is not exceeded by at least the given fraction of the durations.
     static Duration quantile(List<Duration> durations, double share) {
         List<Duration> sorted = durations.stream().sorted().toList();
         return sorted.get((int) Math.ceil(share * sorted.size()) - 1);
     }
 
-    /// By hand: `java -cp ... dev.lockstep.it.FailoverMeasurement [rounds]`.
+    /// Run this manually: `java -cp ... dev.lockstep.it.FailoverMeasurement [rounds]`.
     public static void main(String[] arguments) throws IOException, InterruptedException {
         int rounds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : ROUNDS;
         try (LocalCluster cluster = LocalCluster.founded()) {

@@ -11,15 +11,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// How soon a cluster goes on without its leader. `./test` runs a `*TimeIT` while no other test runs.
+/// Tests how quickly a cluster resumes replication after losing its leader. `./test` runs each `*TimeIT` class
+/// while no other test runs.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class FailoverTimeIT {
     @RegisterExtension
     static final SharedCluster SHARED = new SharedCluster();
 
-    /// The bound is two seconds at the 99th percentile; a loaded build machine is given more.
+    /// The target is two seconds at the 99th percentile. The test allows more, because the build machine may be
+    /// busy.
     @Test
-    void nextEditStandsOnBothSurvivorsSoonAfterTheLeaderIsKilled() throws Exception {
+    void editReachesBothSurvivorsSoonAfterTheLeaderIsKilled() throws Exception {
         Area area = SHARED.area();
         FailoverMeasurement measurement = new FailoverMeasurement(SHARED.cluster(), area);
         List<Duration> taken = new ArrayList<>();

@@ -15,13 +15,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// One cluster for each kind of file system. Each node uses it in another way:
+/// Runs one cluster for each type of file system. Each node uses the file system in a different way:
 ///
-/// - The folder of node2 is such a file system, and its state directory is outside.
-/// - In the folder of node3, the directory `disk` is one. For some kinds, its folder and state are on a further one.
-/// - If the kind has parts that no rename leads into, the folder of node1 and the directory `part` of node3 are such.
+/// - The folder of node2 is the root of such a file system, and its state directory is outside.
+/// - In the folder of node3, such a file system is mounted at `disk`. For some types, the folder and the state
+///   directory of node3 are on another file system of that type.
+/// - Some types have parts into which files cannot be renamed (btrfs subvolumes, XFS project directories). For
+///   these types, the folder of node1 and the directory `part` of node3 are such parts.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@SuppressWarnings("NullAway.Init") // each test founds its cluster
+@SuppressWarnings("NullAway.Init") // each test creates its cluster
 final class FileSystemsIT {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int LARGE_BYTES = Effort.of(1_200_000, 5_000_000);
@@ -31,13 +33,14 @@ final class FileSystemsIT {
 
     enum FileSystem {
         EXT4("mkfs.ext4", IMAGE + "mkfs.ext4 -q" + LOOP, ""),
-        /// The number and the flag by which xfs knows a directory with a quota. It needs no limit to refuse renames.
+        /// The project id and the inherit flag mark a directory as an XFS quota project. XFS then refuses renames
+        /// into the directory, even if no quota limit is set.
         XFS("xfs_io", IMAGE + "mkfs.xfs -q" + LOOP, "mkdir $point && xfs_io -c 'chproj 7' -c 'chattr +P' $point"),
         BTRFS("mkfs.btrfs", IMAGE + "mkfs.btrfs -q" + LOOP, "btrfs subvolume create $point"),
         TMPFS("mount", "mount -t tmpfs -o size=200m tmpfs $point", ""),
-        /// It has no extended attributes.
+        /// ramfs does not support extended attributes.
         RAMFS("mount", "mount -t ramfs ramfs $point", ""),
-        /// As in a container: some files of the folder come from a lower layer.
+        /// Some files in the folder come from a lower layer, as in a container.
         OVERLAY("mount", """
                 mkdir -p $image/lower $image/upper $image/work
                 case $point in */node2) for top in sent received; do
@@ -47,7 +50,7 @@ final class FileSystemsIT {
                 mount -t overlay -o lowerdir=$image/lower,upperdir=$image/upper,workdir=$image/work overlay $point
                 """, ""),
         NTFS("ntfs-3g", IMAGE + "mkfs.ntfs -F -Q -q $image && ntfs-3g $image $point", ""),
-        /// The kernel detaches the device once it is unmounted.
+        /// The kernel detaches the loop device when the file system is unmounted.
         EXFAT("mount.exfat-fuse", IMAGE + """
                 mkfs.exfat $image && device=$(losetup --find --show $image)
                 trap 'losetup --detach $device' EXIT
@@ -77,7 +80,7 @@ final class FileSystemsIT {
             return hasParts() || this == TMPFS;
         }
 
-        /// The numbers of the nodes that the test does not kill.
+        /// Returns the numbers of the nodes that the test does not kill.
         int[] neverKilled() {
             return isFuse() ? new int[] {1, 2, 3} : holdsState() ? new int[] {1} : new int[] {1, 3};
         }
@@ -103,7 +106,7 @@ final class FileSystemsIT {
 
     @ParameterizedTest
     @EnumSource
-    void foldersBecomeTheSame(FileSystem kind) throws Exception {
+    void foldersConvergeOnEachFileSystem(FileSystem kind) throws Exception {
         Assumptions.assumeTrue(Disk.isPossible(), "no loop mounts for this user on this system");
         Shell.Ended found = Shell.run(HERE, List.of("sh", "-c", "command -v " + kind.program), SOON);
         Assumptions.assumeTrue(found.code() == 0, kind.program + " is not installed; .ci/install installs it");
@@ -142,7 +145,7 @@ final class FileSystemsIT {
         mounted.add(point);
     }
 
-    // --- on every file system ---
+    // --- checks for every file system ---
 
     /// Each node creates, edits, renames and deletes files in each of the directories.
     private void changesArriveEverywhere(List<String> directories) throws Exception {
@@ -174,7 +177,8 @@ final class FileSystemsIT {
         }
     }
 
-    /// Compares names and contents alone, because not all of these file systems have modes.
+    /// Waits until the folders are identical. Only names and contents are compared, because some of these file
+    /// systems do not store permissions.
     private void awaitFiles(List<String> directories, int filesInEach) {
         Path first = cluster.node(1).folder();
         String script = """
@@ -189,7 +193,7 @@ final class FileSystemsIT {
         });
     }
 
-    // --- on those of the kernel ---
+    // --- checks for the kernel's own file systems (not FUSE) ---
 
     private void nodesSurviveFaults(FileSystem kind) throws Exception {
         Area area = Area.open(cluster, "area");
@@ -262,7 +266,7 @@ final class FileSystemsIT {
         assertThat(second.status().get("deletionsHalted").isNull()).isTrue();
     }
 
-    /// The staged and historic files go with all others.
+    /// Deletes the test's files together with `.lockstep`, which holds the staged files and the history.
     private void emptiedFolderGoesOn(Area area) throws Exception {
         // The node may create its directories again before `rm` has removed their parent.
         Shell.in(second.folder(), "rm -rf .lockstep || test -d .lockstep; rm -r " + area.name());

@@ -23,20 +23,20 @@ import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A follower that builds a tree of its own from the changes alone, while nodes are killed and it goes from one to the
-/// other: what it has is the folder.
+/// Tests a client that reconstructs the tree only from `/v1/changes`, while nodes are killed and the client
+/// switches between them. In the end, the client's tree must match the folder.
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class FollowIT {
     private static final Duration SOON = Duration.ofMinutes(2);
 
-    /// Type and digest by path.
+    /// The client's tree: the type and the digest of each entry, by path.
     private final TreeMap<String, String> tree = new TreeMap<>();
 
     private long index;
     private int lines;
 
     @Test
-    void aFollowerMissesNothing() throws Exception {
+    void clientOfTheChangeFeedMissesNoChange() throws Exception {
         int changes = Integer.getInteger("lockstep.changes", Effort.of(800, 20_000));
         Random random = new Random(changes);
         try (LocalCluster cluster = LocalCluster.founded()) {
@@ -70,7 +70,8 @@ final class FollowIT {
         }
     }
 
-    /// Creates, edits, renames and deletes in a few directories; what is not there is left alone.
+    /// Creates, edits, renames or deletes a random entry in a few directories. Does nothing if the chosen entry
+    /// does not exist.
     private static void change(Path folder, Random random) throws IOException {
         Path directory = folder.resolve("d" + random.nextInt(8));
         Path file = directory.resolve("f" + random.nextInt(30));
@@ -86,7 +87,7 @@ final class FollowIT {
                 }
             }
         } catch (FileSystemException gone) {
-            // Another node was faster, or something has the name.
+            // A change from another node has removed the source, or the target name is already in use.
         }
     }
 
@@ -118,7 +119,8 @@ final class FollowIT {
         index = told.path("index").asLong();
     }
 
-    /// The lines of one index: first everything leaves its old path, then it gets its new one.
+    /// Applies the changes of one log index. All entries are first removed from their old paths, and then added
+    /// at their new paths.
     private void take(List<JsonNode> step) {
         lines += step.size();
         Map<String, TreeMap<String, String>> moved = new HashMap<>();
@@ -152,7 +154,7 @@ final class FollowIT {
         return line.path("path").asString();
     }
 
-    /// Where it was, if it is not there any more.
+    /// Returns the previous path of an entry that was moved or removed, or an empty string for other changes.
     private static String old(JsonNode line) {
         return line.path("what").asString().matches("deleted|forgotten")
                 ? path(line)

@@ -16,7 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// How much later than the file a waiting client of another node gets its change, and what clients cost that wait.
+/// Measures long polling of `/v1/changes`: how long after a file's arrival a waiting client learns of the change,
+/// and how much processor time waiting clients cost the node.
 final class FollowMeasurement {
     private static final int WARM_UP_EDITS = 1000;
     private static final int EDITS = 500;
@@ -34,8 +35,8 @@ final class FollowMeasurement {
         this.reader = reader;
     }
 
-    /// @param placed receives the time from each edit to its file
-    /// @param told   receives the time from each edit to its change
+    /// @param placed collects the time from each edit until the file is in the other node's folder
+    /// @param told   collects the time from each edit until the waiting client receives the change
     private void edit(int times, List<Duration> placed, List<Duration> told) throws Exception {
         index = ask("/v1/changes").get("index").asLong();
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -73,7 +74,7 @@ final class FollowMeasurement {
         }
     }
 
-    /// @return share of a core that the reader's node takes while nothing happens
+    /// @return the fraction of one core that the polled node uses while the clients wait and no file changes
     private double rest(int clients) throws Exception {
         try (ExecutorService waiting = Executors.newVirtualThreadPerTaskExecutor()) {
             Duration before = reader.processorTime();
@@ -95,7 +96,7 @@ final class FollowMeasurement {
                 FailoverMeasurement.quantile(taken, 0.99).toNanos() / 1e6);
     }
 
-    /// By hand: `java -cp ... dev.lockstep.it.FollowMeasurement`.
+    /// Run this manually: `java -cp ... dev.lockstep.it.FollowMeasurement`.
     public static void main(String[] arguments) throws Exception {
         try (LocalCluster cluster = LocalCluster.founded()) {
             FollowMeasurement measurement =

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// First starts, wrong starts, and nodes that have lost what they were.
+/// Tests the first start of a cluster, starts with wrong arguments, and nodes that have lost their state
+/// directory.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class FoundingIT {
     @RegisterExtension
@@ -27,7 +28,7 @@ final class FoundingIT {
     private static final Duration SOON = Duration.ofMinutes(1);
 
     @Test
-    void foldersThatHoldFilesAreMergedAndNothingIsLost() throws Exception {
+    void nonEmptyFoldersAreMergedAndNothingIsLost() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3).embedding(1, 2, 3);
                 var _ = new Report(cluster)) {
             List<String> paths = new ArrayList<>(List.of("common.txt", "equal.txt", "d", "d/from1", "d/from2"));
@@ -59,9 +60,9 @@ final class FoundingIT {
         }
     }
 
-    /// Decision 13 of the design: founding waits for all and survives a kill.
+    /// A new cluster is created only when all listed nodes are running. Killing a node before then does no harm.
     @Test
-    void foundingWaitsForAllAndSurvivesKill() throws Exception {
+    void clusterCreationWaitsForAllNodesAndSurvivesAKill() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3).embedding(3);
                 var _ = new Report(cluster)) {
             cluster.node(1).start();
@@ -107,7 +108,7 @@ final class FoundingIT {
         assertThat(replaced.code()).as(replaced.output()).isZero();
         first.start();
         cluster.awaitReady();
-        // No edit is made now: an idle cluster has to feed it, too.
+        // The test makes no edit here, because an idle cluster must also bring the new node up to date.
         cluster.awaitSame(SOON);
         assertThat(first.folder().resolve("f")).hasContent("from before");
         assertThat(first.folder().resolve("g")).hasContent("meanwhile");
@@ -116,9 +117,9 @@ final class FoundingIT {
         assertThat(cluster.node(3).folder().resolve("h")).hasContent("from the replaced node");
     }
 
-    /// Before the others have elected a new leader.
+    /// The replacement is requested before the other nodes have elected a new leader.
     @Test
-    void leaderThatIsLostCanBeReplacedAtOnce() throws Exception {
+    void lostLeaderCanBeReplacedImmediately() throws Exception {
         LocalCluster cluster = SHARED.cluster();
         Node lost = cluster.leader();
         Node survivor = cluster.followers().getFirst();
@@ -135,7 +136,7 @@ final class FoundingIT {
     }
 
     @Test
-    void wrongStartsAreRefusedAndHarmNobody() throws Exception {
+    void invalidStartsAreRefusedAndDoNotAffectTheCluster() throws Exception {
         LocalCluster cluster = SHARED.cluster();
         Node first = cluster.node(1);
         List<String> again = new ArrayList<>(first.arguments());
@@ -183,7 +184,7 @@ final class FoundingIT {
     }
 
     @Test
-    void takenPortIsNamedAndItsOwnerIsLeftAlone() throws Exception {
+    void portInUseIsReportedAndItsOwnerIsNotDisturbed() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(1);
                 ServerSocket owner = new ServerSocket()) {
             int taken = FreePorts.next();
@@ -212,9 +213,9 @@ final class FoundingIT {
         }
     }
 
-    /// Decision 16 of the design.
+    /// `--peers` accepts only loopback addresses. Clusters of several machines are created with `lockstep init`.
     @Test
-    void addressBeyondLoopbackIsRefused() throws Exception {
+    void nonLoopbackPeerAddressIsRefused() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(1)) {
             int port = FreePorts.next();
             String folder = cluster.node(1).folder().toString();
@@ -225,7 +226,7 @@ final class FoundingIT {
         }
     }
 
-    /// Prints the logs of a cluster whose test is leaving before it said that all is well.
+    /// Prints the logs of the cluster at the end of a test if any node is not running, which indicates a failure.
     private record Report(LocalCluster cluster) implements AutoCloseable {
         @Override
         public void close() {

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// `lockstep sync --from-all`: work moves to another server.
+/// Tests `lockstep sync --from-all`, which is used when work moves from one server to another.
 final class GatherIT {
     @RegisterExtension
     static final SharedCluster SHARED = new SharedCluster();
@@ -20,7 +20,7 @@ final class GatherIT {
     private static final Duration SOON = Duration.ofMinutes(1);
 
     @Test
-    void allThatAnotherServerHasJustSavedIsHereOnReturn() throws Exception {
+    void filesJustSavedOnAnotherServerHaveArrivedWhenSyncReturns() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), """
                 mkdir job
@@ -40,7 +40,7 @@ final class GatherIT {
     }
 
     @Test
-    void stuckFileIsNamedAndHoldsUpNoOtherDirectory() throws Exception {
+    void blockedFileIsReportedAndDoesNotDelayOtherDirectories() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), "mkdir job other; echo one > other/open");
         area.awaitContent("other/open", "one\n");
@@ -59,7 +59,7 @@ final class GatherIT {
     }
 
     @Test
-    void silentServerIsNamedAndNotWaitedFor() throws Exception {
+    void unresponsiveServerIsReportedAndNotWaitedFor() throws Exception {
         Area area = SHARED.area();
         List<Node> followers = SHARED.cluster().followers();
         Node silent = followers.getFirst();
@@ -80,7 +80,7 @@ final class GatherIT {
     }
 
     @Test
-    void wrongUseGetsOneLine() throws Exception {
+    void wrongUsageProducesAOneLineError() throws Exception {
         assertThat(gather(1, "--up").output()).containsOnlyOnce("\n").contains("give one of them");
         Shell.Ended withoutOption = Launch.command(SHARED.cluster().home(), "sync", "job");
         assertThat(withoutOption.code()).isEqualTo(2);

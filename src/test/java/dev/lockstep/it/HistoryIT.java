@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// What stood at a path before: told, read and brought back.
+/// Tests listing, reading and restoring the earlier revisions of a path.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class HistoryIT {
     @RegisterExtension
@@ -30,7 +30,8 @@ final class HistoryIT {
 
     private final LocalCluster cluster = SHARED.cluster();
 
-    /// @param seed of its own in each test: a content is held wherever any file or history has it
+    /// @param seed must differ between tests, because a node already has the content if any file or old revision
+    ///             contains the same bytes
     private static byte[] large(int seed) {
         byte[] bytes = new byte[LARGE_BYTES + seed];
         new Random(seed).nextBytes(bytes);
@@ -47,7 +48,7 @@ final class HistoryIT {
         assertThat(node.face().sync(false, SOON).statusCode()).isEqualTo(200);
     }
 
-    /// Writes what no other content can be taken for, and waits for it everywhere.
+    /// Writes a text that differs from the file's earlier versions, and waits until all nodes have it.
     private void write(Area area, int node, String path, String text) throws Exception {
         area.write(cluster.node(node), path, text);
         area.awaitContent(path, text);
@@ -60,7 +61,7 @@ final class HistoryIT {
     }
 
     @Test
-    void everyNodeTellsTheSameFiveEditsAndGivesTheirBytes() throws Exception {
+    void everyNodeListsTheSameRevisionsAndServesTheirContent() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";
         for (int edit = 1; edit <= 5; edit++) {
@@ -93,7 +94,7 @@ final class HistoryIT {
     }
 
     @Test
-    void bytesComeFromOtherNodesWhereANodeNeverHeldThem() throws Exception {
+    void nodeFetchesRevisionsThatItNeverHadFromOtherNodes() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/large";
         Node away = cluster.followers().get(0);
@@ -127,7 +128,7 @@ final class HistoryIT {
     }
 
     @Test
-    void anOldRevisionComesBackAsANewOne() throws Exception {
+    void restoringAnOldRevisionCreatesANewRevision() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";
         write(area, 1, "file", "first");
@@ -150,7 +151,7 @@ final class HistoryIT {
     }
 
     @Test
-    void deletedFilesComeBackWithTheirDirectories() throws Exception {
+    void deletedFilesAreRestoredWithTheirParentDirectories() throws Exception {
         Area area = SHARED.area();
         Files.createDirectories(area.on(1).resolve("d/e"));
         write(area, 1, "d/e/inner", "inner text");
@@ -176,7 +177,7 @@ final class HistoryIT {
     }
 
     @Test
-    void aStaleIfMatchChangesNothing() throws Exception {
+    void restoreWithAStaleIfMatchChangesNothing() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";
         write(area, 1, "file", "first");
@@ -234,7 +235,7 @@ final class HistoryIT {
         }
     }
 
-    /// The contents of a file, of its conflict copies, and of its history.
+    /// Returns the contents of a file, of its conflict copies, and of its old revisions.
     private List<String> kept(Area area, String name) throws Exception {
         List<String> kept = new ArrayList<>();
         try (var files = Files.list(area.on(1))) {
@@ -257,9 +258,10 @@ final class HistoryIT {
         return kept;
     }
 
-    /// What programs overwrote on all nodes but one is copied on until a majority holds it.
+    /// Programs overwrite a revision on all nodes but one. The remaining copy is replicated until a majority has
+    /// it.
     @Test
-    void whatOneNodeAloneHoldsIsCopiedOn() throws Exception {
+    void revisionOnOnlyOneNodeIsCopiedToAMajority() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";
         Node away = cluster.followers().get(0);
@@ -285,9 +287,9 @@ final class HistoryIT {
         assertThat(area.files(writer)).hasSize(2);
     }
 
-    /// No node has it when programs overwrite it everywhere at once; that is said.
+    /// If programs overwrite a file on all nodes simultaneously, no node keeps the old revision.
     @Test
-    void whatProgramsOverwroteEverywhereIsReportedAsGone() throws Exception {
+    void revisionOverwrittenOnAllNodesIsReportedAsGone() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";
         area.write(cluster.node(1), "file", large(21));
@@ -336,7 +338,7 @@ final class HistoryIT {
                 "%zz",
                 "%4"
             })
-    void whatIsNoPathInsideTheFolderIsRefused(String path) throws Exception {
+    void malformedOrEscapingPathIsRefusedWithStatus400(String path) throws Exception {
         Face face = cluster.node(1).face();
         for (String resource : List.of("files", "history", "list")) {
             assertThat(face.raw("GET", "/v1/" + resource + "/" + path))
@@ -349,13 +351,13 @@ final class HistoryIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"%c0%ae%c0%ae/x", "..%5cx", "x.", "%ff", "a;b", "a+b", "never"})
-    void oddNamesAreNamesThatNothingStandsAt(String path) throws Exception {
+    void unusualButValidNamesAreReportedAsNotFound(String path) throws Exception {
         assertThat(cluster.node(1).face().raw("GET", "/v1/files/" + path)).startsWith("HTTP/1.1 404");
         assertThat(cluster.node(1).face().raw("POST", "/v1/restore/" + path)).startsWith("HTTP/1.1 404");
     }
 
     @Test
-    void namesAreBytesForTheCommandsToo() throws Exception {
+    void commandsHandleNamesThatAreNotValidUtf8() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), "printf one > \"$(printf 'a\\377 %%+;#?\\303\\244')\"");
         sync(cluster.node(1));
@@ -391,7 +393,7 @@ final class HistoryIT {
     }
 
     @Test
-    void nothingKnownIsNotFound() throws Exception {
+    void commandsReportUnknownPathsAsNotFound() throws Exception {
         Area area = SHARED.area();
         for (String name : List.of("log", "cat", "restore", "ls")) {
             Shell.Ended ended = command(cluster.node(1), name, area.name() + "/never");
@@ -402,7 +404,7 @@ final class HistoryIT {
     }
 
     @Test
-    void traceTellsWhatAnEditWentThroughOnEachNode() throws Exception {
+    void traceShowsTheStagesOfAnEditOnEachNode() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(2), "traced", "an edit");
         area.awaitContent(cluster.node(1), "traced", "an edit");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
-/// What `.lockstepignore` names is each node's own.
+/// Tests that entries matched by `.lockstepignore` are not replicated, so that each node keeps its own.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class IgnoreIT {
     @RegisterExtension
@@ -26,7 +26,8 @@ final class IgnoreIT {
 
     private final LocalCluster cluster = SHARED.cluster();
 
-    /// Another node than the one that needs them writes the rules.
+    /// Writes the ignore rules on one node, and waits until all nodes have them. Tests usually need the rules on
+    /// a different node, which shows that the rules are replicated.
     private void rules(Node node, String rules) throws Exception {
         Files.writeString(node.folder().resolve(".lockstepignore"), rules);
         awaitSettled();
@@ -45,7 +46,7 @@ final class IgnoreIT {
         }
     }
 
-    /// Everything is committed and placed everywhere, and all nodes find each other the same.
+    /// Waits until all changes are committed and written to every folder, and `verify` finds no difference.
     private void awaitSettled() {
         Await.untilAsserted("all nodes are the same", SOON, () -> {
             for (Node node : cluster.nodes()) {
@@ -62,7 +63,7 @@ final class IgnoreIT {
     }
 
     @Test
-    void ignoredEntriesAreEachNodesOwn() throws Exception {
+    void ignoredEntriesStayLocalToEachNode() throws Exception {
         Area area = SHARED.area();
         rules(cluster.node(1), "*.log\n" + area.name() + "/build/\n");
         for (Node node : cluster.nodes()) {
@@ -85,7 +86,7 @@ final class IgnoreIT {
     }
 
     @Test
-    void rulesWrittenJustBeforeHoldForWhatComesNext() throws Exception {
+    void newRulesApplyToFilesCreatedImmediatelyAfterThem() throws Exception {
         Area area = SHARED.area();
         for (int round = 0; round < 20; round++) {
             String name = "late" + round;
@@ -95,7 +96,8 @@ final class IgnoreIT {
         }
         area.write(cluster.node(2), "f", "shared");
         awaitSettled();
-        // Only the last rule holds at the end: what the others named is replicated by now.
+        // Each round replaces the previous rule, so only the last file is still ignored. The other files have
+        // been replicated.
         for (Node node : cluster.nodes()) {
             assertThat(area.on(node).resolve("late0")).exists();
             assertThat(Files.exists(area.on(node).resolve("late19"))).isEqualTo(node == cluster.node(2));
@@ -103,7 +105,7 @@ final class IgnoreIT {
     }
 
     @Test
-    void whatBecomesIgnoredStaysOnEveryNodeAndIsNoLongerReplicated() throws Exception {
+    void newlyIgnoredFilesRemainOnEveryNodeButAreNotReplicated() throws Exception {
         Area area = SHARED.area();
         rules(cluster.node(1), "");
         Shell.in(area.on(1), "mkdir cache && for i in 1 2 3 4 5 6 7 8 9; do printf shared > cache/$i; done");
@@ -124,7 +126,7 @@ final class IgnoreIT {
         assertThat(area.on(2).resolve("cache/1")).doesNotExist();
         assertThat(area.on(3).resolve("cache/1")).hasContent("shared");
 
-        // No longer ignored: each node proposes its own, and what differs is kept twice.
+        // Once the rule is removed, each node proposes its own files. If their contents differ, both are kept.
         rules(cluster.node(3), "");
         cluster.awaitSame(SOON);
         area.assertContent("cache/9", "shared");
@@ -141,9 +143,9 @@ final class IgnoreIT {
         return Sha256.of(content.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Saved by an editor of Windows, by somebody who does not know gitignore.
+    /// The file has Windows line endings, and a `./` prefix that gitignore syntax does not support.
     @Test
-    void lineThatOrdersNothingIsReported() throws Exception {
+    void patternInLockstepOrderedThatMatchesNothingIsReported() throws Exception {
         Path list = cluster.node(1).folder().resolve(".lockstepordered");
         Files.writeString(list, "!/\r\n./packages/\r\n");
         try {
@@ -167,7 +169,7 @@ final class IgnoreIT {
     }
 
     @Test
-    void rulesInUtf16HoldAndWhatIgnoresNothingIsNamed() throws Exception {
+    void rulesInUtf16ApplyAndPatternsThatMatchNothingAreReported() throws Exception {
         Area area = SHARED.area();
         Files.write(
                 cluster.node(2).folder().resolve(".lockstepignore"),
@@ -196,7 +198,7 @@ final class IgnoreIT {
     }
 
     @Test
-    void deletedDirectoryStaysWhereItHoldsIgnoredEntries() throws Exception {
+    void deletedDirectoryRemainsOnNodesWhereItContainsIgnoredEntries() throws Exception {
         Area area = SHARED.area();
         rules(cluster.node(1), "*.own\n");
         Shell.in(area.on(1), "mkdir -p d/e && printf shared > d/e/f");
@@ -214,9 +216,9 @@ final class IgnoreIT {
         assertThat(area.on(2).resolve("d/e/x.own")).hasContent("of node2");
     }
 
-    /// What an editor puts beside a file for a moment never shows on another node.
+    /// The swap, backup and lock files that editors create next to a file must never appear on another node.
     @Test
-    void editorsLeftoversNeverShowElsewhere() throws Exception {
+    void ignoredTemporaryFilesOfEditorsNeverReachOtherNodes() throws Exception {
         Area area = SHARED.area();
         rules(cluster.node(3), "*.sw?\n*~\n4913\n.#*\n\\#*#\n");
         area.write(cluster.node(1), "f", "start");
@@ -249,9 +251,10 @@ final class IgnoreIT {
         assertThat(paths(area, cluster.node(2))).containsExactly("f");
     }
 
-    /// The rules come to a node that was down, together with what other nodes did under them.
+    /// A node that was down receives the new rules together with the changes that other nodes made under those
+    /// rules.
     @Test
-    void nodeThatWasAwayLeavesAloneWhatBecameIgnoredMeanwhile() throws Exception {
+    void returningNodeKeepsFilesThatBecameIgnoredWhileItWasDown() throws Exception {
         Area area = SHARED.area();
         rules(cluster.node(1), "");
         area.write(cluster.node(1), "kept.data", "shared");

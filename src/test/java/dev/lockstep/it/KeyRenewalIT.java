@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// `lockstep renew-key` on a growing cluster, with kills between its steps.
+/// Tests `lockstep renew-key` on a growing cluster, including a kill between the steps of a renewal.
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 final class KeyRenewalIT {
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -44,7 +44,7 @@ final class KeyRenewalIT {
     }
 
     @Test
-    void nodesGoOnWithNewKeysAndTheOldOnesAreRefused() throws Exception {
+    void nodesContinueWithNewKeysAndOldKeysAreRefused() throws Exception {
         Server one = servers.server(1);
         Server two = servers.server(2);
         Server reader = servers.server(3);
@@ -63,7 +63,7 @@ final class KeyRenewalIT {
         renew(reader, two, "reads");
         assertThat(one.done("log", file.toString()).lines()).hasSizeGreaterThan(1);
 
-        // It is killed once the cluster has admitted the new key, and its folder changes meanwhile.
+        // server2 is killed after the cluster has admitted its new key, and its folder changes while it is down.
         String before = store(two, one);
         assertThat(two.run("renew-key", "--timeout", "0").output()).contains("goes on with the renewal by itself");
         two.kill();
@@ -71,7 +71,7 @@ final class KeyRenewalIT {
         Files.writeString(two.folder().resolve("meanwhile"), "saved between the keys");
         two.begin("node");
         Await.byCommand(
-                "it votes with another key",
+                "server2 votes with a new key",
                 SOON,
                 () -> line(two, one).contains(" votes ") && !line(two, one).endsWith(before));
         Files.writeString(reader.folder().resolve("later"), "the reader still writes");
@@ -86,9 +86,9 @@ final class KeyRenewalIT {
         assertThat(reader.log()).contains("may not join with this store");
     }
 
-    /// As Ansible runs a command.
+    /// Ansible runs a command on all servers in parallel, as this test does.
     @Test
-    void serversThatRenewTheirKeysAtTheSameMomentTakeTurns() throws Exception {
+    void simultaneousKeyRenewalsRunOneAtATime() throws Exception {
         servers.startAll();
         List<Server> all = List.of(servers.server(1), servers.server(2), servers.server(3));
         List<Callable<Shell.Ended>> renewals = all.stream()

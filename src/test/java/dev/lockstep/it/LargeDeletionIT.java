@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// A folder that is several times as large as the floors of the history is deleted, and comes back.
+/// Deletes and then restores a folder that is several times larger than the minimum limits of the history, both
+/// in the number of files and in bytes.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class LargeDeletionIT {
     private static final int FLOOR_COUNT = 50;
@@ -26,7 +27,7 @@ final class LargeDeletionIT {
     private final LocalCluster cluster = SHARED.cluster();
 
     @Test
-    void rewindReturnsEveryByteAfterPruningAndRestarts() throws Exception {
+    void rewindRestoresEveryByteAfterPruningAndRestarts() throws Exception {
         Area area = SHARED.area();
         Node first = cluster.node(1);
         Map<String, byte[]> files = new TreeMap<>();
@@ -48,7 +49,8 @@ final class LargeDeletionIT {
         Shell.in(area.on(first), "rm -r data");
         cluster.awaitSame(SOON);
         long deletedMillis = System.currentTimeMillis();
-        // Together these versions exceed the limit, so every node has to prune, and they are younger than the deletion.
+        // Together, these versions exceed the history limit, so every node has to prune. They are newer than the
+        // deletion, so pruning only by age would remove the deleted files first.
         for (int i = 0; i < 20; i++) {
             assertThat(first.face()
                             .put(area.name() + "/busy", new SelfDescribing("busy", i, FLOOR_BYTES / 2).bytes())

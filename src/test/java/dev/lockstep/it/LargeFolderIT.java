@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A server joins a folder that needs a snapshot and many fetches, with the default heap. The soak has a million files.
+/// A server with the default heap size joins a folder that is so large that it needs a snapshot and many fetches.
+/// A soak run uses a million files.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class LargeFolderIT {
     private static final int FILES = Effort.of(30_000, 1_000_000);
@@ -25,7 +26,7 @@ final class LargeFolderIT {
     private static final Duration PATIENCE = Duration.ofMinutes(Effort.of(10, 60));
 
     @Test
-    void newcomerIsReadyOnceItHasAllFiles() throws Exception {
+    void newServerIsReadyOnceItHasAllFiles() throws Exception {
         Assumptions.assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
         try (Servers servers = Servers.forLargeFiles(2)) {
             Server one = servers.server(1);

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Programs on node2 that have a file open while another node's revision arrives. The file stays there until
-/// it is closed or written to.
+/// Tests programs on node2 that have a file open while a new revision arrives from another node. node2 keeps the
+/// open file until the program closes it or writes to it.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class LateWriterIT {
     @RegisterExtension
@@ -34,12 +34,12 @@ final class LateWriterIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);
 
-    /// How often another node changes the file that a program keeps appending to.
+    /// The number of times that another node changes the file while a program keeps appending to it.
     private static final int CHANGES = Integer.getInteger("lockstep.changes", 4);
 
     private final LocalCluster cluster = SHARED.cluster();
 
-    /// A program that appends what it is told to a file it opened once.
+    /// A process that opens a file once, and appends to it every text that the test sends.
     private static final class Appender implements AutoCloseable {
         private final Process process;
 
@@ -57,7 +57,7 @@ final class LateWriterIT {
             in.flush();
         }
 
-        /// The program writes what it was told last, and ends.
+        /// Makes the process write its remaining input, and waits until it has exited.
         @Override
         public void close() throws IOException {
             process.getOutputStream().close();
@@ -66,7 +66,7 @@ final class LateWriterIT {
     }
 
     @Test
-    void whatIsWrittenAfterTheReplacementStandsInConflictCopyEverywhere() throws Exception {
+    void writeAfterRemoteReplacementIsKeptAsAConflictCopy() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base\n");
         area.awaitSameAndKept(SOON);
@@ -86,7 +86,7 @@ final class LateWriterIT {
     }
 
     @Test
-    void whatIsWrittenThroughMappingAfterTheReplacementStandsInConflictCopyEverywhere() throws Exception {
+    void mmapWriteAfterRemoteReplacementIsKeptAsAConflictCopy() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.db", "base");
         area.awaitSameAndKept(SOON);
@@ -109,14 +109,14 @@ final class LateWriterIT {
     }
 
     @Test
-    void whatIsWrittenAfterTheDeletionBringsTheFileBack() throws Exception {
+    void writeAfterRemoteDeletionRestoresTheFile() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base\n");
         area.awaitSameAndKept(SOON);
         try (Appender program = new Appender(area.on(2).resolve("f.log"))) {
             area.delete(cluster.node(1), "f.log");
             Await.until(
-                    "the others have deleted it",
+                    "the other nodes have deleted the file",
                     SOON,
                     () -> Files.notExists(area.on(1).resolve("f.log"))
                             && Files.notExists(area.on(3).resolve("f.log")));
@@ -129,7 +129,7 @@ final class LateWriterIT {
     }
 
     @Test
-    void whatIsWrittenAcrossKillOfTheNodeIsFound() throws Exception {
+    void writesToAnOpenFileWhileTheNodeIsDownAreKept() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base\n");
         area.awaitSameAndKept(SOON);
@@ -149,9 +149,10 @@ final class LateWriterIT {
         area.assertContent("f.log", "replaced\n");
     }
 
-    /// As in a container by default: no lease on the files of others, and no view of their programs.
+    /// The node can neither take leases on other users' files nor inspect their processes, which is the default
+    /// in a container.
     @Test
-    void whatIsWrittenAfterTheReplacementIsKeptWithoutLeases() throws Exception {
+    void writeAfterRemoteReplacementIsKeptWithoutLeases() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can give files away");
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base\n");
@@ -177,9 +178,9 @@ final class LateWriterIT {
         }
     }
 
-    /// The old revision stays readable from every node, though a program wrote over its bytes on one.
+    /// The old revision must remain readable, although a program on node2 modifies the file that held it.
     @Test
-    void replacedRevisionIsHistoryThoughItsFileIsWrittenTo() throws Exception {
+    void replacedRevisionRemainsReadableAfterALateWriteToItsFile() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base of history\n");
         area.awaitSameAndKept(SOON);
@@ -208,9 +209,9 @@ final class LateWriterIT {
 
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
-    void everyLineOfProgramThatKeepsAppendingStandsOnEveryNode() throws Exception {
+    void everyLineOfAContinuouslyAppendingProgramReachesEveryNode() throws Exception {
         Area area = SHARED.area();
-        // More than the log takes along.
+        // The file is too large for its content to be included in the Raft log.
         area.write(cluster.node(1), "f.log", "base\n".repeat(10_000));
         area.awaitSameAndKept(SOON);
         Set<String> written = new TreeSet<>();
@@ -237,13 +238,13 @@ final class LateWriterIT {
         }
     }
 
-    /// The program goes on writing until its next line stands in a file of the directory.
+    /// Makes the program append lines until the first of the new lines appears in a file in the directory.
     ///
-    /// @return that file
+    /// @return the file that contains the line
     private static Path awaitNextLine(Appender program, Set<String> written, Path directory) throws IOException {
         String next = "line " + written.size();
         AtomicReference<Path> found = new AtomicReference<>();
-        Await.until(next + " stands in " + directory, SOON, () -> {
+        Await.until(next + " appears in " + directory, SOON, () -> {
             String line = "line " + written.size();
             program.append(line + "\n");
             written.add(line);
@@ -272,12 +273,12 @@ final class LateWriterIT {
         }
     }
 
-    /// Under any name in the area.
+    /// Waits until every running node has this content in some file of the area, under any name.
     private void awaitStanding(Area area, String content) {
         String digest = Sha256.of(content.getBytes(UTF_8));
         for (Node node : cluster.running()) {
             Await.until(
-                    "late bytes stand on " + node.id(),
+                    "the late write has reached " + node.id(),
                     SOON,
                     () -> List.copyOf(area.files(node).values()).contains(digest));
         }

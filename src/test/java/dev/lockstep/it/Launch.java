@@ -8,20 +8,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// How the program is started: the command line up to its arguments. What is tested is the program as it was
-/// built, not the classes that the tests run on.
+/// Builds the command lines that start Lockstep. They run the built jar, not the classes on the class path of the
+/// tests.
 final class Launch {
-    /// Where the build puts the program.
+    /// The directory that contains the built program.
     static final Path BUILT = Path.of("target").toAbsolutePath();
     private static final String MAIN = "dev.lockstep.cli.Lockstep";
     private static final Duration COMMAND_PATIENCE = Duration.ofMinutes(1);
-    /// More flags for every virtual machine. Programs that measure are started without them.
+    /// Additional flags for every JVM that the tests start. The measurement programs run without these flags.
     private static final List<String> FLAGS = Stream.of(
                     System.getProperty("lockstep.it.flags", "").split(" ", -1))
             .filter(flag -> !flag.isEmpty())
             .toList();
 
-    /// Takes those flags back, for tests of large files: the quick compiler alone hashes at a tenth of the speed.
+    /// Overrides `FLAGS` to enable the optimizing JIT compiler (C2). Tests with large files need this, because
+    /// hashing is ten times slower with only the quick compiler (C1).
     static final List<String> BOTH_COMPILERS = List.of(
             "-XX:TieredStopAtLevel=4",
             "-XX:CompileThresholdScaling=1",
@@ -34,7 +35,7 @@ final class Launch {
         return program(List.of(), arguments);
     }
 
-    /// @param flags for the virtual machine, besides the usual ones
+    /// @param flags JVM flags in addition to the default ones
     static List<String> program(List<String> flags, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -50,7 +51,7 @@ final class Launch {
         return command;
     }
 
-    /// A program of the tests.
+    /// Returns the command line that runs the main method of a test class.
     static List<String> main(Class<?> program, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -62,7 +63,7 @@ final class Launch {
         return command;
     }
 
-    /// A command that ends by itself, such as `status` or `members`.
+    /// Runs a Lockstep command that exits by itself, such as `status` or `members`.
     static Shell.Ended command(Path directory, String... arguments) throws IOException, InterruptedException {
         return Shell.run(directory, program(List.of(arguments)), COMMAND_PATIENCE);
     }

@@ -7,21 +7,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Every content a test wrote, and what has become of it. Kept means: at its name, or in a conflict copy beside
-/// it. Safe for several threads.
+/// Records the file contents that a test has written, to check later that none was lost. Content counts as kept
+/// if it is in the file itself or in a conflict copy next to the file. Thread-safe.
 final class Ledger {
     private static final String COPY_MARK = "%20(conflict%20";
 
     private final Map<String, Set<String>> owed = new HashMap<>();
     private final Map<String, Set<String>> known = new HashMap<>();
 
-    /// The writer knew all that stood at the path: only this content is owed from now on.
+    /// Records a write whose author had seen all earlier versions of the file. Only the new content has to be
+    /// kept.
     synchronized void written(String path, byte[] content) {
         owed.put(path, new HashSet<>(Set.of(Sha256.of(content))));
         known.computeIfAbsent(path, _ -> new HashSet<>()).add(Sha256.of(content));
     }
 
-    /// The writer did not know what others wrote at the path meanwhile: their contents stay owed.
+    /// Records a write that is concurrent with writes on other nodes. The contents of those writes have to be
+    /// kept, too.
     synchronized void writtenUnseen(String path, byte[] content) {
         owed.computeIfAbsent(path, _ -> new HashSet<>()).add(Sha256.of(content));
         known.computeIfAbsent(path, _ -> new HashSet<>()).add(Sha256.of(content));
@@ -37,7 +39,9 @@ final class Ledger {
         owed.remove(path);
     }
 
-    /// @param area what stands below the directory that the paths are relative to; plain names only
+    /// Asserts that all expected contents exist, and that the recorded files have no content that nobody wrote.
+    ///
+    /// @param area the tree that the recorded paths are relative to; names must not need percent-encoding
     synchronized void assertKept(TreeImage area, String node) {
         List<String> wrong = new ArrayList<>();
         owed.forEach((path, contents) -> {
@@ -56,7 +60,7 @@ final class Ledger {
         }
     }
 
-    /// Digests of the file and of its conflict copies.
+    /// Returns the digests of the file and of its conflict copies.
     private static Set<String> standing(TreeImage area, String path) {
         int dot = path.lastIndexOf('.');
         String stem = (dot > path.lastIndexOf('/') + 1 ? path.substring(0, dot) : path) + COPY_MARK;

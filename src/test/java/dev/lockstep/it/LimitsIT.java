@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Files that the file system, the kernel or an administrator treats in a special way.
+/// Tests files that the file system, the kernel or an administrator treats in a special way.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class LimitsIT {
     @RegisterExtension
@@ -35,12 +35,12 @@ final class LimitsIT {
         area.assertContent("d/".repeat(depth) + "f", "deep");
     }
 
-    /// So deep that no call of the kernel takes the path.
+    /// The tree is so deep that its paths are too long for any system call.
     @Test
-    void treeDeeperThanAnyPathMayBeStopsNothing() throws Exception {
+    void overlongPathDoesNotBlockOtherFiles() throws Exception {
         Area area = SHARED.area();
         String name = "x".repeat(200);
-        // Only some shells go down step by step when the whole path is too long.
+        // The scripts use bash, because not every shell can `cd` into a directory whose full path is too long.
         String make = "bash -euc 'for i in $(seq 25); do mkdir %s; cd %s; done; printf far > f'".formatted(name, name);
         String look = "bash -euc 'for i in $(seq 25); do cd %s; done; cat f' 2>/dev/null || true".formatted(name);
         try {
@@ -49,7 +49,7 @@ final class LimitsIT {
             area.awaitContent("other", "goes on");
             for (Node node : cluster.nodes()) {
                 Await.until(
-                        "the far file stands on " + node.id() + ", or is listed",
+                        "the deep file exists on " + node.id() + ", or is listed",
                         SOON,
                         () -> node.status().get("unsupported").toString().contains(name)
                                 || Shell.in(area.on(node), look).equals("far"));
@@ -58,7 +58,7 @@ final class LimitsIT {
             Shell.in(area.on(first), "rm -r " + name);
             for (Node node : cluster.nodes()) {
                 Await.until(
-                        "it goes on " + node.id(),
+                        "the tree is deleted on " + node.id(),
                         SOON,
                         () -> !Files.exists(area.on(node).resolve(name)));
             }
@@ -66,9 +66,9 @@ final class LimitsIT {
         cluster.awaitSame(SOON);
     }
 
-    /// Holes are not replicated, their zeros are.
+    /// The holes of a sparse file are replicated as the zero bytes that a read returns.
     @Test
-    void sparseFileArrivesAsItReads() throws Exception {
+    void sparseFileArrivesWithTheSameContent() throws Exception {
         Area area = SHARED.area();
         Shell.in(
                 area.on(first),
@@ -80,10 +80,10 @@ final class LimitsIT {
         }
     }
 
-    /// Setuid never travels. Modes that keep everybody out do, unless they keep out the node, too: then it
-    /// says so.
+    /// The setuid and setgid bits are not replicated here. Mode 000 is replicated, unless it prevents the node
+    /// itself from reading the file. In that case the node reports the file as unreadable.
     @Test
-    void specialModesDoNotTravelAndClosedOnesDo() throws Exception {
+    void restrictiveModesAreReplicatedButSetuidAndSetgidAreNot() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(first), "printf s > s && printf r > r && printf n > n && mkdir d && printf in > d/f");
         cluster.awaitSame(SOON);
@@ -91,7 +91,7 @@ final class LimitsIT {
         boolean isKeptOut = !Shell.in(area.on(first), "id -u").strip().equals("0");
         if (isKeptOut) {
             Await.until(
-                    "the closed file is listed",
+                    "the unreadable file is listed",
                     SOON,
                     () -> first.status().get("unreadable").toString().contains(area.name() + "/n"));
             Shell.in(area.on(first), "chmod 600 n");
@@ -100,7 +100,7 @@ final class LimitsIT {
         for (Node node : cluster.nodes()) {
             boolean isOrigin = node == first;
             Await.until(
-                    "modes stand on " + node.id(),
+                    "the modes are set on " + node.id(),
                     SOON,
                     () -> Shell.in(area.on(node), "stat -c %a s r n d")
                             .equals((isOrigin ? "6755\n400\n%s\n2750\n" : "755\n400\n%s\n750\n").formatted(closed)));
@@ -113,7 +113,7 @@ final class LimitsIT {
     }
 
     @Test
-    void immutableFileHoldsUpNothingAndHeals() throws Exception {
+    void immutableFileBlocksNoOtherFileAndIsUpdatedOnceWritable() throws Exception {
         Area area = SHARED.area();
         area.write(first, "f", "old");
         area.write(first, "g", "old");
@@ -128,7 +128,7 @@ final class LimitsIT {
             area.awaitContent("g", "new");
             area.awaitContent(cluster.node(3), "f", "new");
             Await.until(
-                    "it is listed",
+                    "the immutable file is listed",
                     SOON,
                     () -> second.status().get("unplaceable").toString().contains(area.name() + "/f"));
             area.assertStill(second, "f", "old");
@@ -138,14 +138,14 @@ final class LimitsIT {
         area.awaitSameAndKept(SOON);
         area.assertContent("f", "new");
         Await.until(
-                "it is no longer listed",
+                "the file is no longer listed",
                 SOON,
                 () -> second.status().get("unplaceable").isEmpty());
     }
 
-    /// Attributes that are not replicated make no revision.
+    /// Changing an extended attribute that is not replicated does not create a revision.
     @Test
-    void extendedAttributesAreNoEdit() throws Exception {
+    void settingAnExtendedAttributeCreatesNoRevision() throws Exception {
         Area area = SHARED.area();
         area.write(first, "f", "content");
         area.awaitSameAndKept(SOON);

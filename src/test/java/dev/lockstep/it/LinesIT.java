@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Two servers that take each other for far. The second one has a private address behind a forwarded port.
+/// Tests two servers that treat the link between them as a high-latency (WAN) link. The second server has a
+/// private address behind NAT, with a forwarded port.
 
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 final class LinesIT {
@@ -60,7 +61,7 @@ final class LinesIT {
     }
 
     @Test
-    void publicAddressIsFoundAndKept() throws Exception {
+    void publicAddressIsDetectedAndSavedInTheConfiguration() throws Exception {
         assertThat(two.configuration())
                 .content()
                 .contains("\nlisten = \"" + two.address() + ":8001\"", "\nadvertise = \"" + outside + ":8001\"");
@@ -68,7 +69,7 @@ final class LinesIT {
     }
 
     @Test
-    void textCrossesTheLineCompressed() throws Exception {
+    void textIsCompressedOnAWanLink() throws Exception {
         String text = "a line of a log\n".repeat(1 << 20);
         long before = sentBytes(two);
 
@@ -84,7 +85,7 @@ final class LinesIT {
     }
 
     @Test
-    void limitIsTakenFromTheFileAndStatusShowsTheTransfer() throws Exception {
+    void rateLimitIsReloadedAndStatusShowsTheTransfer() throws Exception {
         String unlimited = Files.readString(one.configuration());
         Files.writeString(one.configuration(), unlimited + "send-rate = \"1Mbit\"\n");
         byte[] video = new byte[30 << 20];
@@ -105,7 +106,7 @@ final class LinesIT {
     }
 
     @Test
-    void doctorFindsALineThatLosesLargePackets() throws Exception {
+    void doctorDetectsALinkThatDropsLargePackets() throws Exception {
         assertThat(one.run("doctor").output())
                 .containsPattern("the line to server2: .* ms round trip, at least .* out");
 
@@ -120,7 +121,7 @@ final class LinesIT {
     }
 
     @Test
-    void pinnedLeaderLeadsAgainWhenItIsBack() throws Exception {
+    void pinnedLeaderLeadsAgainAfterARestart() throws Exception {
         Server three = servers.add();
         three.join(one.invite());
         assertThat(two.done("transfer-leader", "--pin", "server2")).contains("server2 leads, and is pinned");

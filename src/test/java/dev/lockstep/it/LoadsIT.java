@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Much at once: many writers, many files, large files, many kills.
+/// Tests heavy loads: many writers, many files, large files, and many kills.
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class LoadsIT {
     @RegisterExtension
@@ -44,7 +44,7 @@ final class LoadsIT {
     }
 
     @Test
-    void writersOfDifferentFilesDoNotTakeFromEachOther() throws Exception {
+    void concurrentWritersOfDifferentFilesLoseNothing() throws Exception {
         try (Rhythm first = Rhythm.start(
                 Duration.ofMillis(Effort.of(20, 100)),
                 100,
@@ -65,7 +65,7 @@ final class LoadsIT {
     }
 
     @Test
-    void contentsOfEveryKindArrive() throws Exception {
+    void binaryEmptyHardLinkedAndSparseFilesArrive() throws Exception {
         byte[] all = new byte[256];
         for (int i = 0; i < all.length; i++) {
             all[i] = (byte) i;
@@ -88,7 +88,7 @@ final class LoadsIT {
     }
 
     @Test
-    void threeWritersOfOneFileEndWithTheSame() throws Exception {
+    void threeWritersOfOneFileConvergeOnCompleteVersions() throws Exception {
         int writes = Effort.of(100, 1_500);
         List<Rhythm> writers = new ArrayList<>();
         for (Node node : cluster.nodes()) {
@@ -115,9 +115,10 @@ final class LoadsIT {
         }
     }
 
-    /// All nodes are killed at once: in turn during a burst of changes, and just after a barrier.
+    /// All nodes are killed simultaneously. The rounds alternate between a kill during a burst of changes and a
+    /// kill right after a sync barrier.
     @Test
-    void killsOfAllNodesTakeNothingThatAMajorityHad() throws Exception {
+    void killingAllNodesLosesNoFileThatAMajorityHad() throws Exception {
         Area many = SHARED.area();
         List<String> paths = writeManyFiles(many);
         many.awaitSameAndKept(PATIENCE);
@@ -189,7 +190,7 @@ final class LoadsIT {
         many.awaitContent("d0/f0", "edited");
         long index = cluster.node(1).commitIndex();
         Await.stays(
-                "the edit stands", STILL, () -> Files.isRegularFile(many.on(3).resolve("d0/f0")));
+                "the edited file still exists", STILL, () -> Files.isRegularFile(many.on(3).resolve("d0/f0")));
         assertThat(cluster.node(1).commitIndex()).isEqualTo(index);
         for (Node node : cluster.nodes()) {
             assertThat(node.residentBytes())
@@ -209,9 +210,9 @@ final class LoadsIT {
         return nodes.keySet();
     }
 
-    /// What was put in a file's place while the node was down is nobody's trouble but this name's.
+    /// A file is replaced by a directory while the node is down. The resulting conflict affects only that name.
     @Test
-    void directoryInPlaceOfFileHoldsUpNothing() throws Exception {
+    void fileReplacedByADirectoryDoesNotBlockOtherFiles() throws Exception {
         area.write(cluster.node(1), "f", "before");
         area.awaitSameAndKept(SOON);
         cluster.node(3).kill9();
@@ -232,7 +233,7 @@ final class LoadsIT {
     }
 
     @Test
-    void largeFilesAndTheirEditsNeedBoundedRoom() throws Exception {
+    void logSizeAndMemoryStayBoundedWhenLargeFilesAreEdited() throws Exception {
         byte[] megabyte = new byte[1_048_576];
         Random random = new Random(2);
         for (int file = 0; file < Effort.of(20, 1_000); file++) {

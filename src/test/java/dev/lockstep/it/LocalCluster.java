@@ -22,7 +22,7 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// A cluster on this machine, by default with one process per node. Its directory is deleted at the end.
+/// A cluster on this machine, by default with one process per node. Closing the cluster deletes its directory.
 final class LocalCluster implements AutoCloseable {
     private static final Duration START_PATIENCE = Duration.ofMinutes(1);
     private static final Duration BARRIER_MAX = Duration.ofSeconds(10);
@@ -41,23 +41,23 @@ final class LocalCluster implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(lastWill);
     }
 
-    /// Nodes `node1` to `nodeN` that were never started; their folders exist and are empty.
+    /// Creates the nodes `node1` to `nodeN` with empty folders, but does not start them.
     static LocalCluster planned(int size) throws IOException {
         return planned(size, List.of());
     }
 
-    /// @param flags of each node's virtual machine, besides the usual ones
+    /// @param flags additional flags for the JVM of each node
     static LocalCluster planned(int size, List<String> flags) throws IOException {
         return planned(Path.of(System.getProperty("java.io.tmpdir")), size, flags);
     }
 
-    /// @param parent a directory on the file system that is wanted
+    /// @param parent the directory in which the cluster is created, which determines the file system
     static LocalCluster planned(Path parent, int size, List<String> flags) throws IOException {
         Path home = Files.createTempDirectory(parent, "lockstep-it").toRealPath();
         return planned(home, Collections.nCopies(size, home), flags);
     }
 
-    /// @param homes of the nodes, one each: what is in them stays
+    /// @param homes one directory per node, for its folder and state; closing the cluster does not delete them
     static LocalCluster onHomes(List<Path> homes) throws IOException {
         return planned(Files.createTempDirectory("lockstep-it").toRealPath(), homes, List.of());
     }
@@ -76,13 +76,13 @@ final class LocalCluster implements AutoCloseable {
         return new LocalCluster(home, nodes, flags);
     }
 
-    /// Three nodes, ready.
+    /// Starts a cluster of three nodes, and waits until they are ready.
     static LocalCluster founded() throws IOException {
         return founded(List.of());
     }
 
-    /// @param flags of each node's virtual machine, besides the usual ones
-    /// @param embedded see [#embedding]
+    /// @param flags    additional flags for the JVM of each node
+    /// @param embedded the numbers of the nodes that run in the test's JVM, see [#embedding]
     static LocalCluster founded(List<String> flags, int... embedded) throws IOException {
         LocalCluster cluster = planned(3, flags).embedding(embedded);
         try {
@@ -120,7 +120,7 @@ final class LocalCluster implements AutoCloseable {
         return nodes;
     }
 
-    /// @param number 1 for the first
+    /// @param number the number of the node, starting at 1
     Node node(int number) {
         return nodes.get(number - 1);
     }
@@ -129,7 +129,7 @@ final class LocalCluster implements AutoCloseable {
         return nodes.stream().filter(Node::isRunning).toList();
     }
 
-    /// Starts what is not running, lets go on what is stopped, and waits until all are ready.
+    /// Starts the nodes that have no live process, and waits until all running nodes are ready.
     void startAll() throws IOException {
         for (Node node : nodes) {
             if (!node.isAlive()) {
@@ -139,7 +139,7 @@ final class LocalCluster implements AutoCloseable {
         awaitReady();
     }
 
-    /// A stopped node takes no processor time from other tests.
+    /// Pauses all nodes with SIGSTOP, so that they take no processor time from other tests.
     void stopAll() throws IOException, InterruptedException {
         for (Node node : running()) {
             node.stop();
@@ -154,13 +154,14 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /// Deletes everything in one folder after the other: in the later ones stands only what is not replicated.
+    /// Empties the folders one after another. The deletions in the first folder are replicated, so the other
+    /// folders then contain only entries that are not replicated.
     void empty() {
         Await.until("all folders are empty", START_PATIENCE, () -> {
             for (Node node : nodes) {
                 Shell.in(node.folder(), "find . -mindepth 1 -maxdepth 1 ! -name .lockstep -exec rm -rf {} +");
                 if (!node.status().get("deletionsHalted").isNull()) {
-                    // A rescan came in between, and took it for a lost folder.
+                    // A rescan ran during the deletion, mistook it for a lost folder, and halted deletions.
                     node.face().post("/v1/deletions/resume", "{}", BARRIER_MAX);
                 }
                 node.face().sync(true, BARRIER_MAX);
@@ -191,7 +192,7 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /// Whom all running nodes call the leader, once they agree and it does, too.
+    /// Waits until all running nodes name the same leader and only that node claims the role. Returns the leader.
     Node leader() {
         AtomicReference<@Nullable Node> found = new AtomicReference<>();
         Await.until("all agree on a leader", Duration.ofSeconds(30), () -> {
@@ -222,8 +223,8 @@ final class LocalCluster implements AutoCloseable {
         return running().stream().filter(node -> node != leader).toList();
     }
 
-    /// Waits until the barrier has passed on all running nodes, nothing touches any entry for a moment, and their
-    /// trees are equal.
+    /// Waits until the sync barrier has passed on all running nodes, no entry has changed for 300 ms, and the
+    /// folders are identical.
     void awaitSame(Duration atMost) {
         AtomicReference<String> why = new AtomicReference<>("the first barrier has not answered");
         try {
@@ -236,7 +237,7 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /// Empty if nothing does.
+    /// Returns the reason why the folders are not yet identical, or an empty string if they are.
     private String whatDiffers(AtomicReference<String> progress) throws IOException, InterruptedException {
         String barrier = barrier();
         if (!barrier.isEmpty()) {
@@ -272,7 +273,7 @@ final class LocalCluster implements AutoCloseable {
         return "";
     }
 
-    /// What stands in the folders of the running nodes, in their order.
+    /// Returns the contents of the running nodes' folders, in the order of the nodes.
     List<TreeImage> images() throws IOException {
         List<TreeImage> images = new ArrayList<>();
         for (Node node : running()) {
@@ -293,7 +294,7 @@ final class LocalCluster implements AutoCloseable {
         return String.join("\n  ", lines);
     }
 
-    /// Statuses and last log lines of all nodes.
+    /// Returns the status and the last log lines of every node.
     String report() {
         String logs = nodes.stream().map(Node::logTail).collect(Collectors.joining("\n"));
         return statuses() + "\n" + logs;

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Nodes whose log keeps few entries: who was away for longer gets a snapshot.
+/// Tests nodes that compact their Raft log after a few entries, so that a node that was down for a while needs a
+/// snapshot.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @SuppressWarnings("NullAway.Init") // each test starts its cluster
 final class LogCutIT {
@@ -32,7 +33,7 @@ final class LogCutIT {
     private LocalCluster cluster;
     private Area area;
 
-    /// @param embedded the nodes that the test does not kill
+    /// @param embedded the numbers of the nodes that run in the test's JVM, which the test cannot kill
     private void start(int... embedded) throws IOException {
         cluster = LocalCluster.planned(3, LOW_LIMITS).embedding(embedded);
         cluster.startAll();
@@ -52,7 +53,7 @@ final class LogCutIT {
     }
 
     @Test
-    void nodeThatWasAwayForLongCatchesUpAndNothingIsLost() throws Exception {
+    void nodeCatchesUpFromASnapshotAfterLongDowntimeAndLosesNothing() throws Exception {
         start(1, 2);
         Node away = cluster.node(3);
         writeBefore(away);
@@ -115,9 +116,10 @@ final class LogCutIT {
         return bytes;
     }
 
-    /// Whoever sends the snapshot dies while it is sent, and just after it has come.
+    /// The leader is killed while it sends the snapshot, and in a second round right after the snapshot has
+    /// arrived.
     @Test
-    void leaderThatIsKilledDuringTheInstallDoesNoHarm() throws Exception {
+    void killingTheLeaderDuringSnapshotInstallationLosesNothing() throws Exception {
         start();
         for (int round = 0; round < 2; round++) {
             Node away = cluster.followers().getFirst();
@@ -129,7 +131,7 @@ final class LogCutIT {
             Callable<Boolean> hasCome = () -> log.snapshotIndex() > killedAt;
             away.start();
             Await.until(
-                    "the snapshot is on its way",
+                    "the snapshot is being received or has arrived",
                     SOON,
                     round == 0 ? () -> log.isReceiving() || hasCome.call() : hasCome);
             leader.kill9();
@@ -141,9 +143,10 @@ final class LogCutIT {
         }
     }
 
-    /// Also without any edit, and a store that was replaced stays out for ever.
+    /// The new node must catch up even if no file is edited. The state directories that were replaced must be
+    /// refused permanently.
     @Test
-    void nodeThatLostEverythingIsReplacedTwice() throws Exception {
+    void nodeThatLostAllDataCanBeReplacedTwice() throws Exception {
         start(1, 2);
         writeUntilCut(RaftDirectory.of(cluster.node(1)).firstKeptIndex() + 60);
         area.awaitSameAndKept(SOON);
@@ -173,7 +176,9 @@ final class LogCutIT {
         area.assertContent("after", "from the replaced node");
     }
 
-    /// @return where its state has gone
+    /// Kills the node, empties its folder and moves its state directory away.
+    ///
+    /// @return the new location of the state directory
     private Path loseEverything(Node node, String name) throws Exception {
         node.kill9();
         Path kept = cluster.home().resolve("state-" + name);
@@ -202,7 +207,7 @@ final class LogCutIT {
     }
 
     @Test
-    void logDoesNotGrowAtRestAndKeepsFewFiles() throws Exception {
+    void logDoesNotGrowWhileIdleAndKeepsFewSegments() throws Exception {
         start(1, 2, 3);
         writeUntilCut(300);
         area.awaitSameAndKept(SOON);
@@ -218,7 +223,7 @@ final class LogCutIT {
     private void awaitRest(Duration howLong) {
         AtomicLong sizeBytes = new AtomicLong(-1);
         AtomicLong sinceNanos = new AtomicLong();
-        Await.until("the logs stay as they are", howLong.multipliedBy(5), () -> {
+        Await.until("the logs have stopped growing", howLong.multipliedBy(5), () -> {
             long now = 0;
             for (Node node : cluster.nodes()) {
                 now += RaftDirectory.of(node).sizeBytes();
@@ -230,17 +235,17 @@ final class LogCutIT {
         });
     }
 
-    /// @return the last index that the node can have
+    /// @return an upper bound for the last log index that the killed node has
     private long kill(Node node) throws Exception {
         node.kill9();
         return cluster.leader().commitIndex();
     }
 
-    /// Makes, changes and removes files and directories on all running nodes until none of them has entries up to
-    /// `logIndex` any more.
+    /// Creates and deletes files on all running nodes, until all of them have compacted their logs beyond
+    /// `logIndex`.
     private void writeUntilCut(long logIndex) throws Exception {
         for (int round = 0; !isCut(logIndex); round++) {
-            assertThat(round).as("the log is cut").isLessThan(ROUNDS_MAX);
+            assertThat(round).as("rounds until the log is compacted").isLessThan(ROUNDS_MAX);
             Node node = cluster.running().get(round % cluster.running().size());
             String directory = "churn-" + round % 10;
             Files.createDirectories(area.on(node).resolve(directory));

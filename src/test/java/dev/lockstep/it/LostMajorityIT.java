@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Two of three nodes are lost for good.
+/// Tests `lockstep recover` after two of three nodes are lost permanently.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class LostMajorityIT {
     private static final Duration SOON = Duration.ofSeconds(30);
 
     @Test
-    void nodeThatIsLeftGoesOnAloneWithAllItHas() throws Exception {
+    void survivingNodeRecoversAloneAndKeepsAllItsFiles() throws Exception {
         try (LocalCluster cluster = LocalCluster.founded()) {
             Node left = cluster.node(3);
             Node lost = cluster.node(1);
@@ -36,7 +36,7 @@ final class LostMajorityIT {
 
             assertThat(recover(left).output()).contains("in use by");
             left.term();
-            // As if its bytes had not arrived here.
+            // Simulates that the content of `film` never arrived on this node.
             Shell.in(
                     left.state(),
                     "rm -rf index staged/* history/* '" + left.folder().resolve("film") + "'");

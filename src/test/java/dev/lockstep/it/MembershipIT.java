@@ -25,16 +25,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Servers that come, go, move and are cut off, while people work in their folders.
+/// Tests servers that join, leave, change their address or are partitioned, while users work in the folders.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // the tests that leave their cluster to the next one come first
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // tests whose cluster can be reused run first
 final class MembershipIT {
     private static final Duration SOON = Duration.ofMinutes(2);
 
-    /// What keeps a service from being started again.
+    /// The exit status that tells systemd not to restart the service, because an administrator has to act.
     private static final int NEEDS_SOMEBODY = 7;
 
-    /// The cluster of a test that has passed without changing its members.
+    /// The cluster of the previous test, if that test passed without changing the members. The next test reuses
+    /// it.
     private static @Nullable Servers reusable;
 
     private Servers servers;
@@ -95,7 +96,7 @@ final class MembershipIT {
 
     @Test
     @Order(1)
-    void editsOnBothSidesOfACutAreKept() throws Exception {
+    void editsOnBothSidesOfANetworkPartitionAreKept() throws Exception {
         write(one, "common", "before");
         Servers.awaitSame(SOON, one, two, three);
         Server alone = leader();
@@ -110,7 +111,7 @@ final class MembershipIT {
         }
         String first = "only " + others.get(0);
         Await.until(
-                "two of three go on",
+                "the two connected servers still replicate",
                 SOON,
                 () -> Files.exists(others.get(1).folder().resolve(first)));
         assertThat(alone.run("sync", "--timeout", "2").code()).isNotZero();
@@ -123,7 +124,7 @@ final class MembershipIT {
     }
 
     @Test
-    void serverWithFilesOfItsOwnJoinsWhileOthersWrite() throws Exception {
+    void serverWithExistingFilesJoinsWhileOtherServersWrite() throws Exception {
         int files = Effort.of(400, 10_000);
         Server four = servers.add();
         Ledger ledger = new Ledger();
@@ -140,9 +141,9 @@ final class MembershipIT {
             four.beginToJoin(one.invite());
             Pattern votes = Pattern.compile("server4 .* votes");
             Await.byCommand(
-                    "it votes", SOON, () -> votes.matcher(one.done("members")).find());
+                    "server4 votes", SOON, () -> votes.matcher(one.done("members")).find());
         }
-        // All that was there before it came is there before it votes.
+        // By the time the new server votes, it must have all files that existed before it joined.
         TreeImage joined = TreeImage.ofFolder(four.folder());
         assertThat(joined.items()).hasSizeGreaterThanOrEqualTo(files + files / 4);
         ledger.assertKept(joined, "server4");
@@ -160,9 +161,9 @@ final class MembershipIT {
         write(server, name, text);
     }
 
-    /// It was cut off while it was removed, and its user went on working.
+    /// The server is removed while it is partitioned from the cluster, and its user continues to work.
     @Test
-    void removedServerIsRefusedAndItsFolderStaysAsItIs() throws Exception {
+    void removedServerIsRefusedAndItsFolderIsLeftUnchanged() throws Exception {
         write(one, "common", "before");
         Servers.awaitSame(SOON, one, two, three);
         Server removed = leader();
@@ -205,7 +206,7 @@ final class MembershipIT {
 
     @Test
     @Order(3)
-    void cloneOfARunningServerIsRefusedAndToldSo() throws Exception {
+    void cloneOfARunningServerIsRefusedWithAnExplanation() throws Exception {
         Path home = three.folder().getParent();
         Path image = servers.home().resolve("image");
         three.stop();
@@ -229,7 +230,7 @@ final class MembershipIT {
 
     @Test
     @Order(4)
-    void leaderIsRemovedWhileItRuns() throws Exception {
+    void runningLeaderCanBeRemoved() throws Exception {
         Server leader = leader();
         List<Server> staying = new ArrayList<>(List.of(one, two, three));
         staying.remove(leader);
@@ -260,12 +261,12 @@ final class MembershipIT {
         write(one, "moved", "one, too");
         Servers.awaitSame(SOON, one, two, three);
         assertThat(two.done("members")).contains("10.0.0.33:8055", "10.0.0.11:8011");
-        // One that comes now hears of the old addresses first.
+        // A server that joins now learns the old addresses before the new ones.
         Server four = servers.add();
         four.join(one.invite());
         Servers.awaitSame(SOON, one, two, three, four);
 
-        // Nobody is left where the others look for him.
+        // Now all servers move simultaneously, so none can be reached at the address that its peers know.
         for (Server server : List.of(one, two, three, four)) {
             server.stop();
         }
@@ -280,9 +281,9 @@ final class MembershipIT {
         Servers.awaitSame(SOON, one, two, three, four);
     }
 
-    /// The log tells a newcomer first of founders who are long gone.
+    /// The last server to join reads a log that begins with founding members that were removed long ago.
     @Test
-    void clusterGrowsToFiveAndShrinksToOneThatWasNotThereAtFirst() throws Exception {
+    void clusterGrowsToFiveAndShrinksToItsNewestMember() throws Exception {
         Server four = servers.add();
         Server five = servers.add();
         four.join(two.invite());
@@ -304,7 +305,7 @@ final class MembershipIT {
 
     @Test
     @Order(2)
-    void nothingThatIsInFilesCanBeReadOnTheWire() throws Exception {
+    void networkTrafficRevealsNoFileContent() throws Exception {
         String secret = "a text that only the folders may show";
         Path wire = Files.createTempFile("lockstep-wire", ".bytes");
         Process capture = servers.onTheBridge(Launch.main(Capture.class, wire.toString()))

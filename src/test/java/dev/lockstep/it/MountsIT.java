@@ -14,9 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Folders that are file systems of their own, while the state directories are on the one around them.
+/// Tests folders that are or contain separate file systems, while the state directory is on the enclosing file
+/// system.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@SuppressWarnings("NullAway.Init") // each test founds the cluster that it needs
+@SuppressWarnings("NullAway.Init") // each test creates the cluster that it needs
 final class MountsIT {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final Path HERE = Path.of("/");
@@ -46,9 +47,9 @@ final class MountsIT {
         Shell.in(HERE, "chmod -R u+w '" + home + "' && rm -rf '" + home + "'");
     }
 
-    /// On one server the photos are on a disk of their own, which is not always there.
+    /// On one server, the directory `photos` is on a separate disk, which is sometimes not mounted.
     @Test
-    void directoryOnADiskOfItsOwn() throws Exception {
+    void directoryOnASeparateDiskIsReplicatedAndSurvivesUnmounts() throws Exception {
         Path image = photosOnADisk();
         Node first = cluster.node(1);
         Node second = cluster.node(2);
@@ -74,7 +75,7 @@ final class MountsIT {
                 () -> first.status().get("unplaceable").toString().contains("the disk of photos is not mounted"));
         assertThat(first.folder().resolve("photos")).isEmptyDirectory();
 
-        // Another disk takes the number that this one had.
+        // Another disk takes the device number that the photo disk had.
         Path other = Files.createDirectory(home.resolve("other"));
         Shell.in(home, "cp '" + image + "' other.image && mount -o loop other.image other");
         mounted.add(other);
@@ -89,9 +90,10 @@ final class MountsIT {
         Await.until("the photos are deleted", SOON, () -> files(second).lines().count() == 1);
     }
 
-    /// Whatever was on its way to the disk, or from it, is there afterwards.
+    /// The node is killed while files are being moved to or from the separate disk. All files must exist
+    /// afterwards.
     @Test
-    void killsBetweenFolderAndDiskLoseNothing() throws Exception {
+    void killsDuringMovesBetweenFileSystemsLoseNothing() throws Exception {
         photosOnADisk();
         Node first = cluster.node(1);
         Node second = cluster.node(2);
@@ -141,7 +143,7 @@ final class MountsIT {
                         .startsWith("the disk of photos is not mounted"));
     }
 
-    /// Names and digests, without what is kept on the disk for Lockstep.
+    /// Lists the names and digests of the files in the folder, except for `.lockstep` and `lost+found`.
     private static String files(Node node) throws Exception {
         return Shell.in(
                 node.folder(),
@@ -156,9 +158,9 @@ final class MountsIT {
         });
     }
 
-    /// The node runs as a user who may not write beside the folder.
+    /// The node runs as a user who cannot write to the parent directory of the folder.
     @Test
-    void folderBelowAReadOnlyDirectory() throws Exception {
+    void stateIsStoredInXdgStateHomeIfTheFolderParentIsReadOnly() throws Exception {
         cluster = LocalCluster.onHomes(List.of(Files.createDirectory(home.resolve("parent"))));
         Node node = cluster.node(1);
         Path states = Files.createDirectory(home.resolve("states"));
@@ -183,9 +185,10 @@ final class MountsIT {
         }
     }
 
-    /// What an administrator is told when a folder has been given a disk of its own.
+    /// After the folder has moved to a separate disk, the node refuses to start and prints a command for the
+    /// administrator. The test runs that command.
     @Test
-    void folderThatMovesToAnotherFileSystemTakesItsHistoryAlong() throws Exception {
+    void folderKeepsItsHistoryAfterMovingToAnotherFileSystem() throws Exception {
         cluster = LocalCluster.onHomes(List.of(Files.createDirectory(home.resolve("home1"))));
         Node node = cluster.node(1);
         cluster.startAll();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Names as bytes, and entries that are neither files nor directories.
+/// Tests file names with arbitrary bytes, and entries that are neither regular files nor directories.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class NamesIT {
     @RegisterExtension
@@ -23,9 +23,9 @@ final class NamesIT {
 
     private final LocalCluster cluster = SHARED.cluster();
 
-    /// Names that a program of this kind might take for its own.
+    /// A replication tool could mistake these names for its own internal files.
     @Test
-    void namesThatSoundInternalAreOrdinary() throws Exception {
+    void namesThatLookInternalAreReplicatedNormally() throws Exception {
         Area area = SHARED.area();
         List<String> files = List.of(
                 "raft-notes.txt",
@@ -102,7 +102,7 @@ final class NamesIT {
     }
 
     @Test
-    void twoSpellingsOfOneLetterAreTwoFiles() throws Exception {
+    void composedAndDecomposedUnicodeNamesAreDifferentFiles() throws Exception {
         Area area = SHARED.area();
         String composed = "caf\u00E9";
         String decomposed = "cafe\u0301";
@@ -119,7 +119,7 @@ final class NamesIT {
     }
 
     @Test
-    void caseTellsNamesApart() throws Exception {
+    void namesThatDifferOnlyInCaseAreDifferentFiles() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "Readme", "one");
         area.write(cluster.node(2), "README", "two");
@@ -135,7 +135,7 @@ final class NamesIT {
     }
 
     @Test
-    void symlinksArriveAsLinksAndNothingIsReadThroughThem() throws Exception {
+    void symlinksAreReplicatedAsLinksAndNeverFollowed() throws Exception {
         Area area = SHARED.area();
         Path outside = Files.createDirectory(cluster.home().resolve("secret-" + area.name()));
         Files.writeString(outside.resolve("s"), "outside");
@@ -159,7 +159,7 @@ final class NamesIT {
         assertThat(outside.resolve("s")).hasContent("outside");
     }
 
-    /// A link in one folder never leads another node out of its folder.
+    /// A symlink must never cause a node to write outside its folder.
     @Test
     void nothingIsWrittenThroughSymlinkThatPointsOutside() throws Exception {
         Area area = SHARED.area();
@@ -168,7 +168,7 @@ final class NamesIT {
         third.stop();
         Files.createSymbolicLink(area.on(third).resolve("d"), outside);
         Shell.in(area.on(1), "mkdir d && printf in > d/f");
-        Await.until("node2 has it", SOON, () -> Files.exists(area.on(2).resolve("d/f")));
+        Await.until("node2 has the file", SOON, () -> Files.exists(area.on(2).resolve("d/f")));
         third.cont();
         cluster.awaitSame(Duration.ofMinutes(1));
         assertThat(outside).isEmptyDirectory();
@@ -176,7 +176,7 @@ final class NamesIT {
     }
 
     @Test
-    void specialFilesAreListedAndStopNothing() throws Exception {
+    void specialFilesAreReportedAndDoNotBlockOtherFiles() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), "mkfifo pipe && ln -s /dev/zero endless && mkdir d && mkfifo d/pipe && printf x > d/f");
         area.write(cluster.node(1), "ordinary", "arrives");

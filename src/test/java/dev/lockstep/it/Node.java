@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// One node: its folder, its state and the process that may be running on them. Used by one test thread.
+/// One node of a test cluster: its folder, its state directory and, while it runs, its process. Not thread-safe.
 final class Node {
     private static final Duration TERM_PATIENCE = Duration.ofSeconds(30);
     private static final int TAIL_LINES = 60;
@@ -37,7 +37,7 @@ final class Node {
     private List<String> nextFlags = List.of();
     private List<String> runningFlags = List.of();
 
-    /// @param flags of its virtual machine, besides the usual ones
+    /// @param flags additional flags for the node's JVM
     Node(Path home, String id, String peers, String http, List<String> flags) {
         this.flags = List.copyOf(flags);
         this.home = home;
@@ -60,7 +60,7 @@ final class Node {
         return home.resolve(".lockstep").resolve(id);
     }
 
-    /// Host and port.
+    /// Returns the address of the HTTP API, as `host:port`.
     String http() {
         return http;
     }
@@ -81,12 +81,12 @@ final class Node {
         return List.of("node", "--id", id, "--folder", folder().toString(), "--peers", peers, "--http", http);
     }
 
-    /// @param more flags of the virtual machine from the next start on
+    /// @param more additional JVM flags, which apply from the next start
     void startWith(List<String> more) {
         nextFlags = List.copyOf(more);
     }
 
-    /// Whether its process was started with these flags of [#startWith].
+    /// Returns whether the node is running, and was started with exactly these flags from [#startWith].
     boolean runsWith(List<String> more) {
         return isAlive() && runningFlags.equals(more);
     }
@@ -105,7 +105,8 @@ final class Node {
         }
     }
 
-    /// Starts the node as a process, through a program that runs its arguments in the same process.
+    /// Starts the node as a process, through a wrapper command such as `setpriv` that executes its arguments in
+    /// the same process.
     void startUnder(List<String> prefix) throws IOException {
         prepareStart();
         List<String> command = new ArrayList<>(prefix);
@@ -142,7 +143,7 @@ final class Node {
         return process != null && process.isAlive();
     }
 
-    /// Alive and not stopped by [#stop].
+    /// Returns whether the process is alive and not paused by [#stop].
     boolean isRunning() {
         return isAlive() && !isStopped;
     }
@@ -161,14 +162,14 @@ final class Node {
         }
     }
 
-    /// Sends SIGTERM and waits for the end.
+    /// Sends SIGTERM, and waits until the node has exited.
     Shell.Ended term() throws InterruptedException {
         long start = System.nanoTime();
         running().destroy();
         return ended(start);
     }
 
-    /// Waits until the process has ended by itself.
+    /// Waits until the process has exited by itself.
     Shell.Ended awaitEnd() throws InterruptedException {
         return ended(System.nanoTime());
     }
@@ -187,11 +188,11 @@ final class Node {
         return process;
     }
 
-    /// SIGSTOP: the process stands still and keeps its connections.
+    /// Pauses the process with SIGSTOP. Its connections remain open.
     void stop() throws IOException, InterruptedException {
         signal("STOP");
         isStopped = true;
-        // The threads run on until the one that got the signal has had a processor.
+        // The threads keep running until the thread that received the signal has been scheduled.
         Await.until(
                 id() + " is stopped",
                 Duration.ofSeconds(20),
@@ -214,22 +215,22 @@ final class Node {
         }
     }
 
-    /// Processor time used since the start, by all threads, in user and kernel mode.
+    /// Returns the processor time that all threads have used since the start, in user and kernel mode.
     Duration processorTime() throws IOException {
         String stat = Files.readString(proc("stat"));
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-        // Fields 14 and 15 of proc(5), counted from the state, which is field 3.
+        // These are utime and stime, fields 14 and 15 in proc(5). The array starts at field 3.
         long ticks = Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
         return Duration.ofMillis(ticks * 1000 / TICKS_PER_SECOND);
     }
 
-    /// How many files and connections it may have open, from now on. The hard limit stays: not everyone may raise
-    /// it again.
+    /// Limits the number of file descriptors that the running process may have open. Only the soft limit is
+    /// changed, because raising the hard limit again would require privileges.
     void limitDescriptors(int count) throws IOException, InterruptedException {
         Shell.in(home, "prlimit --pid " + running().pid() + " --nofile=" + count + ":");
     }
 
-    /// @param bytes a number, or `unlimited`
+    /// @param bytes the maximum size of a file that the process may write: a number, or `unlimited`
     void limitFileSize(String bytes) throws IOException, InterruptedException {
         Shell.in(home, "prlimit --pid " + running().pid() + " --fsize=" + bytes + ":");
     }
@@ -242,12 +243,13 @@ final class Node {
         return output.resolve(id + ".out");
     }
 
-    /// Where what the process writes is kept, from the next start on; else beside its folder.
+    /// Sets the directory for the output of the process, from the next start. By default, the output is stored
+    /// next to the folder.
     void writeTo(Path directory) {
         output = directory;
     }
 
-    /// The last lines of what the process has written, and of the log it keeps in its state.
+    /// Returns the last lines of the process's output, and of the log file in its state directory.
     String logTail() {
         List<String> out = new ArrayList<>();
         out.add("--- " + id + (isAlive() ? " (alive" + (isStopped ? ", stopped)" : ")") : " (dead)"));
@@ -260,14 +262,15 @@ final class Node {
         return String.join("\n", out);
     }
 
-    /// Has its virtual machine run commands of `jcmd`.
+    /// Runs `jcmd` commands in the node's JVM.
     void diagnose(String... commands) throws IOException, InterruptedException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         Path script = Files.write(home.resolve(id + ".jcmd"), List.of(commands));
         Shell.run(home, List.of(jcmd, Long.toString(running().pid()), "-f", script.toString()), TERM_PATIENCE);
     }
 
-    /// The stacks of all threads, with the locks they wait for; or why there are none.
+    /// Returns a thread dump, including the locks that the threads wait for, or the reason why no dump is
+    /// available.
     String threads() {
         if (process instanceof EmbeddedNode) {
             return "--- " + id + " is embedded";

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A server whose disk was put back to yesterday's state, wholly or in part. It takes on what the others agreed
-/// since, and undoes nothing of it.
+/// Tests a server whose disk was restored to an earlier state, completely or in part. The server must adopt all
+/// changes that were committed since then, and must not revert any of them.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class OlderDiskIT {
     private static final Duration SOON = Duration.ofMinutes(1);
@@ -42,11 +42,12 @@ final class OlderDiskIT {
         cluster.close();
     }
 
-    /// As the image of a virtual machine does it.
+    /// Restoring the image of a virtual machine rolls back both the folder and the state directory.
     @Test
-    void folderAndStateArePutBack() throws Exception {
+    void nodeCatchesUpAfterFolderAndStateAreRolledBack() throws Exception {
         for (Path part : List.of(older.folder(), older.state())) {
-            // The copy is used from now on: what comes back later has the files that the old state knows.
+            // The node continues on a copy. The original is restored later, so that its inodes match the old
+            // state.
             run("mv", part, aside.resolve(name(part)));
             run("cp", "-a", aside.resolve(name(part)), part);
         }
@@ -58,9 +59,9 @@ final class OlderDiskIT {
         assertToday();
     }
 
-    /// As a restored backup of the state directory does it.
+    /// Restoring a backup of the state directory rolls back the state, but not the folder.
     @Test
-    void stateAloneIsPutBack() throws Exception {
+    void nodeCatchesUpAfterOnlyItsStateIsRolledBack() throws Exception {
         run("cp", "-a", older.state(), aside.resolve(name(older.state())));
         today();
         run("rm", "-r", older.state());

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The changes of one server appear on the others in the order in which they were completed.
+/// Tests that the changes of one server appear on the other servers in the order in which they were completed.
 final class OrderIT {
     @RegisterExtension
     static final SharedCluster SHARED = SharedCluster.inThisJvm();
@@ -25,7 +25,7 @@ final class OrderIT {
     private static final int RELEASE_FILES = 60;
 
     @Test
-    void markAfterACopyComesLast() throws Exception {
+    void markerFileWrittenAfterACopyArrivesLast() throws Exception {
         Area area = SHARED.area();
         Path source = SHARED.cluster().home().resolve("source");
         for (int i = 0; i < FILES; i++) {
@@ -41,9 +41,10 @@ final class OrderIT {
         }
     }
 
-    /// The segment needs a transfer, while the playlist travels in the log.
+    /// The video segment is large and needs a separate transfer, while the small playlist is included in the Raft
+    /// log.
     @Test
-    void newPlaylistComesAfterItsSegment() throws Exception {
+    void newPlaylistArrivesAfterItsVideoSegment() throws Exception {
         Area area = SHARED.area();
         for (int i = 0; i < 10; i++) {
             area.write(SHARED.cluster().node(1), i + ".ts", new SelfDescribing("n1", i, 2_000_000).bytes());
@@ -54,9 +55,10 @@ final class OrderIT {
         }
     }
 
-    /// The releases follow each other without a pause, and the old one is removed at once.
+    /// Releases are published without a pause. After every second release, the previous one is deleted
+    /// immediately.
     @Test
-    void readerOnAnotherServerNeverMissesAFileOfARelease() throws Exception {
+    void programOnAnotherServerNeverSeesAnIncompleteRelease() throws Exception {
         Area area = SHARED.area();
         int releases = Integer.getInteger("lockstep.rounds", Effort.of(10, 40));
         Queue<Path> missed = new ConcurrentLinkedQueue<>();
@@ -91,9 +93,9 @@ final class OrderIT {
         targets.add(target);
     }
 
-    /// Git gives its objects their names by link(2), and large ones do not travel in the log.
+    /// Git creates its object files with link(2), and large objects are transferred outside the Raft log.
     @Test
-    void branchArrivesAfterItsObjectsAndDeletionsAfterThePack() throws Exception {
+    void gitBranchArrivesAfterItsObjectsAndDeletionsAfterThePack() throws Exception {
         Area area = SHARED.area();
         Path work = Files.createDirectory(SHARED.cluster().home().resolve("work"));
         String git = "git -c user.name=test -c user.email=test@example.org ";
@@ -123,7 +125,7 @@ final class OrderIT {
     }
 
     @Test
-    void fileThatCannotBePlacedHoldsBackItsOrderedDirectoryOnly() throws Exception {
+    void blockedFileDelaysOnlyItsOwnOrderedDirectory() throws Exception {
         Area area = SHARED.area();
         LocalCluster cluster = SHARED.cluster();
         Files.createDirectories(area.on(1).resolve("app/.git"));
@@ -161,7 +163,8 @@ final class OrderIT {
         }
     }
 
-    /// Appends a text in another process, because the nodes run in this one and do not name themselves.
+    /// Appends a text and keeps the file open in a separate process. The nodes run in the test's process, and
+    /// they never report their own process as the writer.
     private static AutoCloseable keepOpen(Path file, String text) throws IOException {
         Process shell = new ProcessBuilder(
                         "sh", "-c", "exec 3>>\"$0\"; printf %s \"$1\" >&3; echo; read -r _", file.toString(), text)

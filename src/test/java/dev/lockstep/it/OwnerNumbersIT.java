@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Clusters that replicate owners by number. On every Debian 33 is www-data.
+/// Tests clusters that replicate owners by numeric id. On Debian, the id 33 is always www-data.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class OwnerNumbersIT {
     static final List<String> WITH_SETTING = List.of("sh", "-c", "exec \"$@\" --owners numbers", "sh");
@@ -42,9 +42,9 @@ final class OwnerNumbersIT {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root may give files away");
     }
 
-    /// The files are there before the cluster is.
+    /// The files exist before the cluster is created.
     @Test
-    void sameSettingOnEveryNodeKeepsOwnersFromTheFirstFileOn() throws Exception {
+    void numericOwnersSettingOnAllNodesAppliesToExistingFiles() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3)) {
             Shell.in(Files.createDirectories(cluster.node(1).folder()), FILES);
             for (Node node : cluster.nodes()) {
@@ -63,7 +63,7 @@ final class OwnerNumbersIT {
     }
 
     @Test
-    void serversThatJoinBringTheirFilesByNumberWithAndWithoutTheSetting() throws Exception {
+    void joiningServersKeepNumericOwnersWithOrWithoutTheSetting() throws Exception {
         assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
         try (Servers servers = Servers.with(3)) {
             Server one = servers.server(1);
@@ -85,9 +85,9 @@ final class OwnerNumbersIT {
         }
     }
 
-    /// The kernel drops the bit without an error.
+    /// Without CAP_FSETID, the kernel silently drops the setgid bit.
     @Test
-    void setgidBitThatANodeMayNotSetStaysOnTheOthers() throws Exception {
+    void setgidBitThatOneNodeCannotSetIsKeptOnOtherNodes() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(2)) {
             Node weak = cluster.node(2);
             cluster.node(1).startUnder(WITH_SETTING);
@@ -102,9 +102,9 @@ final class OwnerNumbersIT {
         }
     }
 
-    /// The third node hears of it by a snapshot.
+    /// node3 is down during the switch, and learns of it from a snapshot.
     @Test
-    void runningClusterSwitchesByOneCommandAndConvertsOnRequest() throws Exception {
+    void runningClusterSwitchesToNumericOwnersAndConvertsOnRequest() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3, SHORT_LOG).embedding(1, 2, 3)) {
             Node first = cluster.node(1);
             Node away = cluster.node(3);
@@ -152,7 +152,7 @@ final class OwnerNumbersIT {
         Node writer = cluster.node(1);
         for (Node node : cluster.running()) {
             for (int round = 0; RaftDirectory.of(node).firstKeptIndex() <= logIndex; round++) {
-                assertThat(round).as("the log is cut").isLessThan(ROUNDS_MAX);
+                assertThat(round).as("rounds until the log is compacted").isLessThan(ROUNDS_MAX);
                 Files.writeString(writer.folder().resolve("churn"), (node.id() + round).repeat(300));
                 assertThat(writer.face().sync(false, SOON).statusCode()).isEqualTo(200);
             }
@@ -169,7 +169,7 @@ final class OwnerNumbersIT {
 
     private static void awaitStat(Node node, String paths, String wanted) {
         Await.untilAsserted(
-                "the rights on " + node.id(),
+                "the permissions on " + node.id(),
                 SOON,
                 () -> assertThat(Shell.in(node.folder(), "stat -c '%n %a %u:%g' " + paths + " || true"))
                         .isEqualTo(wanted));

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Whom files belong to on the other nodes. The web server's user is on every Debian.
+/// Tests the ownership of replicated files. The tests use the web server's user www-data, which exists on every
+/// Debian system.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class OwnersIT {
     @RegisterExtension
@@ -33,7 +34,7 @@ final class OwnersIT {
     }
 
     @Test
-    void webServersOfTwoNodesChangeEachOthersUploads() throws Exception {
+    void webServersOnTwoNodesCanChangeEachOthersUploads() throws Exception {
         Area area = SHARED.area();
         Shell.in(cluster.home(), "chmod 711 .");
         Shell.in(area.on(1), "chown " + WEB + " .");
@@ -59,9 +60,9 @@ final class OwnersIT {
         area.assertPaths("album", "album/f", "album/link");
     }
 
-    /// As applications do in their containers, whose user the servers have no name for.
+    /// Applications in containers often run under a numeric user id that has no name on the servers.
     @Test
-    void whoHasOnlyANumberWritesAndReadsEverywhere() throws Exception {
+    void userWithoutANameCanWriteAndReadOnAllNodes() throws Exception {
         Area area = SHARED.area();
         String number = "987654";
         Shell.in(cluster.home(), "chmod 711 .");
@@ -80,7 +81,7 @@ final class OwnersIT {
     }
 
     @Test
-    void chownAloneTravelsAndIsNoRevision() throws Exception {
+    void chownIsReplicatedWithoutCreatingARevision() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f", "content");
         area.awaitSameAndKept(SOON);
@@ -95,7 +96,7 @@ final class OwnersIT {
     }
 
     @Test
-    void whoIsNamedInAListMayUseTheFileEverywhereAndNobodyElse() throws Exception {
+    void aclGrantsAndDeniesTheSameAccessOnAllNodes() throws Exception {
         Area area = SHARED.area();
         assumeTrue(
                 Shell.run(area.on(1), List.of("sh", "-c", "command -v setfacl"), SOON)
@@ -113,7 +114,7 @@ final class OwnersIT {
             for (String path : List.of("payroll", "team", "team/plan")) {
                 String rights = "getfacl -ncE " + path;
                 Await.until(
-                        path + " has its list on " + node.id(),
+                        path + " has its ACL on " + node.id(),
                         SOON,
                         () -> Shell.in(area.on(node), rights).equals(Shell.in(area.on(1), rights)));
             }
@@ -125,10 +126,10 @@ final class OwnersIT {
         awaitStill(cluster);
     }
 
-    /// The first two may not give files away: what they leave instead must not come back as an edit. The third
-    /// may.
+    /// node1 and node2 are not allowed to change the owner of a file, but node3 has the capabilities to do so.
+    /// The owner that the first two nodes leave on the file must not be replicated back as an edit.
     @Test
-    void nodesThatAreNotRootSetWhatTheyMayAndAgree() throws Exception {
+    void nonRootNodesSetOwnersWherePermittedAndStayInSync() throws Exception {
         try (LocalCluster ordinary = LocalCluster.planned(3)) {
             Shell.in(ordinary.home(), "chown -R daemon:daemon . && chmod 711 .");
             ordinary.node(1).startUnder(as("daemon"));
@@ -172,9 +173,9 @@ final class OwnersIT {
         return owners;
     }
 
-    /// Comparing all folders gives the log nothing to do.
+    /// Waits until a full scan on all nodes adds nothing to the Raft log.
     private static void awaitStill(LocalCluster nodes) {
-        Await.until("the log is still", SOON, () -> {
+        Await.until("the log has stopped growing", SOON, () -> {
             long before = nodes.node(1).commitIndex();
             for (Node node : nodes.nodes()) {
                 assertThat(node.face().syncWithScan(SOON).statusCode()).isEqualTo(200);

@@ -29,14 +29,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// The power goes while files are written on all nodes. Each node's folder and state stand on a disk of their
-/// own, or the folder alone, while the state keeps all that was written. The disk is cut off between two writes;
-/// the journal is replayed before the node starts again, and the machine is said to have booted
-/// (`lockstep.bootId`), except where one disk alone is mounted again.
-/// The writers sync each file; a file that was not synced yet is not judged.
-/// `-Dlockstep.rounds` says how often.
+/// Simulates power losses while files are written on all nodes.
+///
+/// Each node has a separate disk. The disk holds either the folder and the state directory, or only the folder,
+/// in which case the state directory loses nothing. The disk is shut down between two writes, and ext4 replays
+/// its journal before the node starts again. The node is told that the machine has rebooted (`lockstep.bootId`),
+/// except in rounds where a single disk is only mounted again.
+///
+/// The writers fsync each file. A file whose fsync had not completed is not checked. `-Dlockstep.rounds` sets the
+/// number of power losses.
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
-@SuppressWarnings("NullAway.Init") // each run says what is on the disks: see found
+@SuppressWarnings("NullAway.Init") // each run sets up its own disks in found()
 final class PowerLossIT {
     private static final int ROUNDS = Integer.getInteger("lockstep.rounds", Effort.of(2, 50));
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -57,7 +60,7 @@ final class PowerLossIT {
         List<Path> homes = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
             Path around = isFolderAlone ? Files.createDirectory(home.resolve("home" + number)) : home;
-            // Each round leaves some history.
+            // The size of the disk depends on the number of rounds, because each round adds to the history.
             Disk disk = Disk.ext4(around, "node" + number, 256 + 50 * ROUNDS);
             disks.add(disk);
             homes.add(isFolderAlone ? around : disk.root());
@@ -82,7 +85,7 @@ final class PowerLossIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void nothingSyncedIsLostAndNoDamageIsProposed(boolean isFolderAlone) throws Exception {
+    void syncedFilesSurviveAndDamagedFilesAreNotReplicated(boolean isFolderAlone) throws Exception {
         found(isFolderAlone);
         Random random = new Random(4);
         for (int round = 0; round < ROUNDS; round++) {
@@ -137,7 +140,7 @@ final class PowerLossIT {
         return disks.get(cluster.nodes().indexOf(node));
     }
 
-    /// One writer for each path.
+    /// Writes and syncs one file. Each path is written on only one node.
     private void write(Node node, int number, int sequence, int length) {
         String path = node.id() + "-" + number;
         unjudged.add(path);
@@ -151,13 +154,14 @@ final class PowerLossIT {
                 out.write(rest);
             }
             out.force(true);
-            // While the file system is being cut off the kernel may say that what it has dropped is on the disk.
+            // While the file system is shutting down, fsync may report success for data that the kernel has
+            // dropped.
             if (!powerless.contains(node)) {
                 synced.put(path, sequence);
                 unjudged.remove(path);
             }
         } catch (IOException powerIsLost) {
-            // What stands there now is known to nobody: it stays unjudged.
+            // The content of the file is now unknown, so the path remains excluded from the checks.
             return;
         }
     }
@@ -167,8 +171,8 @@ final class PowerLossIT {
         nodes.forEach(node -> node.startWith(List.of("-Dlockstep.bootId=boot" + boots)));
     }
 
-    /// What was synced and not yet committed when the power went may stand beside what the cluster has agreed on,
-    /// as a conflict copy or an undone version.
+    /// Asserts that every synced version still exists. A version that was synced but not yet committed at the
+    /// power loss may be a conflict copy, or a reverted (`undone`) version in the history.
     private void assertNothingLost(String when) throws IOException, InterruptedException {
         Set<String> torn = Set.copyOf(unjudged);
         everTorn.addAll(torn);
@@ -218,8 +222,9 @@ final class PowerLossIT {
         return false;
     }
 
-    /// After a loss the log wins, also if its revision is no whole version: the writer's own node may have
-    /// committed the file between emptying and writing, or as an earlier loss left it. No other node may.
+    /// Returns whether an incomplete file was committed by the node that wrote it. After a power loss the
+    /// committed revision wins, even if it is incomplete. The writer's node may have committed the file between
+    /// the truncation and the write, or as an earlier power loss left it. No other node may commit such a file.
     private boolean isLeftByItsWriter(Node node, Path file) throws IOException, InterruptedException {
         String name = file.getFileName().toString();
         if (name.contains(" ") || (Files.size(file) > 0 && !everTorn.contains(name))) {

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Files as programs keep them: logs that grow, and installations by hard links.
+/// Tests typical file usage of applications: log files that grow, and packages that are installed with hard
+/// links.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class ProgramsIT {
     @RegisterExtension
@@ -49,7 +50,7 @@ final class ProgramsIT {
     }
 
     @Test
-    void fileThatGrowsAndChangesInTheMiddleIsReplacedWhole() throws Exception {
+    void fileThatGrowsAndChangesInTheMiddleIsReplacedAtomically() throws Exception {
         Area area = SHARED.area();
         String half = "0".repeat(1_000_000);
         area.write(cluster.node(1), "f", half + "a" + half);
@@ -64,7 +65,7 @@ final class ProgramsIT {
     }
 
     @Test
-    void otherNameOfAGrowingFileKeepsItsContent() throws Exception {
+    void hardLinkToAGrowingFileKeepsItsOldContent() throws Exception {
         Area area = SHARED.area();
         String text = "0".repeat(2_000_000);
         area.write(cluster.node(1), "f", text);
@@ -79,16 +80,16 @@ final class ProgramsIT {
     }
 
     @Test
-    void emptyFileThatIsLinkedInDoesNotWaitToBeClosed() throws Exception {
+    void newHardLinkToAnEmptyFileIsReplicatedWithoutWaitingForAClose() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "cached", "");
         area.awaitContent("cached", "");
 
         Files.createLink(area.on(1).resolve("__init__.py"), area.on(1).resolve("cached"));
 
-        // An unfinished file waits for 18 seconds at least.
+        // A file that the node considered unfinished would be delayed by at least 18 seconds.
         Await.until(
-                "it arrives",
+                "the hard link arrives",
                 Duration.ofSeconds(15),
                 () -> Files.exists(area.on(2).resolve("__init__.py")));
     }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Programs and nodes that act on one thing at the same time. `-Dlockstep.rounds=200` makes the first one long.
+/// Tests races between programs and nodes that access the same files simultaneously.
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class RacesIT {
     @RegisterExtension
@@ -41,9 +41,9 @@ final class RacesIT {
     private final Node first = cluster.node(1);
     private final Node second = cluster.node(2);
 
-    /// Two names change places in one step, also two directories.
+    /// Two files, and also two directories, are swapped atomically with RENAME_EXCHANGE.
     @Test
-    void exchangedNamesExchangeTheirContents() throws Exception {
+    void atomicExchangeOfTwoNamesIsReplicated() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(first), "mkdir d e && printf 1 > d/f && printf 2 > e/f && printf a > x && printf b > y");
         cluster.awaitSame(SOON);
@@ -61,9 +61,10 @@ final class RacesIT {
         area.assertContent("e/f", "1");
     }
 
-    /// Blocks are written over again and again, and the file is cut and grows, while it is hashed and sent.
+    /// Blocks are overwritten repeatedly, and the file is truncated and extended, while the node hashes and sends
+    /// it.
     @Test
-    void fileThatIsRewrittenWhileItIsReadArrivesAsItIsInTheEnd() throws Exception {
+    void fileRewrittenDuringTransferArrivesWithItsFinalContent() throws Exception {
         Area area = SHARED.area();
         Path file = area.on(first).resolve("f");
         Random random = new Random(5);
@@ -94,9 +95,9 @@ final class RacesIT {
         }
     }
 
-    /// A directory is renamed on one node while files in it are edited on another, neither waiting.
+    /// A directory is renamed on one node while files in it are edited on another node, without any coordination.
     @Test
-    void editsInDirectoryThatIsRenamedMeanwhileAreKept() throws Exception {
+    void editsInAConcurrentlyRenamedDirectoryAreKept() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>(List.of("new"));
         Files.createDirectory(area.on(first).resolve("old"));
@@ -138,9 +139,9 @@ final class RacesIT {
         }
     }
 
-    /// No event tells of writes through a mapping; a page that was written to once shows no further write.
+    /// Writes through mmap cause no inotify event, and further writes to a dirty page do not update the mtime.
     @Test
-    void writesThroughMappingAreFoundByScan() throws Exception {
+    void mmapWritesAreDetectedByAScan() throws Exception {
         Area area = SHARED.area();
         area.write(first, "f", "content");
         area.awaitSameAndKept(SOON);
@@ -163,7 +164,7 @@ final class RacesIT {
     }
 
     @Test
-    void openReaderSeesOneVersionToItsEndWhileFiftyArrive() throws Exception {
+    void readerWithAnOpenFileSeesOneVersionWhileFiftyNewerOnesArrive() throws Exception {
         Area area = SHARED.area();
         byte[] version = new SelfDescribing("node1", 0, 300_000).bytes();
         area.write(first, "f", version);
@@ -179,7 +180,7 @@ final class RacesIT {
             }
             read.limit(version.length);
             while (read.hasRemaining() && reader.read(read) > 0) {
-                // Read to its end.
+                // The loop condition reads the rest of the file.
             }
         }
         assertThat(read.array()).isEqualTo(version);
@@ -188,7 +189,7 @@ final class RacesIT {
     }
 
     @Test
-    void repositoryArrivesSound() throws Exception {
+    void gitRepositoryArrivesIntact() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(first), """
                 export GIT_CONFIG_GLOBAL=/dev/null GIT_AUTHOR_NAME=a GIT_AUTHOR_EMAIL=a@b GIT_COMMITTER_NAME=a GIT_COMMITTER_EMAIL=a@b
@@ -204,7 +205,7 @@ final class RacesIT {
     }
 
     @Test
-    void databaseArrivesSound() throws Exception {
+    void sqliteDatabaseArrivesIntact() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(first), """
                 sqlite3 f.db 'PRAGMA journal_mode=WAL; CREATE TABLE t(a INTEGER PRIMARY KEY, b TEXT);' > /dev/null
@@ -220,9 +221,10 @@ final class RacesIT {
         }
     }
 
-    /// The tree is moved while it is unpacked, removed, and unpacked again.
+    /// The tree is renamed while tar is unpacking it. The remainder is then deleted, and the archive is unpacked
+    /// again.
     @Test
-    void treeThatIsMovedWhileItIsUnpackedIsWholeInTheEnd() throws Exception {
+    void treeRenamedDuringUnpackingIsEventuallyComplete() throws Exception {
         Area area = SHARED.area();
         Shell.in(cluster.home(), """
                 mkdir -p packed/tree && cd packed/tree

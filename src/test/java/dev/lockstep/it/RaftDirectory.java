@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The log and the snapshots on one node's disk, looked at from outside.
+/// Inspects the files of the Raft log and of the snapshots in one node's state directory.
 record RaftDirectory(Path root) {
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
     private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.\\d+_(\\d+)");
@@ -18,7 +18,7 @@ record RaftDirectory(Path root) {
         return new RaftDirectory(node.state().resolve("raft"));
     }
 
-    /// The first index that was not cut.
+    /// Returns the first log index that compaction has not removed.
     long firstKeptIndex() throws IOException {
         return numbers(SEGMENT).stream().mapToLong(Long::longValue).min().orElse(0);
     }
@@ -27,12 +27,12 @@ record RaftDirectory(Path root) {
         return numbers(SEGMENT).size();
     }
 
-    /// -1 without one.
+    /// Returns the log index of the newest snapshot, or -1 if there is no snapshot.
     long snapshotIndex() throws IOException {
         return numbers(SNAPSHOT).stream().mapToLong(Long::longValue).max().orElse(-1);
     }
 
-    /// Whether a snapshot from a peer is being received.
+    /// Returns whether the node is receiving a snapshot from a peer.
     boolean isReceiving() throws IOException {
         return files().stream()
                 .anyMatch(file ->
@@ -47,7 +47,7 @@ record RaftDirectory(Path root) {
                 .toList();
     }
 
-    /// Of all files in it.
+    /// Returns the total size of all files in the directory.
     long sizeBytes() throws IOException {
         long sum = 0;
         for (Path file : files()) {

@@ -4,11 +4,13 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/// File names as bytes. Percent-encoding is the one spelling of a name that loses none of them, whatever the
+/// Handles file names as bytes. Names are represented in percent-encoding, which preserves every byte in any
 /// locale.
 final class RawName {
     private RawName() {}
 
+    /// Returns the path of the entry with exactly this name.
+    ///
     /// @param parent an existing directory
     static Path under(Path parent, byte[] name) {
         String start = parent.toUri().getRawPath();
@@ -20,13 +22,13 @@ final class RawName {
         return under(parent, name.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// The path below a root, percent-encoded, `/` between names.
+    /// Returns the path relative to a root, percent-encoded and with `/` between the names.
     static String of(Path root, Path path) {
         String start = withoutSlash(root.toUri().getRawPath());
         return withoutSlash(path.toUri().getRawPath()).substring(start.length() + 1);
     }
 
-    /// What [#of] says of a path made of these names.
+    /// Returns the relative path that consists of these names, encoded in the same way as by [#of].
     static String spelled(String... names) {
         Path root = Path.of("/");
         Path path = root;

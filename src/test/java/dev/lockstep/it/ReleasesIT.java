@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Releases are published by a link that one node switches, without a word to Lockstep, while readers on all nodes
-/// follow the link, and one node is killed each time. `-Dlockstep.rounds=200` publishes 200 releases.
+/// One node publishes releases by switching a symlink, without running any Lockstep command. Programs on all
+/// nodes read through the symlink, and one node is killed for each release. `-Dlockstep.rounds=200` publishes 200
+/// releases.
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class ReleasesIT {
     @RegisterExtension
@@ -34,7 +35,7 @@ final class ReleasesIT {
     private final AtomicLong reads = new AtomicLong();
 
     @Test
-    void noReaderOnAnyNodeFindsAReleaseInPart() throws Exception {
+    void noProgramOnAnyNodeSeesAPartialRelease() throws Exception {
         Area area = SHARED.area();
         publish(area, 1);
         awaitRelease(area, 1);

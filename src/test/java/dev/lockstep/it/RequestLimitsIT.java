@@ -34,7 +34,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Clients fill each limit of the API of a node with the heap as shipped. It refuses, and replicates meanwhile.
+/// Clients exhaust each limit of the API, on a node with the default heap size. The node must refuse the excess
+/// requests and continue to replicate.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RequestLimitsIT {
     private static final int CLIENTS = 1_000;
@@ -74,7 +75,7 @@ final class RequestLimitsIT {
         return cluster().node(1);
     }
 
-    /// A client that sends a text, and then neither sends nor reads.
+    /// Opens a connection that sends the text, and then neither sends nor reads anything more.
     private Socket stall(String text) throws IOException {
         Socket client = new Socket();
         clients.add(client);
@@ -148,7 +149,7 @@ final class RequestLimitsIT {
     }
 
     @Test
-    void longListsThatNobodyReadsAndSearchesWithManyMatchesFillNoHeap() throws Exception {
+    void unreadListingsAndLargeSearchesDoNotExhaustTheHeap() throws Exception {
         Path many = Files.createDirectories(node().folder().resolve("many"));
         for (int i = 0; i < 2_000; i++) {
             Files.createFile(many.resolve("x".repeat(240) + i));
@@ -167,11 +168,11 @@ final class RequestLimitsIT {
     }
 
     @Test
-    void longAndManyHeaderFieldsFillNoHeap() throws Exception {
+    void longOrNumerousHeadersDoNotExhaustTheHeap() throws Exception {
         String begun = "GET /healthz HTTP/1.1\r\nHost: localhost\r\n";
         assertThat(status(stall(begun + "a:b\r\n".repeat(6_000)))).isEqualTo(431);
         for (int i = 1; i < CLIENTS; i++) {
-            // The second request of a connection, which never ends.
+            // Each connection sends one complete request, followed by a second request whose headers never end.
             assertThat(status(
                             stall(begun + "Accept: a\r\n\r\n" + begun + "Accept: b\r\nCookie: " + "c".repeat(32_000))))
                     .isEqualTo(200);
@@ -181,7 +182,7 @@ final class RequestLimitsIT {
     }
 
     @Test
-    void brokenUploadsAreKeptUpToALimit() throws Exception {
+    void interruptedUploadsAreKeptUpToALimit() throws Exception {
         int kept = 0;
         for (int i = 0; i < 80; i++) {
             String name = "a-broken-upload-" + i;
@@ -208,7 +209,7 @@ final class RequestLimitsIT {
     }
 
     @Test
-    void pathsPastTheirLimitsAreRefusedAndADeepOneWorks() throws Exception {
+    void pathsBeyondTheLimitsAreRefusedAndADeepValidPathWorks() throws Exception {
         node().face().put("moved", new byte[1]);
         Map<String, Integer> targets = new LinkedHashMap<>();
         targets.put("d/".repeat(30_000) + "x", 400);

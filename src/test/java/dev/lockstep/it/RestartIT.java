@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Nodes that end, by request or by force, and start again by the very same command.
+/// Tests nodes that are stopped or killed, and then restarted with the same command.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class RestartIT {
     @RegisterExtension
@@ -27,7 +27,7 @@ final class RestartIT {
     private final LocalCluster cluster = SHARED.cluster();
 
     @Test
-    void eachNodeRejoinsAfterAnOrderlyEndAndTouchesNothing() throws Exception {
+    void eachNodeRejoinsAfterACleanShutdownAndModifiesNoFiles() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f", "edited before the restart");
         area.awaitSameAndKept(SOON);
@@ -46,9 +46,9 @@ final class RestartIT {
         }
     }
 
-    /// Under load.
+    /// The node receives SIGTERM while files are being written to its folder.
     @Test
-    void orderlyEndUnderLoadIsQuickAndLosesNothing() throws Exception {
+    void cleanShutdownUnderLoadIsQuickAndLosesNothing() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         Node writer = cluster.node(2);
@@ -66,12 +66,12 @@ final class RestartIT {
     }
 
     private static void assertEndedWell(Shell.Ended ended) {
-        assertThat(ended.took()).as("time to end").isLessThan(END_MAX);
+        assertThat(ended.took()).as("time to exit").isLessThan(END_MAX);
         assertThat(ended.code()).as("exit status after SIGTERM").isIn(0, ENDED_BY_SIGTERM);
     }
 
     @Test
-    void wholeClusterComesBackAfterAnOrderlyEndOfAll() throws Exception {
+    void clusterRestartsAfterACleanShutdownOfAllNodes() throws Exception {
         Area area = SHARED.area();
         List<String> paths = writeTree(area);
         area.awaitSameAndKept(SOON);
@@ -97,7 +97,7 @@ final class RestartIT {
     }
 
     @Test
-    void whatHappensInTheFolderOfNodeThatIsDownTakesEffectEverywhere() throws Exception {
+    void changesMadeWhileTheNodeIsDownAreReplicatedAfterItsRestart() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), """
                 mkdir d e
@@ -132,9 +132,9 @@ final class RestartIT {
         area.assertContent("moved/in", "old d/in");
     }
 
-    /// A node that was away brings nothing deleted back and deletes nothing that was edited.
+    /// A node that was down must neither restore deleted files nor delete files that another node has edited.
     @Test
-    void nodeThatWasAwayBringsNothingBack() throws Exception {
+    void returningNodeNeitherRevivesDeletedFilesNorDeletesEditedFiles() throws Exception {
         Area area = SHARED.area();
         for (String name : List.of("gone", "edited", "stays")) {
             area.write(cluster.node(1), name, "old");
@@ -152,9 +152,10 @@ final class RestartIT {
         area.assertContent("edited", "new");
     }
 
-    /// A name changes hands between a file and a directory that holds the file: neither can be placed first.
+    /// A file is moved into a new directory that takes the file's old name. Each of the two steps depends on the
+    /// other, so the node can apply neither of them first.
     @Test
-    void nodeThatWasAwayPutsFilesIntoDirectoriesInTheirPlaces() throws Exception {
+    void returningNodeMovesFilesIntoDirectoriesThatTookTheirNames() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), """
                 for f in same other deep twice into; do printf "content of $f" > $f; done
@@ -200,9 +201,9 @@ final class RestartIT {
                 "twice/twice");
     }
 
-    /// Each file is one complete version after every kill.
+    /// After every kill, each file must contain exactly one complete version.
     @Test
-    void killedNodeNeverLeavesPartOfFile() throws Exception {
+    void killedNodeNeverLeavesAPartialFile() throws Exception {
         Area area = SHARED.area();
         Node writer = cluster.node(1);
         Node victim = cluster.node(3);

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A script has rewritten many files: one command brings them back while people go on working, and another one undoes
-/// it.
+/// A script has overwritten many files. One rewind restores them while users continue to work, and a second
+/// rewind undoes the first.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RewindIT {
     @RegisterExtension
@@ -37,16 +37,16 @@ final class RewindIT {
     private final LocalCluster cluster = SHARED.cluster();
 
     @Test
-    void everythingIsAsItWasAndNoEditIsLost() throws Exception {
+    void rewindRestoresAllFilesAndKeepsConcurrentEdits() throws Exception {
         rewind(300);
     }
 
     @Test
-    void thousandsOfFilesAreBackWithinAMinute() throws Exception {
+    void thousandsOfFilesAreRestoredWithinAMinute() throws Exception {
         assertThat(rewind(Effort.of(2_000, 10_000))).isLessThan(Duration.ofMinutes(1));
     }
 
-    /// @return the time from the command to the last file on the last node
+    /// @return the time from the rewind request until all nodes have all restored files
     private Duration rewind(int files) throws Exception {
         Area area = SHARED.area();
         Random random = new Random(files);
@@ -93,7 +93,7 @@ final class RewindIT {
         }
     }
 
-    /// Writes to all files, then renames a directory and deletes another one.
+    /// Overwrites all files, renames one directory, and deletes another directory.
     private static void overwrite(Area area, int files) throws IOException, InterruptedException {
         for (int i = 0; i < files; i++) {
             Files.writeString(area.on(1).resolve("d" + i % 20 + "/f" + i), "encrypted " + i);
@@ -102,7 +102,7 @@ final class RewindIT {
         Shell.in(area.on(1), "rm -r d2");
     }
 
-    /// Somebody who saves old and new files on another node.
+    /// Simulates a user who edits existing files and creates new ones on another node.
     private static final class Editor {
         private final Path folder;
         private final int files;
@@ -132,7 +132,7 @@ final class RewindIT {
         }
     }
 
-    /// @return the last line of the answer
+    /// Sends a rewind request to a node, and returns the last line of the response.
     private JsonNode rewound(int node, Area area, String wish) {
         try {
             HttpResponse<String> answer = cluster.node(node).face().post("/v1/rewind/" + area.name(), wish, SOON);
@@ -165,7 +165,7 @@ final class RewindIT {
         return rest;
     }
 
-    /// Content, mode and time of every file, by path.
+    /// Returns the digest, the permissions and the mtime of every file, by path.
     private static Map<String, String> image(Path directory) throws IOException {
         Map<String, String> image = new TreeMap<>();
         try (var all = Files.walk(directory)) {

@@ -8,12 +8,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Work done at a steady beat: the pace of a writer or a reader, not a wait for anything.
+/// Repeats an action at a fixed rate, to simulate a program that writes or reads steadily. Each repetition is
+/// called a beat. To wait for a condition, use [Await] instead.
 final class Rhythm implements AutoCloseable {
     private final ScheduledExecutorService drum = Executors.newSingleThreadScheduledExecutor();
     private final Future<?> beats;
 
-    /// One beat of the work.
+    /// The action that is repeated.
     interface Beat {
         void at(int count) throws Exception;
     }
@@ -23,7 +24,7 @@ final class Rhythm implements AutoCloseable {
         beats = drum.scheduleAtFixedRate(() -> step(count, times, beat), 0, interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /// Beats 0 to `times - 1`; returns after the last one.
+    /// Runs the beats 0 to `times - 1`, and returns after the last one.
     static void play(Duration interval, int times, Beat beat) throws Exception {
         try (Rhythm rhythm = start(interval, times, beat)) {
             rhythm.join();
@@ -45,7 +46,7 @@ final class Rhythm implements AutoCloseable {
         }
     }
 
-    /// Waits for the last beat.
+    /// Waits until the last beat has finished.
     void join() throws Exception {
         try {
             var _ = beats.get();
@@ -62,6 +63,6 @@ final class Rhythm implements AutoCloseable {
         Await.until("the beat has ended", Duration.ofSeconds(30), drum::isTerminated);
     }
 
-    /// How a fixed-rate task says that it has had its last beat.
+    /// Thrown after the last beat, because a fixed-rate task can end itself only with an exception.
     private static final class Finished extends RuntimeException {}
 }

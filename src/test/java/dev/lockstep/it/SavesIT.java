@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The ways in which programs save, and what they may do to a file besides.
+/// Tests the different ways in which programs save files, and changes to modes, times and hard links.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class SavesIT {
     @RegisterExtension
@@ -26,9 +26,10 @@ final class SavesIT {
 
     private final LocalCluster cluster = SHARED.cluster();
 
-    /// Each style is a script that ends with `new` in `f`, and what else it leaves.
+    /// Each style of saving is a script that leaves the text `new` in the file `f`. None of its temporary files
+    /// may remain.
     @Test
-    void everyWayToSaveEndsInTheNewContentAlone() throws Exception {
+    void everyWayOfSavingLeavesOnlyTheFileWithItsNewContent() throws Exception {
         Area area = SHARED.area();
         Map<String, String> styles = new LinkedHashMap<>();
         styles.put("truncate", "printf new > f");
@@ -65,7 +66,7 @@ final class SavesIT {
         }
     }
 
-    /// Three names change places.
+    /// Three files rotate their names, using a temporary name.
     @Test
     void cycleOfThreeRenamesMovesEachContent() throws Exception {
         Area area = SHARED.area();
@@ -82,7 +83,7 @@ final class SavesIT {
     }
 
     @Test
-    void modesTravelWithoutContentOrConflict() throws Exception {
+    void modeChangesAreReplicatedWithoutConflicts() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "run.sh", "#!/bin/sh\n");
         area.write(cluster.node(1), "quiet", "read me later");
@@ -100,7 +101,7 @@ final class SavesIT {
         area.assertPaths("run.sh", "quiet");
     }
 
-    /// As an ordinary user; root reads everything.
+    /// The file is unreadable only if the test runs as an ordinary user, because root can read every file.
     @Test
     void unreadableFileArrivesOnceItCanBeRead() throws Exception {
         Area area = SHARED.area();
@@ -113,9 +114,9 @@ final class SavesIT {
         area.assertPaths("f", "other");
     }
 
-    /// The mtime travels, and alone it is no edit.
+    /// The mtime is replicated, but changing only the mtime does not count as an edit.
     @Test
-    void touchAloneMovesTheTimeAndNothingElse() throws Exception {
+    void touchReplicatesOnlyTheModificationTime() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f", "content");
         area.awaitSameAndKept(SOON);
@@ -132,7 +133,7 @@ final class SavesIT {
     }
 
     @Test
-    void strangeTimesWinNothingAndSettle() throws Exception {
+    void extremeModificationTimesDoNotOverrideLaterEdits() throws Exception {
         Area area = SHARED.area();
         int count = 0;
         for (String when : List.of(
@@ -155,9 +156,9 @@ final class SavesIT {
         assertThat(area.files(cluster.node(3))).hasSize(count);
     }
 
-    /// The identity of hard links is not replicated, their content is.
+    /// Hard links are replicated as separate files with the same content.
     @Test
-    void bothNamesOfHardLinkHaveTheContent() throws Exception {
+    void editThroughOneHardLinkIsReplicatedUnderBothNames() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), "printf one > a && ln a b");
         cluster.awaitSame(SOON);
@@ -172,7 +173,7 @@ final class SavesIT {
         area.assertContent("b", "two");
     }
 
-    /// How some programs rename.
+    /// Some programs rename a file with link(2) followed by unlink(2).
     @Test
     void linkThenUnlinkArrivesAsTheNewName() throws Exception {
         Area area = SHARED.area();

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The scripts, as someone at a terminal runs them. Needs the built jar, which stands there before integration
-/// tests.
+/// Runs the scripts in `scripts/` as a user would in a terminal. They need the jar, which is built before the
+/// integration tests run.
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 final class ScriptsIT {
     private static final Path ROOT = Path.of("").toAbsolutePath();
@@ -74,7 +74,7 @@ final class ScriptsIT {
     }
 
     @Test
-    void clusterIsStartedShownRestartedStoppedAndCleaned() throws Exception {
+    void clusterManagerStartsShowsRestartsStopsAndCleansACluster() throws Exception {
         assertCode(manager("status"), 1);
         Shell.Ended started = start();
         assertCode(started, 0);
@@ -98,7 +98,7 @@ final class ScriptsIT {
         assertCode(manager("restart"), 0);
         assertThat(pid("node1")).isNotEqualTo(before);
         Await.until(
-                "the file stands on node3",
+                "the file has reached node3",
                 PATIENCE,
                 () -> Files.readString(data.resolve("node3/f")).equals("kept"));
 
@@ -117,7 +117,7 @@ final class ScriptsIT {
     }
 
     @Test
-    void foreignProgramOnWantedPortIsNamedAndSurvives() throws Exception {
+    void otherProgramOnARequiredPortIsReportedAndNotKilled() throws Exception {
         try (ServerSocket owner = new ServerSocket()) {
             owner.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), base + 1001));
             Shell.Ended started = start();
@@ -133,9 +133,9 @@ final class ScriptsIT {
         assertCode(start(), 0);
     }
 
-    /// The number in a pid file may belong to another program by now.
+    /// The process id in a stale pid file may have been reused by another program.
     @Test
-    void processThatIsNoNodeOfTheDataIsLeftAlone() throws Exception {
+    void unrelatedProcessInAStalePidFileIsNotKilled() throws Exception {
         assertCode(start(), 0);
         Process foreign = new ProcessBuilder("sleep", "600").start();
         try {
@@ -155,7 +155,7 @@ final class ScriptsIT {
     }
 
     @Test
-    void filesThatLockstepDidNotMakeAreNotCleaned() throws Exception {
+    void cleanupDoesNotDeleteFilesThatLockstepDidNotCreate() throws Exception {
         Files.createDirectories(data.resolve("node1"));
         Files.writeString(data.resolve("node1/f"), "of someone");
         assertCode(manager("clean", "--yes"), 1);
@@ -168,7 +168,7 @@ final class ScriptsIT {
     }
 
     @Test
-    void wrongUsageIsStatusTwoAndChangesNothing() throws Exception {
+    void wrongUsageExitsWithStatusTwoAndChangesNothing() throws Exception {
         for (List<String> wrong : List.of(
                 List.of("frobnicate"),
                 List.of("start", "-n", "0"),
@@ -184,7 +184,7 @@ final class ScriptsIT {
     }
 
     @Test
-    void demoInBackgroundIsEndedByTheCleanup() throws Exception {
+    void cleanupScriptStopsADemoRunningInTheBackground() throws Exception {
         Path log = home.resolve("run.out");
         Process demo = new ProcessBuilder(
                         script("run_live_replication.sh"),
@@ -222,7 +222,7 @@ final class ScriptsIT {
     }
 
     @Test
-    void testScriptPasses() throws Exception {
+    void liveReplicationTestScriptPasses() throws Exception {
         Shell.Ended ended = Shell.run(home, List.of(script("tests/test_live_replication.sh")), Duration.ofMinutes(5));
         assertCode(ended, 0);
         assertThat(ended.output()).contains("checks passed").doesNotContain("FAIL");

@@ -7,8 +7,8 @@ import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A content that says who wrote it, which version it is and how long it is, and ends in its own digest, so that a
-/// torn or mixed one is seen without knowing what was written when.
+/// File content that states its writer, its version number and its length, and ends with its own digest. A test
+/// can therefore detect a partial or mixed file without knowing what was written when.
 record SelfDescribing(String writer, int sequence, int length) {
     private static final Pattern HEADER = Pattern.compile("writer=([^ ]+) sequence=(\\d+) length=(\\d+)\n");
     private static final int HEADER_BYTES_MAX = 128;
@@ -34,7 +34,8 @@ record SelfDescribing(String writer, int sequence, int length) {
         return all;
     }
 
-    /// Empty if the bytes are not exactly one version: a prefix, a mix, nothing, or foreign.
+    /// Parses the bytes of a file. The result is empty unless they are exactly one complete version, so it is
+    /// empty for a truncated, mixed, empty or unrelated file.
     static Optional<SelfDescribing> of(byte[] bytes) {
         if (bytes.length < LENGTH_MIN) {
             return Optional.empty();

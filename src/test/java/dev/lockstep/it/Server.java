@@ -12,7 +12,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One of the [Servers]: commands run on it as someone at its terminal runs them. Used by one test thread.
+/// One simulated server of [Servers]. Commands run on it as if an administrator had typed them in its terminal.
+/// Not thread-safe.
 final class Server {
     private static final Duration START_PATIENCE = Duration.ofMinutes(1);
     private static final Duration COMMAND_PATIENCE = Duration.ofMinutes(2);
@@ -49,17 +50,17 @@ final class Server {
         return home.resolve(".lockstep/shared");
     }
 
-    /// From its next start on.
+    /// Enables debug logging, from the next start of the node.
     void logDetails() {
         logLevel = "DEBUG";
     }
 
-    /// From its next start on, its node takes all others for far.
+    /// Makes the node treat all links to its peers as high-latency (WAN) links, from its next start.
     void beFar() {
         isFar = true;
     }
 
-    /// From its next start on, its node runs with [Launch#BOTH_COMPILERS].
+    /// Makes the node run with [Launch#BOTH_COMPILERS], from its next start.
     void useBothCompilers() {
         flags = Launch.BOTH_COMPILERS;
     }
@@ -68,14 +69,15 @@ final class Server {
         return home.resolve("lockstep.toml");
     }
 
-    /// Without port.
+    /// Returns the server's IP address, without a port.
     String address() {
         return address;
     }
 
-    /// Takes another address of the common network; who listens at the old one hears nothing more.
+    /// Gives the server another IP address in the test network. A process that listens on the old address no
+    /// longer receives anything.
     ///
-    /// @param last part of the address
+    /// @param last the last octet of the new address
     void moveTo(int last) throws IOException, InterruptedException {
         address = "10.0.0." + last;
         Shell.in(home, """
@@ -85,7 +87,7 @@ final class Server {
                 """.formatted(namespace, address));
     }
 
-    /// In the server's namespace and under its host name.
+    /// Wraps a command so that it runs in the server's network namespace and with the server's host name.
     private List<String> inside(List<String> command) {
         List<String> whole = new ArrayList<>(List.of("ip", "netns", "exec", namespace, "unshare", "--uts"));
         whole.addAll(List.of("sh", "-c", "echo \"$0\" > /proc/sys/kernel/hostname; exec \"$@\"", toString()));
@@ -94,12 +96,13 @@ final class Server {
         return whole;
     }
 
-    /// Runs a command of Lockstep that ends by itself.
+    /// Runs a Lockstep command that exits by itself.
     Shell.Ended run(String... arguments) throws IOException, InterruptedException {
         return Shell.run(home, inside(Launch.program(List.of(arguments))), COMMAND_PATIENCE);
     }
 
-    /// As [#run], after a script for what only this command is to see, such as other files in `/etc`.
+    /// Like [#run], but first runs a script in a private mount namespace. The script can make changes that only
+    /// this command sees, such as mounting other files in `/etc`.
     Shell.Ended runAfter(String script, String... arguments) throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(List.of("unshare", "--mount", "bash", "-euc", script + "exec \"$@\"", "-"));
@@ -107,13 +110,13 @@ final class Server {
         return Shell.run(home, inside(command), COMMAND_PATIENCE);
     }
 
-    /// Runs another program.
+    /// Runs a bash script on the server, and returns its output.
     String shell(String script) throws IOException, InterruptedException {
         Shell.Ended ended = Shell.run(home, inside(List.of("bash", "-eu", "-c", script)), COMMAND_PATIENCE);
         return ended.output();
     }
 
-    /// Runs a command of Lockstep that has to succeed.
+    /// Runs a Lockstep command, asserts that it succeeds, and returns its output.
     String done(String... arguments) throws IOException, InterruptedException {
         Shell.Ended ended = run(arguments);
         if (ended.code() != 0) {
@@ -123,18 +126,18 @@ final class Server {
         return ended.output().strip();
     }
 
-    /// The command that lets another server in.
+    /// Runs `lockstep invite`, and returns the printed command with which another server can join.
     String invite() throws IOException, InterruptedException {
         return done("invite");
     }
 
-    /// Starts a command that goes on as a node, and waits until the node runs.
+    /// Starts a command that keeps running as a node, such as `init`, and waits until the node is running.
     void start(String... arguments) throws IOException {
         begin(arguments);
         awaitLine(" runs: ");
     }
 
-    /// As [#start], without waiting.
+    /// Like [#start], but does not wait for the node.
     void begin(String... arguments) throws IOException {
         if (process != null && process.isAlive()) {
             throw new IllegalStateException(this + " is running");
@@ -152,7 +155,8 @@ final class Server {
                 .start();
     }
 
-    /// Runs the command that another server printed, with the folder added, and waits until this one votes.
+    /// Joins a cluster with the command that `lockstep invite` printed on another server, and waits until this
+    /// server is a voter.
     void join(String invitation) throws IOException {
         beginToJoin(invitation);
         awaitLine("this node votes");
@@ -162,7 +166,7 @@ final class Server {
         begin(joining(invitation));
     }
 
-    /// @return the arguments of the printed command, and those that say what joins
+    /// @return the arguments of the printed join command, followed by this server's folder, `--yes` and `more`
     String[] joining(String invitation, String... more) {
         String[] printed = invitation.split(" ");
         if (!printed[0].equals("lockstep")) {
@@ -176,7 +180,7 @@ final class Server {
                 .toArray(String[]::new);
     }
 
-    /// Waits until the process that was started last has written the text.
+    /// Waits until the output of the most recently started process contains the text.
     void awaitLine(String text) {
         Await.until(
                 this + " says \"" + text + "\" or has ended", START_PATIENCE, () -> log().contains(text) || !isAlive());
@@ -189,20 +193,20 @@ final class Server {
         return process != null && process.isAlive();
     }
 
-    /// Waits until the process has ended by itself.
+    /// Waits until the process has exited by itself.
     ///
-    /// @return what it wrote
+    /// @return the output of the process
     String awaitEnd() {
         Await.until(this + " has ended", START_PATIENCE, () -> !isAlive());
         return log();
     }
 
-    /// Of the process that was started last, and has ended.
+    /// Returns the exit status of the most recently started process, which must have exited.
     int exitStatus() {
         return Objects.requireNonNull(process).exitValue();
     }
 
-    /// Sends SIGTERM and waits for the end.
+    /// Sends SIGTERM, and waits until the process has exited.
     void stop() throws InterruptedException {
         if (process != null) {
             process.destroy();
@@ -220,7 +224,7 @@ final class Server {
         return home.resolve("output");
     }
 
-    /// What the process that was started last has written.
+    /// Returns the output of the most recently started process.
     String log() {
         try {
             return Files.readString(output());

@@ -10,13 +10,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.core.ConditionTimeoutException;
 
-/// Servers that share nothing but a network. Each is a network namespace with a host name, an address, a folder
-/// and a configuration of its own; the bridge between them is in a namespace, too, so that runs do not meet and
-/// nothing is left when the namespaces are gone. Only for the superuser. Used by one test thread.
+/// Simulated servers that share only a network. Each server is a network namespace with its own host name,
+/// address, folder and configuration. The bridge that connects them is also in a namespace, so that test runs do
+/// not interfere with each other and leave nothing behind. Requires root. Not thread-safe.
 final class Servers implements AutoCloseable {
     private static final AtomicInteger NETWORKS = new AtomicInteger();
     private static final Path HERE = Path.of("/");
-    /// A busy disk that discards freed blocks needs minutes for a large folder.
+    /// Deleting a large folder takes minutes on a busy disk that discards freed blocks.
     private static final Duration DELETION_PATIENCE = Duration.ofMinutes(10);
 
     private final String network = "lockstep-" + ProcessHandle.current().pid() + "-" + NETWORKS.incrementAndGet();
@@ -29,7 +29,7 @@ final class Servers implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(lastWill);
     }
 
-    /// Whether this user may make network namespaces on this system.
+    /// Returns whether the current user can create network namespaces on this system.
     static boolean arePossible() throws IOException, InterruptedException {
         try (Servers one = with(1)) {
             return !one.all.isEmpty();
@@ -38,7 +38,7 @@ final class Servers implements AutoCloseable {
         }
     }
 
-    /// @param count of servers on which nothing runs yet
+    /// @param count the number of servers; no node runs on them yet
     static Servers with(int count) throws IOException, InterruptedException {
         Servers servers =
                 new Servers(Files.createTempDirectory("lockstep-servers").toRealPath());
@@ -57,14 +57,15 @@ final class Servers implements AutoCloseable {
         }
     }
 
-    /// For tests that hash or encrypt many megabytes, which only the second compiler does quickly.
+    /// Creates servers for tests that hash or encrypt many megabytes, which is fast only with the optimizing JIT
+    /// compiler.
     static Servers forLargeFiles(int count) throws IOException, InterruptedException {
         Servers servers = with(count);
         servers.all.forEach(Server::useBothCompilers);
         return servers;
     }
 
-    /// One more, connected to all others.
+    /// Adds a server that is connected to all other servers.
     Server add() throws IOException, InterruptedException {
         int number = all.size() + 1;
         Server server = new Server(home, network + "-" + number, number);
@@ -80,17 +81,17 @@ final class Servers implements AutoCloseable {
         return server;
     }
 
-    /// For files that belong to none of them.
+    /// Returns a directory for files that do not belong to any one server.
     Path home() {
         return home;
     }
 
-    /// @param number 1 for the first
+    /// @param number the number of the server, starting at 1
     Server server(int number) {
         return all.get(number - 1);
     }
 
-    /// Founds a cluster on the first and lets all others join it.
+    /// Creates a cluster on the first server, and makes all other servers join it.
     void startAll() throws IOException, InterruptedException {
         server(1).start("init", "--folder", server(1).folder().toString());
         for (Server next : all.subList(1, all.size())) {
@@ -98,19 +99,19 @@ final class Servers implements AutoCloseable {
         }
     }
 
-    /// Pulls the plug of a server, or puts it in again.
+    /// Disconnects a server from the network, or reconnects it.
     void connect(Server server, boolean isConnected) throws IOException, InterruptedException {
         Shell.in(HERE, "ip -n " + network + " link set port" + server.number() + (isConnected ? " up" : " down"));
     }
 
-    /// Runs a program where it sees all that goes over the bridge.
+    /// Prepares a command to run in the namespace of the bridge, where it sees all traffic between the servers.
     ProcessBuilder onTheBridge(List<String> command) {
         List<String> inside = new ArrayList<>(List.of("ip", "netns", "exec", network));
         inside.addAll(command);
         return new ProcessBuilder(inside);
     }
 
-    /// Waits until these folders are the same, and `lockstep verify` agrees.
+    /// Waits until the folders of these servers are identical and `lockstep verify` confirms it.
     static void awaitSame(Duration atMost, Server... servers) {
         AtomicReference<String> why = new AtomicReference<>("");
         try {
@@ -137,7 +138,7 @@ final class Servers implements AutoCloseable {
         return verified.code() == 0 ? "" : verified.output();
     }
 
-    /// What all of them wrote.
+    /// Returns the output of the nodes on all servers.
     String report() {
         return String.join("\n", all.stream().map(Server::log).toList());
     }

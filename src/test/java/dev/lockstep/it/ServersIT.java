@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Three servers that found and joined a cluster by the commands of `docs/servers.md`. Each test leaves them as
-/// they were.
+/// Tests a cluster of three servers that was set up with the commands in `docs/servers.md`. The tests share the
+/// cluster, and each test leaves it with the same three members.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.MethodName.class)
 final class ServersIT {
@@ -32,7 +32,7 @@ final class ServersIT {
     private static final AfterTestExecutionCallback REPORT =
             test -> test.getExecutionException().ifPresent(_ -> System.err.println(servers.report()));
 
-    /// Also measures how long it takes from the first command until a file is on three servers.
+    /// Sets up the cluster, and prints the time from the first command until a file is on all three servers.
     @BeforeAll
     static void startThree() throws Exception {
         Assumptions.assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
@@ -47,7 +47,7 @@ final class ServersIT {
         two.join(used);
         three.join(two.invite());
         Await.until(
-                "the file is on the third",
+                "the file is on the third server",
                 SOON,
                 () -> Files.exists(three.folder().resolve("first")));
         System.out.printf("from nothing to three servers: %.1f s%n", (System.nanoTime() - start) / 1e9);
@@ -61,7 +61,7 @@ final class ServersIT {
     }
 
     @Test
-    void editOnEachIsOnAllOthers() throws Exception {
+    void editOnEachServerReachesAllOtherServers() throws Exception {
         for (Server server : new Server[] {one, two, three}) {
             Files.writeString(server.folder().resolve("of " + server), "of " + server);
         }
@@ -70,9 +70,9 @@ final class ServersIT {
         assertThat(one.log() + two.log() + three.log()).doesNotContain("refused");
     }
 
-    /// A server comes back with an empty disk.
+    /// A server loses its disk, and joins again with an empty one.
     @Test
-    void lostServerIsReplacedByThePrintedCommand() throws Exception {
+    void lostServerIsReplacedUsingThePrintedCommand() throws Exception {
         Files.writeString(two.folder().resolve("before"), "the disk was lost");
         Servers.awaitSame(SOON, one, two, three);
         two.kill();
@@ -87,9 +87,9 @@ final class ServersIT {
                 .doesNotContain("learns");
     }
 
-    /// Each with a line for who is refused, and one for the administrator of the member that refuses.
+    /// Each refusal produces a message on the refused server, and a log line on the member that refuses it.
     @Test
-    void strangersAreRefusedWithTheReason() throws Exception {
+    void unauthorizedJoinsAreRefusedWithTheReason() throws Exception {
         Server four = servers.add();
         assertRefused(four, used, "used or too old");
         String token = one.invite();
@@ -114,9 +114,9 @@ final class ServersIT {
         assertThat(ended.output()).contains(reason);
     }
 
-    /// Two addresses that were mixed up. The others must not count one server as two.
+    /// An administrator has mixed up two addresses. The cluster must not count one server as two members.
     @Test
-    void serverThatAnswersAtTheAddressOfAnotherIsRefused() throws Exception {
+    void serverAtTheAddressOfAnotherMemberIsRefused() throws Exception {
         one.done("members", "address", "server3", two.address() + ":8001");
         Await.until("it is told", SOON, () -> one.log().contains("answers at the address of the one with key"));
         one.done("members", "address", "server3", three.address() + ":8001");

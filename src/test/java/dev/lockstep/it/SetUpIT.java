@@ -15,8 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Servers that are set up where something is not as usual: the command says what, leaves nothing behind, and works
-/// once it is corrected.
+/// Tests setting up servers in unusual or faulty environments. A failing command must name the problem, leave
+/// nothing behind, and succeed once the problem is fixed.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class SetUpIT {
     private static final String TOKEN = "d729dda683f0724e90d1f0fbaf016570ea5929047f041e6d74ac10008af006b4";
@@ -52,7 +52,7 @@ final class SetUpIT {
         return Stream.concat(first.stream(), Stream.of(more)).toArray(String[]::new);
     }
 
-    /// Of a command that must leave nothing behind.
+    /// Asserts that a command has failed with a one-line message, and has left no files behind.
     private static void assertRefused(Server server, Shell.Ended ended, String... reason) throws IOException {
         assertThat(ended.code()).as(ended.output()).isEqualTo(1);
         assertThat(ended.output()).contains(reason);
@@ -61,7 +61,7 @@ final class SetUpIT {
     }
 
     @Test
-    void theOnlyAddressIsTakenWithoutADefaultRoute() throws Exception {
+    void onlyAddressOfTheServerIsUsedWithoutADefaultRoute() throws Exception {
         one.start(init(one));
         assertThat(one.log()).contains("peers on " + one.address() + ":8001");
         two.join(one.invite());
@@ -69,7 +69,7 @@ final class SetUpIT {
     }
 
     @Test
-    void aReaderThatWritesIsReplacedByOneThatWrites() throws Exception {
+    void replacingAWritingReaderPrintsAJoinCommandWithTheSameRole() throws Exception {
         one.start(init(one));
         two.start(two.joining(one.invite(), "--reader", "--writes"));
         Await.byCommand(
@@ -82,7 +82,7 @@ final class SetUpIT {
     }
 
     @Test
-    void aReloadTakesTheSettingsThatCanChangeAndNamesTheOthers() throws Exception {
+    void reloadAppliesReloadableSettingsAndListsThoseThatNeedARestart() throws Exception {
         one.start(init(one, "--check-every", "0d"));
         assertThat(one.done("reload")).startsWith("lockstep: nothing changed");
         assertThat(one.done("status", "--json")).contains("\"isOn\":false");
@@ -120,7 +120,7 @@ final class SetUpIT {
     }
 
     @Test
-    void secretInTheFolderIsRefused() throws Exception {
+    void secretFileInsideTheFolderIsRefused() throws Exception {
         Path secret = Files.writeString(Files.createDirectory(one.folder()).resolve("secret"), TOKEN);
         Shell.Ended ended = one.run(init(one, "--secret-file", secret.toString()));
         assertThat(ended.output()).contains("would be replicated");
@@ -128,7 +128,7 @@ final class SetUpIT {
     }
 
     @Test
-    void amongSeveralAddressesTheNamedOneIsTaken() throws Exception {
+    void serverWithSeveralAddressesRequiresTheListenOption() throws Exception {
         one.shell("ip address add 10.1.0.1/24 dev eth0");
         assertRefused(one, one.run(init(one)), "more than one address", one.address(), "10.1.0.1", "--listen");
         one.start(init(one, "--listen", "10.1.0.1:8001"));
@@ -136,7 +136,7 @@ final class SetUpIT {
     }
 
     @Test
-    void ipv6AloneWorks() throws Exception {
+    void clusterWorksOnAnIpv6OnlyNetwork() throws Exception {
         for (Server server : List.of(one, two)) {
             server.shell("ip address flush dev eth0; ip address add fd00::" + server.number() + "/64 dev eth0 nodad");
         }
@@ -148,7 +148,7 @@ final class SetUpIT {
     }
 
     @Test
-    void addressThatLeadsNowhereIsRefused() throws Exception {
+    void unusableAddressesAreRefused() throws Exception {
         Path hosts = Files.writeString(servers.home().resolve("hosts"), "127.0.0.1 localhost\n127.0.1.1 web1\n");
         Path noServer = Files.writeString(servers.home().resolve("resolv.conf"), "");
         String names = "mount --bind " + hosts + " /etc/hosts; mount --bind " + noServer + " /etc/resolv.conf; ";
@@ -182,7 +182,7 @@ final class SetUpIT {
                 "no node listens at " + one.address() + ":8001");
     }
 
-    /// Two nodes on one server, of which the second is set up as if it were alone.
+    /// A second node is set up on the same server, with the HTTP port that the first node already uses.
     @Test
     void portIsCheckedBeforeTheNodeBecomesAMember() throws Exception {
         one.start(init(one));
@@ -207,9 +207,9 @@ final class SetUpIT {
         assertThat(one.done(joining)).contains("second is admitted");
     }
 
-    /// Something goes wrong that no check has foreseen.
+    /// The start fails for a reason that none of the preliminary checks detects.
     @Test
-    void clusterWhoseNodeCannotStartIsTakenBack() throws Exception {
+    void initIsRolledBackIfTheNodeCannotStart() throws Exception {
         String script = "export JDK_JAVA_OPTIONS=-Dlockstep.segmentBytesMax=-1; ";
         Shell.Ended ended = one.runAfter(script, init(one));
         assertThat(ended.code()).as(ended.output()).isEqualTo(1);
@@ -219,7 +219,7 @@ final class SetUpIT {
     }
 
     @Test
-    void joiningAFolderWithFilesNeedsSomebodyWhoAgrees() throws Exception {
+    void joiningWithANonEmptyFolderRequiresConfirmation() throws Exception {
         one.start(init(one));
         String[] words = one.invite().split(" ");
         Files.writeString(Files.createDirectory(two.folder()).resolve("mine"), "mine");
@@ -234,7 +234,7 @@ final class SetUpIT {
     }
 
     @Test
-    void misspeltPathIsNotTakenForAnotherNode() throws Exception {
+    void misspeltPathFailsInsteadOfSelectingAnotherNode() throws Exception {
         one.start(init(one));
         String wrong = one.folder().resolveSibling("wrong").toString();
         for (String[] command : new String[][] {
@@ -250,9 +250,9 @@ final class SetUpIT {
         }
     }
 
-    /// A demo that was stopped has left its ports, which another node uses now.
+    /// The files of a stopped demo still name its API port, which another node now uses.
     @Test
-    void anotherNodeAtTheOldPortDoesNotAnswerForAStoppedOne() throws Exception {
+    void nodeOnAReusedPortIsNotMistakenForAStoppedNode() throws Exception {
         one.start(init(one));
         Path data = one.folder().resolveSibling("data");
         Path stopped = Files.createDirectories(data.resolve(".lockstep/node1"));

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// One server with two folders in one process: `shared`, and `photos` on a disk of its own.
+/// Tests one server that runs two folders in one process: `shared`, and `photos`, which is in a directory that
+/// simulates a separate disk.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class SeveralFoldersIT {
     private static final Duration SOON = Duration.ofMinutes(1);
@@ -60,7 +61,7 @@ final class SeveralFoldersIT {
     }
 
     @Test
-    void folderThatCannotStartIsSeenByEveryCheck() throws Exception {
+    void folderThatCannotStartIsReportedByStatusDoctorAndMetrics() throws Exception {
         Files.move(home.resolve("disk"), home.resolve("unmounted"));
         start("node");
         awaitReady(sharedPort);
@@ -94,7 +95,7 @@ final class SeveralFoldersIT {
     }
 
     @Test
-    void firstFolderIsStoppedStartedAndRemovedAlone() throws Exception {
+    void firstFolderCanBeStoppedStartedAndRemovedIndependently() throws Exception {
         Process node = startBoth();
         Files.writeString(shared.resolve("before"), "before");
 
@@ -127,7 +128,7 @@ final class SeveralFoldersIT {
     }
 
     @Test
-    void folderThatOthersCountOnIsRemovedOnlyAfterItsNode() throws Exception {
+    void folderWithOtherMembersCanBeRemovedOnlyAfterItsNodeHasLeft() throws Exception {
         startBoth();
         Path other = Files.createDirectory(home.resolve("other"));
         String config = " --config " + other.resolve("other.toml");
@@ -143,20 +144,20 @@ final class SeveralFoldersIT {
         assertThat(run("folders remove " + photos).output()).contains("other servers may count on");
         done("folders start " + photos);
         Await.until(
-                "it is no member",
+                "the first node is no longer a member",
                 SOON,
                 () -> run("members remove one" + config).code() == 0);
         Await.until(
-                "it can be removed", SOON, () -> run("folders remove " + photos).code() == 0);
+                "the folder can be removed", SOON, () -> run("folders remove " + photos).code() == 0);
         done("status --check");
 
-        // That node runs in the process of `join`.
+        // The second member runs in the process that `join` started, which exits when its only folder is stopped.
         done("folders stop " + other.resolve("photos") + config);
         assertThat(started.getLast().waitFor()).isZero();
     }
 
     @Test
-    void hooksOfOneFolderRunWhileAnotherIsStopped() throws Exception {
+    void hooksOfOneFolderRunWhileAnotherFolderIsStopped() throws Exception {
         startBoth();
         Path runs = home.resolve("runs");
         Path file = Files.writeString(home.resolve("hooks.toml"), """
@@ -172,7 +173,7 @@ final class SeveralFoldersIT {
         String hooks = " --file " + file + " --state " + home.resolve("hooks");
         Process runner = start("hooks run" + hooks);
         Await.until(
-                "both have begun",
+                "both hooks have started",
                 SOON,
                 () -> Files.exists(home.resolve("hooks/first")) && Files.exists(home.resolve("hooks/second")));
         runner.destroyForcibly().waitFor();
@@ -194,7 +195,7 @@ final class SeveralFoldersIT {
     }
 
     @Test
-    void credentialCountsForAllFoldersOnlyIfAskedFor() throws Exception {
+    void credentialIsValidForAllFoldersOnlyOnRequest() throws Exception {
         startBoth();
         String one = done("access add one --role read").strip();
         String all = done("access add all --role read --all-folders").strip();

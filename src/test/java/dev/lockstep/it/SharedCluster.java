@@ -10,15 +10,17 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 
-/// One cluster for the tests of a class and then for those of another class, since starting three nodes takes ten
-/// seconds of processor time. Nodes that a test leaves dead or stopped run again before the next test, and the
-/// folders are emptied for the next class. After a failed test the logs are printed, and the next test gets a new
-/// cluster.
+/// Shares one cluster among the tests of a class, and then passes it on to the next class, because starting three
+/// nodes takes ten seconds of processor time.
+///
+/// Nodes that a test has killed or paused are running again before the next test. The folders are emptied for the
+/// next class. After a failed test, the logs are printed and the next test gets a new cluster.
 final class SharedCluster implements TestInstancePreConstructCallback, AfterEachCallback, AfterAllCallback {
-    /// To found a cluster takes less time than to delete more entries.
+    /// A cluster with more entries is not reused, because creating a new cluster is faster than deleting them.
     private static final int ENTRIES_MAX = 1_500;
 
-    /// The cluster with the usual flags that the last class had. It ends with the virtual machine.
+    /// The cluster with default flags that the previous test class has left for reuse. It is shut down when the
+    /// JVM exits.
     private static @Nullable LocalCluster spare;
 
     private static final AtomicInteger AREAS = new AtomicInteger();
@@ -27,7 +29,7 @@ final class SharedCluster implements TestInstancePreConstructCallback, AfterEach
     private final int[] embedded;
     private @Nullable LocalCluster cluster;
 
-    /// @param flags of each node's virtual machine, besides the usual ones
+    /// @param flags additional flags for the JVM of each node
     SharedCluster(String... flags) {
         this(List.of(flags));
     }
@@ -37,12 +39,13 @@ final class SharedCluster implements TestInstancePreConstructCallback, AfterEach
         this.embedded = embedded;
     }
 
-    /// For a class whose tests need no signal, user, namespace or heap limit; see [EmbeddedNode].
+    /// Runs all three nodes in the test's JVM, see [EmbeddedNode]. Use this if the tests need no signals, and no
+    /// separate user, namespace or heap limit.
     static SharedCluster inThisJvm() {
         return new SharedCluster().embedding(1, 2, 3);
     }
 
-    /// See [LocalCluster#embedding].
+    /// Runs the nodes with these numbers in the test's JVM, see [LocalCluster#embedding].
     SharedCluster embedding(int... numbers) {
         return new SharedCluster(flags, numbers);
     }
@@ -58,12 +61,12 @@ final class SharedCluster implements TestInstancePreConstructCallback, AfterEach
         return cluster;
     }
 
-    /// A directory of the test's own that stands on every node.
+    /// Creates a new directory for one test, and waits until it exists on every node.
     Area area() throws IOException {
         return Area.open(cluster(), "area" + AREAS.incrementAndGet());
     }
 
-    /// Runs before the test object is made, so that its fields can hold the cluster.
+    /// Runs before the test instance is constructed, so that its field initializers can use the cluster.
     @Override
     public void preConstructTestInstance(TestInstanceFactoryContext factory, ExtensionContext context)
             throws Exception {

@@ -8,19 +8,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Other programs that work in the folders.
+/// Runs external programs and shell scripts for the tests.
 public final class Shell {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration CLEAN_UP = Duration.ofSeconds(20);
 
     private Shell() {}
 
-    /// How a program ended.
+    /// The result of a program that has exited.
     ///
-    /// @param output what it wrote to both of its streams
+    /// @param output its standard output and standard error, combined
     public record Ended(int code, String output, Duration took) {}
 
-    /// Runs a `sh` script in a directory; it must succeed.
+    /// Runs a `sh` script in a directory and returns its output. Throws an exception if the script fails.
     public static String in(Path directory, String script) throws IOException, InterruptedException {
         Ended ended = run(directory, List.of("sh", "-eu", "-c", script), PATIENCE);
         if (ended.code != 0) {
@@ -41,7 +41,7 @@ public final class Shell {
                     .redirectOutput(output.toFile())
                     .start();
             if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-                // A script first gets the chance to remove its servers and mounts.
+                // SIGTERM comes first, so that a script has the chance to remove its servers and mounts.
                 List<ProcessHandle> started = process.descendants().toList();
                 process.destroy();
                 process.waitFor(CLEAN_UP.toMillis(), TimeUnit.MILLISECONDS);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// What a cluster does when nobody does anything, and what it takes to hold many files.
+/// Tests that an idle cluster does no work, and how much memory the nodes need for many files.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class StillnessIT {
     @RegisterExtension
@@ -26,7 +26,7 @@ final class StillnessIT {
 
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final Duration STILL = Duration.ofSeconds(Effort.of(10, 60));
-    /// Entries of the log that are no edits: elections, configurations.
+    /// The allowance for log entries that are not edits, such as those for elections and configuration changes.
     private static final int OTHER_ENTRIES_MAX = 20;
 
     private static final long RESIDENT_BYTES_MAX = 300_000_000;
@@ -34,7 +34,7 @@ final class StillnessIT {
     private final LocalCluster cluster = SHARED.cluster();
 
     @Test
-    void eachEditIsProposedOnceAndThenTheLogIsStill() throws Exception {
+    void eachEditIsProposedOnceAndThenTheLogStopsGrowing() throws Exception {
         Area area = SHARED.area();
         cluster.awaitSame(SOON);
         long before = cluster.node(1).commitIndex();
@@ -47,11 +47,11 @@ final class StillnessIT {
     }
 
     @Test
-    void arrivedFileIsNotTouchedAgainAndCostsNothing() throws Exception {
+    void idleNodesModifyNoFilesAndUseLittleProcessorTime() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f", new SelfDescribing("node1", 1, 1024).bytes());
         area.awaitSameAndKept(SOON);
-        // What came before still keeps the compiler busy for a while: the quieter of two stretches counts.
+        // The JIT compiler may still be busy from earlier work, so the lower of two measurements counts.
         List<Duration> first = processorTimeAtRest(area);
         List<Duration> second = processorTimeAtRest(area);
         for (int i = 0; i < first.size(); i++) {
@@ -80,7 +80,7 @@ final class StillnessIT {
         for (Node node : cluster.nodes()) {
             stamps.add(TreeImage.of(area.on(node)).stamps().toString());
         }
-        Await.stays("the commit index is still", STILL, new SlowLook(index)::isStill);
+        Await.stays("the commit index does not change", STILL, new SlowLook(index)::isStill);
         for (int i = 0; i < stamps.size(); i++) {
             assertThat(TreeImage.of(area.on(i + 1)).stamps().toString())
                     .as("stamps on node%d", i + 1)
@@ -88,7 +88,7 @@ final class StillnessIT {
         }
     }
 
-    /// Asks only every half second, so that the asking is not what is measured.
+    /// Polls the commit index only twice a second, so that the polling does not distort the measurement.
     private final class SlowLook {
         private final long index;
         private long asked;
@@ -110,7 +110,7 @@ final class StillnessIT {
     }
 
     @Test
-    void openingForWritingWithoutWritingIsNoEdit() throws Exception {
+    void openingAFileForWritingWithoutWritingCommitsNothing() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f", "content");
         area.awaitSameAndKept(SOON);
@@ -124,7 +124,7 @@ final class StillnessIT {
     }
 
     @Test
-    void fileThatChangesAllTheTimeCostsBoundedNumberOfEntries() throws Exception {
+    void constantlyChangingFileCausesABoundedNumberOfLogEntries() throws Exception {
         Area area = SHARED.area();
         int writes = Effort.of(2000, 20_000);
         long before = cluster.node(1).commitIndex();
@@ -141,9 +141,9 @@ final class StillnessIT {
         assertThat(cluster.node(1).commitIndex() - before).isLessThan(200);
     }
 
-    /// The files arrive, memory is bounded, and then the log does not grow.
+    /// The files must arrive, the memory usage must stay bounded, and afterwards the Raft log must not grow.
     @Test
-    void tenThousandSmallFilesArriveAndLeaveTheNodesSmall() throws Exception {
+    void tenThousandSmallFilesArriveWithBoundedMemoryUsage() throws Exception {
         Area area = SHARED.area();
         Path source = Files.createDirectory(cluster.home().resolve("source-" + area.name()));
         Random random = new Random(1);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes end soon when they are asked to, and with the demo that started them.
+/// Tests that nodes exit quickly on SIGTERM, and that they exit together with the demo that started them.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class StoppingIT {
     @RegisterExtension
@@ -29,7 +29,7 @@ final class StoppingIT {
     private Path home;
 
     @Test
-    void nodeThatWaitsForFoundingStopsSoon() throws Exception {
+    void nodeThatWaitsForClusterCreationStopsQuickly() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3)) {
             Node first = cluster.node(1);
             first.start();
@@ -41,7 +41,7 @@ final class StoppingIT {
     }
 
     @Test
-    void nodeUnderLoadStopsSoonAndGoesOnLater() throws Exception {
+    void nodeUnderLoadStopsQuicklyAndCatchesUpAfterARestart() throws Exception {
         LocalCluster cluster = SHARED.cluster();
         AtomicBoolean isDone = new AtomicBoolean();
         Thread writer = Thread.ofPlatform().start(() -> write(cluster.node(1).folder(), isDone));
@@ -63,9 +63,10 @@ final class StoppingIT {
         cluster.awaitSame(SOON);
     }
 
-    /// Otherwise the next boot would count as a power loss, and undo the deletions and renames of the last seconds.
+    /// Without the final syncfs, the node would treat the next boot as a power loss, and would revert the
+    /// deletions and renames of its last seconds.
     @Test
-    void nodeWaitsForItsLastSyncOnASlowDisk() throws Exception {
+    void stoppingNodeWaitsForItsFinalSyncOnASlowDisk() throws Exception {
         LocalCluster cluster = SHARED.cluster();
         Node slow = cluster.node(3);
         slow.kill9();
@@ -92,13 +93,13 @@ final class StoppingIT {
     // --- demo ---
 
     @Test
-    void demoTellsWhatToTryAndStopsItsNodes() throws Exception {
+    void demoPrintsSuggestionsAndStopsItsNodesOnCtrlC() throws Exception {
         try (Demo demo = Demo.start(home)) {
             assertThat(demo.nodes()).hasSize(3).allMatch(ProcessHandle::isAlive);
             assertThat(demo.output()).contains("data/node1/hello.txt", "./lockstep status", "Ctrl-C", "leader");
             assertOthersAreRefused(demo);
             long start = System.nanoTime();
-            // A terminal interrupts all processes that it runs, and the demo then stops its nodes.
+            // On Ctrl-C, a terminal sends SIGINT to all foreground processes. The demo then stops its nodes.
             Shell.in(
                     home,
                     "kill -INT " + demo.process().pid() + " "
@@ -109,7 +110,7 @@ final class StoppingIT {
             assertThat(demo.output()).contains("all nodes have ended").doesNotContain("to start it again");
             for (int node = 1; node <= 3; node++) {
                 assertThat(home.resolve("data/.lockstep/node" + node + "/run"))
-                        .as("the record of an end in order")
+                        .as("the record of a clean shutdown")
                         .content()
                         .contains("clean true");
             }
@@ -117,7 +118,7 @@ final class StoppingIT {
     }
 
     @Test
-    void nodesOfKilledDemoEndByThemselves() throws Exception {
+    void nodesExitByThemselvesWhenTheDemoIsKilled() throws Exception {
         try (Demo demo = Demo.start(home)) {
             demo.process().destroyForcibly().waitFor();
             Await.until(
@@ -125,7 +126,7 @@ final class StoppingIT {
         }
     }
 
-    /// A demo with other numbers is refused by the data of this one.
+    /// Asserts that a second demo with a different number of nodes refuses to use this demo's data directory.
     private void assertOthersAreRefused(Demo demo) throws Exception {
         String raft = Integer.toString(FreePorts.nextRange(2));
         String http = Integer.toString(FreePorts.nextRange(2));

@@ -16,14 +16,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Disks that are full, refuse or fail. What happens to the folder alone delays single
-/// entries and heals by itself; a log that cannot be written ends the node. Node 2 has a disk of its own.
+/// Tests disks that are full, reject writes or fail. An error that affects only the folder delays individual
+/// entries, which recover automatically. A node that cannot write its Raft log exits. node2 (the victim) has a
+/// separate disk.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
-@SuppressWarnings("NullAway.Init") // each test says which disk it needs: see found
+@SuppressWarnings("NullAway.Init") // each test passes the disk that it needs to found()
 final class StorageErrorsIT {
     private static final Duration SOON = Duration.ofMinutes(2);
 
-    /// Half a second for each sync.
+    /// A wrapper command that delays each fsync and fdatasync by half a second.
     private static final List<String> SLOW_DISK = List.of(
             "strace",
             "-D",
@@ -52,7 +53,7 @@ final class StorageErrorsIT {
         found(own, 1, 3);
     }
 
-    /// For tests in which the victim neither exits nor has limits of its own.
+    /// Runs all nodes in the test's JVM. Use this if the victim neither exits nor needs its own resource limits.
     private void foundInThisJvm(Disk own) throws Exception {
         found(own, 1, 2, 3);
     }
@@ -88,7 +89,7 @@ final class StorageErrorsIT {
         }
     }
 
-    /// Folder and log are on one disk, and it is full.
+    /// The folder and the Raft log are on the same disk, which becomes full.
     @Test
     void fullDiskHarmsNoFileAndNoOtherNode() throws Exception {
         found(Disk.ext4(home, "small", 96));
@@ -100,9 +101,9 @@ final class StorageErrorsIT {
         comesBack();
     }
 
-    /// Three times as much as the disk holds.
+    /// The versions add up to three times the size of the disk.
     @Test
-    void oldVersionsGiveWayToNewFiles() throws Exception {
+    void oldVersionsArePrunedToFreeSpaceForNewFiles() throws Exception {
         foundInThisJvm(Disk.ext4(home, "small", 256));
         for (int i = 0; i < 75; i++) {
             byte[] export = new SelfDescribing("export", i, 10_000_000).bytes();
@@ -115,7 +116,7 @@ final class StorageErrorsIT {
     }
 
     @Test
-    void whoeverAsksIsToldThatADiskIsFull() throws Exception {
+    void fullDiskIsReportedOnItsOwnNodeAndOnOtherNodes() throws Exception {
         foundInThisJvm(Disk.ext4(home, "small", 256));
         long freeBytes = disk.root().toFile().getUsableSpace();
         Path filler = disk.root().resolve("filler");
@@ -182,9 +183,9 @@ final class StorageErrorsIT {
         comesBack();
     }
 
-    /// Only that entry waits, it is listed with its reason, and heals by itself.
+    /// Only the immutable file is delayed. `status` lists it, and the node updates it once it is writable.
     @Test
-    void refusedEntryWaitsAloneAndHeals() throws Exception {
+    void unwritableFileBlocksNoOtherFileAndRecoversAutomatically() throws Exception {
         foundInThisJvm(Disk.ext4(home, "plain", 256));
         Path fixed = area.on(victim).resolve("old-1");
         Shell.in(disk.root(), "chattr +i '" + fixed + "'");
@@ -204,9 +205,9 @@ final class StorageErrorsIT {
         assertThat(victim.status().get("unplaceable").size()).isZero();
     }
 
-    /// What cannot be written any more is never acknowledged, the process ends, and the others go on.
+    /// The node must not acknowledge anything that it could not write. It exits, and the other nodes continue.
     @Test
-    void nodeWhoseLogFailsEnds() throws Exception {
+    void nodeExitsWhenItCannotWriteItsLog() throws Exception {
         found(Disk.ext4(home, "failing", 256));
         victim.term();
         victim.writeTo(home);
@@ -230,7 +231,8 @@ final class StorageErrorsIT {
         cluster.awaitSame(SOON);
     }
 
-    /// A file that is mostly holes needs no more room elsewhere than it has bytes, on its own node neither.
+    /// A sparse file must need disk space only for its data and not for its holes, on every node including its
+    /// origin.
     @Test
     void sparseFileLargerThanTheDiskArrives() throws Exception {
         foundInThisJvm(Disk.ext4(home, "small", Effort.of(256, 2048)));
@@ -263,15 +265,16 @@ final class StorageErrorsIT {
         oldFilesAreWhole();
     }
 
-    /// A majority does not wait for the slow disk, whose node catches up. Where the leader's disk is as slow,
-    /// nothing is wrong.
+    /// The majority does not wait for the node with the slow disk, which catches up later. If all disks are slow,
+    /// including the leader's, the results are still correct.
     @Test
-    void slowDiskDelaysOnlyWhatNeedsIt() throws Exception {
+    void slowFollowerDiskDoesNotDelayOtherNodes() throws Exception {
         foundInThisJvm(Disk.ext4(home, "plain", 256));
         victim.term();
         victim.startUnder(SLOW_DISK);
         cluster.awaitSame(SOON);
-        // Who just came cannot lead while both others know of each other.
+        // The restarted node cannot become the leader while the two other nodes are still connected to each
+        // other.
         assertThat(cluster.leader()).isNotSameAs(victim);
         long begin = System.nanoTime();
         for (int i = 0; i < 50; i++) {
@@ -281,7 +284,7 @@ final class StorageErrorsIT {
         }
         Duration took = Duration.ofNanos(System.nanoTime() - begin);
         System.out.println("50 edits beside a follower whose disk takes half a second: " + took);
-        // If one of them waited for that disk it would be half a second later, and so would each.
+        // If the edits waited for the slow disk, each of the 50 would take at least half a second.
         assertThat(took).isLessThan(Duration.ofSeconds(12));
         area.awaitSameAndKept(SOON);
         for (Node node : List.of(other, cluster.node(3))) {
@@ -294,9 +297,9 @@ final class StorageErrorsIT {
         oldFilesAreWhole();
     }
 
-    /// Files that are cut off while they are read.
+    /// The file is truncated repeatedly while the node is reading it.
     @Test
-    void fileThatIsCutOffWhileItIsReadHarmsNothing() throws Exception {
+    void truncatingAFileWhileTheNodeReadsItDoesNoHarm() throws Exception {
         foundInThisJvm(Disk.ext4(home, "plain", 256));
         byte[] large = new SelfDescribing("n", 1, 8_000_000).bytes();
         for (int round = 0; round < Effort.of(10, 30); round++) {
@@ -328,7 +331,7 @@ final class StorageErrorsIT {
         }
     }
 
-    /// By itself if it is still alive, else by the same command.
+    /// Waits until the victim has caught up. If the victim has exited, it is restarted with the same command.
     private void comesBack() throws Exception {
         if (!victim.isAlive()) {
             assertThat(victim.awaitEnd().code()).isNotZero();

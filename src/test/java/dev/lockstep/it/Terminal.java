@@ -15,10 +15,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Where somebody types the commands of a page, with `lockstep` on the path. Used by one test thread.
+/// Runs commands from the manual as a user would type them, with `lockstep` on the PATH. Not thread-safe.
 final class Terminal implements AutoCloseable {
     static final Duration BLOCK_MAX = Duration.ofMinutes(1);
-    /// What a line of a block says that it prints.
+    /// Matches the comment after a command in the manual, which shows the output to expect.
     private static final Pattern PRINTS = Pattern.compile("(?m) {2,}# (.+)$");
 
     private final Path directory;
@@ -26,15 +26,16 @@ final class Terminal implements AutoCloseable {
     private final Map<String, String> names;
     private @Nullable Process node;
 
-    /// @param directory where the commands are typed
-    /// @param names     what the pages call by another name than this machine
+    /// @param directory the working directory of the commands
+    /// @param names     maps the paths and addresses in the manual to their replacements on this machine
     Terminal(Path directory, Map<String, String> environment, Map<String, String> names) {
         this.directory = directory;
         this.environment = Map.copyOf(environment);
         this.names = Map.copyOf(names);
     }
 
-    /// A server of its own: on loopback, with everything it has in one directory.
+    /// Creates a terminal for a separate server that listens on the loopback address and keeps all its files in
+    /// one directory.
     static Terminal ofServer(Path directory, Map<String, String> more) {
         String http = "127.0.0.1:" + FreePorts.next();
         String https = "127.0.0.1:" + FreePorts.next();
@@ -57,7 +58,7 @@ final class Terminal implements AutoCloseable {
                 names);
     }
 
-    /// The text of a page with the names of this machine.
+    /// Replaces the paths and addresses in a text from the manual with the ones used on this machine.
     String here(String text) {
         String mine = text;
         for (Map.Entry<String, String> name : names.entrySet()) {
@@ -66,7 +67,7 @@ final class Terminal implements AutoCloseable {
         return mine;
     }
 
-    /// Types commands that end by themselves; they must succeed and print what their comments say.
+    /// Runs commands that exit by themselves. They must succeed, and print the text that their comments show.
     void type(String commands) throws IOException, InterruptedException {
         Shell.Ended ended = Shell.run(directory, shell(commands), BLOCK_MAX);
         assertThat(ended.code()).as("%s\n%s", commands, ended.output()).isZero();
@@ -76,7 +77,7 @@ final class Terminal implements AutoCloseable {
         }
     }
 
-    /// Types commands of which the last one goes on as a node, and waits until the node runs.
+    /// Runs commands, the last of which keeps running as a node, and waits until that node is running.
     void startNode(String commands) throws IOException {
         Path output = directory.resolve("node.out");
         node = new ProcessBuilder(shell(commands))
@@ -86,7 +87,7 @@ final class Terminal implements AutoCloseable {
                 .start();
         Process started = node;
         Await.until(
-                "the node runs or has ended",
+                "the node is running or has exited",
                 BLOCK_MAX,
                 () -> Files.readString(output).contains(" runs: ") || !started.isAlive());
         assertThat(started.isAlive())

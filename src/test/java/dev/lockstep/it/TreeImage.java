@@ -19,21 +19,23 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/// What stands below a directory.
+/// A snapshot of all entries below a directory.
 ///
-/// @param items  by path as [RawName] spells it
-/// @param stamps inode, size, mtime and ctime of each entry: they tell whether it was touched between two looks
+/// @param items  the entries by path, percent-encoded as by [RawName]
+/// @param stamps the stat data (inode, size, mtime and ctime) of each entry, which shows whether the entry was
+///               modified between two snapshots
 record TreeImage(SortedMap<String, Item> items, SortedMap<String, String> stamps) {
     private static final String MARKER = ".lockstep";
     private static final int DIFFERENCES_SHOWN = 25;
     private static final long LARGE_BYTES = 1 << 20;
-    /// A stamp that is older than the clock tick of any file system tells every change.
+    /// If a file's ctime is older than this, any further change alters the ctime, even on a file system with
+    /// coarse timestamps.
     private static final long OLD_MILLIS = 1_000;
-    /// Digests of large files by path and stamp.
+    /// A cache of the digests of large files, keyed by path and stat data.
     private static final Map<String, String> LARGE = new ConcurrentHashMap<>();
 
-    /// @param mode    of a file, as `ls` shows it; empty for others
-    /// @param content digest of a file, target of a symlink, else empty
+    /// @param mode    the permissions of a file, as `ls` shows them; empty for other types
+    /// @param content the digest of a file or the target of a symlink; empty for other types
     record Item(String type, long sizeBytes, String mode, String content) {
         @Override
         public String toString() {
@@ -47,7 +49,7 @@ record TreeImage(SortedMap<String, Item> items, SortedMap<String, String> stamps
         stamps = Collections.unmodifiableSortedMap(new TreeMap<>(stamps));
     }
 
-    /// A node's whole folder: everything but the marker at its root, and what ext4 makes there.
+    /// Reads a node's whole folder, except for `.lockstep` and ext4's `lost+found` at its root.
     static TreeImage ofFolder(Path folder) throws IOException {
         TreeImage all = of(folder);
         SortedMap<String, Item> items = new TreeMap<>(all.items);
@@ -57,7 +59,7 @@ record TreeImage(SortedMap<String, Item> items, SortedMap<String, String> stamps
         return new TreeImage(items, stamps);
     }
 
-    /// The stamps of a node's whole folder, for which no content is read.
+    /// Returns the stat data of all entries in a node's folder, without reading any file.
     static SortedMap<String, String> stampsOf(Path folder) throws IOException {
         SortedMap<String, String> stamps = new TreeMap<>();
         try (Stream<Path> entries = Files.walk(folder)) {
@@ -69,13 +71,14 @@ record TreeImage(SortedMap<String, Item> items, SortedMap<String, String> stamps
         return stamps;
     }
 
-    /// Other file systems are mounted at `disk` and `part`, and each has these entries of its own.
+    /// Some tests mount other file systems at `disk` and `part`. Each of them has its own `.lockstep` and
+    /// `lost+found`.
     private static boolean isMarker(String inFolder) {
         String path = inFolder.startsWith("disk/") || inFolder.startsWith("part/") ? inFolder.substring(5) : inFolder;
         return path.equals(MARKER) || path.startsWith(MARKER + "/") || path.equals("lost+found");
     }
 
-    /// Entries that vanish while they are looked at are left out.
+    /// Reads the tree below a directory. Entries that are deleted during the walk are skipped.
     static TreeImage of(Path root) throws IOException {
         SortedMap<String, Item> items = new TreeMap<>();
         SortedMap<String, String> stamps = new TreeMap<>();
@@ -101,7 +104,7 @@ record TreeImage(SortedMap<String, Item> items, SortedMap<String, String> stamps
                     walk(root, child, items, stamps);
                 }
             } catch (NoSuchFileException gone) {
-                // It left while we looked: a later look tells.
+                // The entry was deleted during the walk. The next snapshot will show the new state.
             }
         }
     }
@@ -122,7 +125,8 @@ record TreeImage(SortedMap<String, Item> items, SortedMap<String, String> stamps
 
     private static String content(Path path) throws IOException {
         try {
-            // A large file is read again only if it was touched: a shared cluster keeps those of earlier tests.
+            // A large file is hashed again only if its stat data has changed. This saves time, because a shared
+            // cluster still has the large files of earlier tests.
             long changedMillis = ((FileTime) Files.getAttribute(path, "unix:ctime")).toMillis();
             boolean isOld = System.currentTimeMillis() - changedMillis > OLD_MILLIS;
             if (Files.size(path) < LARGE_BYTES || !isOld) {
@@ -148,14 +152,14 @@ record TreeImage(SortedMap<String, Item> items, SortedMap<String, String> stamps
         return new TreeMap<>(seen).toString();
     }
 
-    /// The same without FIFOs, sockets and devices, which are never replicated.
+    /// Returns a copy without FIFOs, sockets and devices, which are never replicated.
     TreeImage replicated() {
         SortedMap<String, Item> kept = new TreeMap<>(items);
         kept.values().removeIf(item -> "special".equals(item.type));
         return new TreeImage(kept, stamps);
     }
 
-    /// What differs, a line each; empty if nothing does. Stamps do not count.
+    /// Returns one line for each difference, or an empty list if the trees are equal. Stat data is not compared.
     List<String> differences(String here, TreeImage other, String there) {
         List<String> lines = new ArrayList<>();
         SortedMap<String, Item> both = new TreeMap<>(items);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Names and directories: created, deleted, moved, and raced against the watcher.
+/// Tests creating, deleting and moving files and directories, including races with the inotify watcher.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class TreesIT {
     @RegisterExtension
@@ -65,7 +65,7 @@ final class TreesIT {
     }
 
     @Test
-    void nestedTreesArriveWholeAndGoWhole() throws Exception {
+    void nestedTreesAreCreatedAndDeletedCompletely() throws Exception {
         Area area = SHARED.area();
         Path outside = Files.createDirectory(cluster.home().resolve("outside-" + area.name()));
         for (int i = 0; i < 1000; i++) {
@@ -92,7 +92,7 @@ final class TreesIT {
     }
 
     @Test
-    void editRightAfterMoveOfDirectoryLandsUnderTheNewName() throws Exception {
+    void editRightAfterADirectoryMoveArrivesUnderTheNewName() throws Exception {
         Area area = SHARED.area();
         Files.createDirectory(area.on(1).resolve("old"));
         List<String> paths = new ArrayList<>(List.of("new"));
@@ -109,9 +109,9 @@ final class TreesIT {
         area.assertContent("new/f51", "content 51");
     }
 
-    /// A directory is moved on one node while another one edits in it.
+    /// A directory is moved on one node while files in it are edited on another node.
     @Test
-    void editsFollowDirectoryThatMovesMeanwhile() throws Exception {
+    void editsFollowAConcurrentlyMovedDirectory() throws Exception {
         Area area = SHARED.area();
         Files.createDirectory(area.on(1).resolve("old"));
         List<String> paths = new ArrayList<>(List.of("new"));
@@ -135,9 +135,10 @@ final class TreesIT {
         }
     }
 
-    /// In both orders: the node that is stopped is the last to be heard.
+    /// Covers both orders. The changes of the paused node are committed last: a rename of one directory and a
+    /// deletion of the other.
     @Test
-    void directoryThatIsRenamedHereAndDeletedThereKeepsItsFiles() throws Exception {
+    void directoryRenamedOnOneNodeAndDeletedOnAnotherKeepsItsFiles() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         for (String directory : List.of("renamed-last", "deleted-last")) {
@@ -164,7 +165,7 @@ final class TreesIT {
     }
 
     @Test
-    void nameCanChangeItsKindAgainAndAgain() throws Exception {
+    void pathCanRepeatedlySwitchBetweenFileDirectoryAndSymlink() throws Exception {
         Area area = SHARED.area();
         int rounds = Effort.of(8, 50);
         for (int round = 0; round < rounds; round++) {
@@ -182,14 +183,14 @@ final class TreesIT {
     }
 
     @Test
-    void filesInJustMadeDirectoriesAreNotMissed() throws Exception {
+    void filesInNewlyCreatedDirectoriesAreNotMissed() throws Exception {
         int rounds = Effort.of(500, 2000);
         Area area = SHARED.area();
         for (int round = 0; round < rounds; round++) {
             Path directory = Files.createDirectories(area.on(1).resolve("a" + round + "/b/c/d"));
             Files.writeString(directory.resolve("f"), "x" + round);
         }
-        // A periodic scan would come later than this.
+        // In a normal run, the timeout expires before a periodic rescan could hide a missed event.
         cluster.awaitSame(Duration.ofSeconds(Effort.of(25, 120)));
         for (int round = 0; round < rounds; round++) {
             area.assertContent("a" + round + "/b/c/d/f", "x" + round);
@@ -214,7 +215,7 @@ final class TreesIT {
     }
 
     @Test
-    void directoryMovedOutIsNoLongerReplicated() throws Exception {
+    void directoryMovedOutOfTheFolderIsNoLongerReplicated() throws Exception {
         Area area = SHARED.area();
         Path outside = cluster.home().resolve("gone-" + area.name());
         Shell.in(area.on(1), "mkdir d && printf 1 > d/f && printf stays > s");
@@ -231,9 +232,9 @@ final class TreesIT {
         area.assertContent("back/f", "edited outside");
     }
 
-    /// With names that are renamed while the node is down.
+    /// Files are renamed, edited and deleted while the node is paused with SIGSTOP.
     @Test
-    void whatHappenedWhileTheNodeStoodStillIsFound() throws Exception {
+    void changesMadeWhileTheNodeIsPausedAreDetected() throws Exception {
         Area area = SHARED.area();
         for (int i = 0; i < 100; i++) {
             area.write(cluster.node(1), "f" + i, "before " + i);
@@ -263,7 +264,7 @@ final class TreesIT {
     }
 
     @Test
-    void shortLivedFilesLeaveNothing() throws Exception {
+    void shortLivedFilesLeaveNothingBehind() throws Exception {
         Area area = SHARED.area();
         for (int i = 0; i < Effort.of(2000, 20_000); i++) {
             Path file = area.on(1).resolve("t" + i);
@@ -276,7 +277,7 @@ final class TreesIT {
     }
 
     @Test
-    void directoryMadeAgainManyTimesHoldsItsLastFile() throws Exception {
+    void repeatedlyRecreatedDirectoryContainsOnlyItsLastFile() throws Exception {
         Area area = SHARED.area();
         int last = Effort.of(200, 1000) - 1;
         for (int i = 0; i <= last; i++) {
@@ -292,9 +293,9 @@ final class TreesIT {
         area.assertContent("d/f" + last, "file " + last);
     }
 
-    /// Nothing of the program's own shows in a folder.
+    /// The root of each folder must contain only the directories that the tests have created.
     @Test
-    void folderHoldsNothingInternal() throws Exception {
+    void folderContainsNoInternalFilesOfLockstep() throws Exception {
         for (Node node : cluster.nodes()) {
             try (var children = Files.list(node.folder())) {
                 List<String> foreign = children.map(path -> path.getFileName().toString())

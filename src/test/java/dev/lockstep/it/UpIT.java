@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// `lockstep up` on servers that share nothing but a network and a secret.
+/// Tests `lockstep up` on servers that share only a network and a secret.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class UpIT {
     private static final Duration SOON = Duration.ofMinutes(3);
@@ -61,14 +61,14 @@ final class UpIT {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void fiveAtOnceFormOneClusterDespiteCutsAndKills(int seed) throws Exception {
+    void fiveSimultaneousServersFormOneClusterDespitePartitionsAndKills(int seed) throws Exception {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L);
         Server[] all = IntStream.rangeClosed(1, 5).mapToObj(servers::server).toArray(Server[]::new);
         for (Server server : all) {
             Files.writeString(server.folder().resolve("of " + server), "there before");
             server.begin(up(server, secret));
         }
-        // Each trouble comes as soon as one of the machines has reached the next stage.
+        // Each fault is injected as soon as any server has reached the next stage of the setup.
         for (String stage : List.of("keys", "founding", "identity", "incarnation")) {
             Server killed = all[random.nextInt(all.length)];
             Server cutOff = all[random.nextInt(all.length)];
@@ -89,7 +89,7 @@ final class UpIT {
     }
 
     @Test
-    void machinesComeAndGo() throws Exception {
+    void serversJoinAreReinstalledAndLeave() throws Exception {
         Server one = servers.server(1);
         Server two = servers.server(2);
         Server three = servers.server(3);
@@ -129,7 +129,7 @@ final class UpIT {
     }
 
     @Test
-    void memberWhoseSecretFileHasOnlyCommentsRunsAndAdmitsNobody() throws Exception {
+    void memberWhoseSecretFileHasOnlyCommentsRunsButAdmitsNobody() throws Exception {
         Server member = servers.server(1);
         Server newcomer = servers.server(2);
         Path own = Files.copy(secret, servers.home().resolve("own"));

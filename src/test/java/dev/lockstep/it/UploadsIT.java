@@ -27,7 +27,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Files written, deleted and settled over HTTP: the log decides, on whichever node one asks.
+/// Tests writing files, deleting files and resolving conflicts over HTTP. The Raft log decides the outcome,
+/// whichever node receives the request.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class UploadsIT {
     @RegisterExtension
@@ -44,7 +45,7 @@ final class UploadsIT {
     }
 
     @Test
-    void ofManyWhoCreateOnePathExactlyOneSucceeds() throws Exception {
+    void exactlyOneOfManyConcurrentCreationsOfAPathSucceeds() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -83,7 +84,7 @@ final class UploadsIT {
     }
 
     @Test
-    void whatIsWrittenOnOneNodeIsOnAll() throws Exception {
+    void uploadsAndDeletionsOnOneNodeReachAllNodes() throws Exception {
         Area area = SHARED.area();
         Face face = cluster.node(2).face();
         String path = area.name() + "/a%20b/c";
@@ -122,7 +123,7 @@ final class UploadsIT {
     }
 
     @Test
-    void whatIsInTheWayIsNamed() throws Exception {
+    void requestsForUnusablePathsAreRefused() throws Exception {
         Area area = SHARED.area();
         Face face = cluster.node(1).face();
         byte[] body = {1};
@@ -137,7 +138,7 @@ final class UploadsIT {
     }
 
     @Test
-    void aBrokenUploadLeavesNothing() throws Exception {
+    void interruptedUploadLeavesNothingBehind() throws Exception {
         Area area = SHARED.area();
         Node node = cluster.node(1);
         URI address = URI.create("http://" + node.http());
@@ -149,22 +150,22 @@ final class UploadsIT {
                     .getBytes(StandardCharsets.US_ASCII));
             out.write(new byte[2_000_000]);
             out.flush();
-            Await.until("it is being received", SOON, () -> hasLargeFile(staged));
+            Await.until("the upload is being received", SOON, () -> hasLargeFile(staged));
         }
-        Await.until("nothing is left of it", SOON, () -> !hasLargeFile(staged));
+        Await.until("the partial upload is deleted", SOON, () -> !hasLargeFile(staged));
         assertThat(node.face().get("/v1/files/" + area.name() + "/f").statusCode())
                 .isEqualTo(404);
         area.assertPaths();
     }
 
-    /// Small ones lie there ready for what is placed next.
+    /// Only a large file can be the upload. Small files in `staged` may be waiting to be written to the folder.
     private static boolean hasLargeFile(Path directory) {
         File[] files = directory.toFile().listFiles();
         return files != null && Arrays.stream(files).anyMatch(file -> file.length() > 1_000_000);
     }
 
     @Test
-    void conflictsAreSettledInOneStep() throws Exception {
+    void conflictsAreResolvedWithOneRequest() throws Exception {
         Area area = SHARED.area();
         for (String keep : List.of("file", "copy", "both")) {
             String path = area.name() + "/" + keep + ".txt";
@@ -186,7 +187,7 @@ final class UploadsIT {
             assertThat(face.post("/v1/conflicts/settle", body.formatted(copy, copyRevision, fileRevision, keep), SOON)
                             .statusCode())
                     .isEqualTo(412);
-            // Another node lists the conflicts, by its own catalog.
+            // The conflicts are listed by another node, whose catalog has to catch up first.
             cluster.awaitSame(SOON);
             assertThat(conflicts()).isEmpty();
         }
@@ -200,7 +201,8 @@ final class UploadsIT {
         return conflicts;
     }
 
-    /// Two nodes write the same new path at the same moment until both contents are kept.
+    /// Creates a conflict: two nodes write the same path concurrently, repeating this until a conflict copy
+    /// exists.
     private JsonNode conflict(Area area, String name) throws Exception {
         for (int attempt = 0; conflicts().isEmpty(); attempt++) {
             cluster.node(1).stop();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// Reads one [SelfDescribing] file over and over and remembers what it saw.
+/// Reads one [SelfDescribing] file repeatedly, and records the versions that it finds.
 final class VersionReader implements AutoCloseable {
     private final Path path;
     private final Queue<Integer> seen = new ConcurrentLinkedQueue<>();
@@ -42,13 +42,13 @@ final class VersionReader implements AutoCloseable {
                 .ifPresentOrElse(whole -> seen.add(whole.sequence()), () -> torn.add(bytes.length + " bytes"));
     }
 
-    /// Every look at an existing file found one whole version.
+    /// Asserts that every read found one complete version, once the file existed.
     void assertWhole() {
         assertThat(torn).as("torn reads of %s", path).isEmpty();
         assertThat(seen).as("versions read of %s", path).isNotEmpty();
     }
 
-    /// No look found an older version than the look before.
+    /// Asserts that no read found an older version than the previous read.
     void assertForward() {
         List<Integer> order = new ArrayList<>(seen);
         assertThat(order).as("versions read of %s, in order", path).isNotEmpty().isSorted();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
-/// What the system does not tell, or tells late, or tells in a strange way.
+/// Tests changes that inotify does not report, reports late, or reports in an unusual way.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class WatchIT {
     @RegisterExtension
@@ -27,7 +27,8 @@ final class WatchIT {
 
     private static final Duration SOON = Duration.ofSeconds(40);
     private static final Duration RESCAN = Duration.ofSeconds(75);
-    /// In a user namespace, where the limit is the namespace's own.
+    /// A wrapper command that runs the node in a user namespace, where an inotify limit can be lowered without
+    /// affecting the rest of the machine.
     private static final List<String> LIMITED =
             List.of("unshare", "-Ur", "sh", "-c", "echo $0 > /proc/sys/user/$1 && shift && exec \"$@\"");
 
@@ -56,7 +57,8 @@ final class WatchIT {
         }
     }
 
-    /// More events than the kernel keeps. Directories, edits and deletions; most of what was there is gone.
+    /// The test causes more events than the kernel can queue. It then creates directories, and edits, renames or
+    /// deletes most of the existing files.
     @Test
     void overflowOfTheEventQueueLosesNothing() throws Exception {
         Area area = SHARED.area();
@@ -95,9 +97,10 @@ final class WatchIT {
         }
     }
 
-    /// Makes more events in a watched directory than the kernel keeps (16384 by default).
+    /// Causes more events in a watched directory than the kernel can queue (16384 by default).
     private static void overflow(Path directory) throws Exception {
-        // In one read: another one, further on, gets nothing of such a file.
+        // The file has to be read in one call, because a sysctl file returns nothing for a read at a later
+        // offset.
         List<String> lines = Files.readAllLines(Path.of("/proc/sys/fs/inotify/max_queued_events"));
         int most = Integer.parseInt(lines.getFirst());
         assumeTrue(most <= 20_000, "the kernel's queue is of the usual size");
@@ -107,10 +110,10 @@ final class WatchIT {
         }
     }
 
-    /// Nothing but deletions, of almost everything, in an overflow: no reason to halt, the folder was
-    /// watched.
+    /// Almost all files are deleted while the event queue has overflowed. The node must not halt these deletions,
+    /// because it was watching the folder the whole time.
     @Test
-    void deletionOfAlmostEverythingInAnOverflowIsReplicated() throws Exception {
+    void massDeletionDuringAnEventQueueOverflowIsReplicated() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), "mkdir d && cd d && for i in $(seq 0 199); do echo $i > f$i; done");
         cluster.awaitSame(SOON);
@@ -126,7 +129,7 @@ final class WatchIT {
     }
 
     @Test
-    void withoutFreeWatchesTheNodeSaysSoAndStillConverges() throws Exception {
+    void nodeReportsExhaustedInotifyWatchesAndStillConverges() throws Exception {
         Area area = SHARED.area();
         makeDirectories(area.on(1), 200);
         cluster.awaitSame(SOON);
@@ -138,7 +141,7 @@ final class WatchIT {
         for (int i = 0; i < 200; i++) {
             Files.writeString(area.on(first).resolve("d" + i + "/f"), "written " + i);
         }
-        // The barrier does not trust a watch that is degraded.
+        // While the watch is degraded, the sync barrier does not rely on events, so it finds these files.
         assertThat(first.face().sync(true, Duration.ofSeconds(30)).statusCode()).isEqualTo(200);
         for (int i = 0; i < 200; i++) {
             assertThat(area.on(2).resolve("d" + i + "/f")).hasContent("written " + i);
@@ -146,7 +149,7 @@ final class WatchIT {
         Files.writeString(area.on(first).resolve("d199/f"), "found by the rescan alone");
         Files.writeString(area.on(2).resolve("d198/f"), "of another node");
         Await.until(
-                "a rescan has found it",
+                "a rescan has found the edit",
                 RESCAN,
                 () -> Files.readString(area.on(3).resolve("d199/f")).equals("found by the rescan alone"));
         cluster.awaitSame(SOON);
@@ -157,7 +160,7 @@ final class WatchIT {
     }
 
     @Test
-    void withoutAnInotifyInstanceTheNodeComparesInstead() throws Exception {
+    void nodeFallsBackToScanningWithoutAnInotifyInstance() throws Exception {
         Area area = SHARED.area();
         Node first = cluster.node(1);
         restartLimited(first, "max_inotify_instances", 0);
@@ -165,13 +168,13 @@ final class WatchIT {
         assertThat(first.status().get("watchReason").asString()).contains("fs.inotify.max_user_instances");
         Files.writeString(area.on(first).resolve("f"), "found by comparing");
         Await.until(
-                "it has arrived",
+                "the file has reached the other nodes",
                 RESCAN,
                 () -> Files.exists(area.on(2).resolve("f"))
                         && Files.exists(area.on(3).resolve("f")));
         Files.writeString(area.on(2).resolve("f"), "of another node");
         Await.until(
-                "it has come",
+                "the edit has reached node1",
                 SOON,
                 () -> Files.readString(area.on(first).resolve("f")).equals("of another node"));
         Files.delete(area.on(first).resolve("f"));
@@ -183,9 +186,9 @@ final class WatchIT {
         assertThat(first.status().get("watch").asString()).isEqualTo("ok");
     }
 
-    /// A log that is never closed.
+    /// Simulates an application that keeps its log file open.
     @Test
-    void fileThatIsNeverClosedIsReplicatedAllTheSame() throws Exception {
+    void fileThatIsNeverClosedIsStillReplicated() throws Exception {
         Area area = SHARED.area();
         Path log = area.on(1).resolve("log");
         try (OutputStream out = Files.newOutputStream(log, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
@@ -203,9 +206,9 @@ final class WatchIT {
         area.assertPaths("log");
     }
 
-    /// As an upload of some seconds, on a line that stutters.
+    /// Simulates an upload that takes a few seconds over a link with frequent stalls.
     @Test
-    void newFileShowsElsewhereWhenItIsWhole() throws Exception {
+    void newFileAppearsOnOtherNodesOnlyWhenComplete() throws Exception {
         Area area = SHARED.area();
         Path video = area.on(1).resolve("video");
         Set<Long> seen = new TreeSet<>();
@@ -223,9 +226,9 @@ final class WatchIT {
         area.assertContent("video", new byte[800_000]);
     }
 
-    /// Versions come while it is being written, not only in a pause.
+    /// New versions must arrive while the file is being written, not only when the writer pauses.
     @Test
-    void fileThatIsWrittenToAllTheTimeShowsElsewhereMeanwhile() throws Exception {
+    void continuouslyWrittenFileIsReplicatedWhileItGrows() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "log", "");
         area.awaitContent("log", "");
@@ -243,9 +246,9 @@ final class WatchIT {
         area.assertContent("log", "x".repeat(200));
     }
 
-    /// A rename by link and unlink.
+    /// Each file is renamed with link(2) followed by unlink(2).
     @Test
-    void nameGivenByLinkAndUnlinkIsFound() throws Exception {
+    void renameByLinkAndUnlinkIsDetected() throws Exception {
         Area area = SHARED.area();
         for (int i = 0; i < 50; i++) {
             Shell.in(
@@ -253,7 +256,7 @@ final class WatchIT {
                     "printf 'content %1$s' > .part%1$s && ln .part%1$s f%1$s && rm .part%1$s".formatted(i));
         }
         Await.until(
-                "the last one is everywhere",
+                "the last file is on all nodes",
                 SOON,
                 () -> Files.exists(area.on(1).resolve("f49"))
                         && Files.exists(area.on(2).resolve("f49"))
@@ -267,9 +270,9 @@ final class WatchIT {
         area.assertPaths(paths);
     }
 
-    /// A whole tree is moved in while it is being filled.
+    /// A tree is moved into the folder, and more files are created in it immediately afterwards.
     @Test
-    void treeMovedInWhileItIsFilledIsWhole() throws Exception {
+    void treeMovedIntoTheFolderWhileBeingFilledArrivesCompletely() throws Exception {
         Area area = SHARED.area();
         Path outside = Files.createDirectory(cluster.home().resolve("outside-" + area.name()));
         for (int round = 0; round < 20; round++) {
@@ -280,7 +283,7 @@ final class WatchIT {
                     mv t '%s/t%d' && echo late > '%s/t%d/a/b/c/late' && mkdir '%s/t%d/a/new' && echo x > '%s/t%d/a/new/x'
                     """.formatted(area.on(1), round, area.on(1), round, area.on(1), round, area.on(1), round));
         }
-        // A periodic scan would come later than this.
+        // The timeout expires before a periodic rescan could hide a missed event.
         cluster.awaitSame(Duration.ofSeconds(25));
         for (int round = 0; round < 20; round++) {
             area.assertContent("t" + round + "/a/b/c/late", "late\n");

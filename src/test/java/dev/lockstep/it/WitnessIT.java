@@ -9,11 +9,12 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Two servers and a witness. `scripts/tests/two_servers.py` tries all other failures.
+/// Tests a cluster of two servers and a witness. `scripts/tests/two_servers.py` covers the other failure
+/// scenarios.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class WitnessIT {
     @Test
-    void serverGetsFromTheWitnessAloneAllThatItMissed() throws Exception {
+    void returningServerCatchesUpFromTheWitnessAlone() throws Exception {
         Assumptions.assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
         try (Servers servers = Servers.with(3)) {
             Server one = servers.server(1);

@@ -13,12 +13,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// Ports of the loopback address that stay free until a test binds them, and again while its node is down. No port
-/// is bound to find it: each is below the range from which the kernel takes ports by itself, and is reserved among
-/// all test processes by a lock on its byte of one file, until this process ends. Thread-safe.
+/// Allocates loopback ports that remain free until a test binds them, and also while the test's node is down.
+///
+/// Ports are not found by binding them. They are taken from below the kernel's ephemeral range. Each port is
+/// reserved among all test processes by a lock on one byte of a shared file, until this process exits.
+/// Thread-safe.
 public final class FreePorts {
     private static final int FIRST = 12_000;
-    /// Linux takes ports from 32768 on.
+    /// The ephemeral port range of Linux begins at 32768.
     private static final int END = 32_000;
 
     private static final FileChannel RESERVATIONS = open();
@@ -41,12 +43,12 @@ public final class FreePorts {
         return nextRange(1);
     }
 
-    /// The first of so many ports in a row.
+    /// Reserves `count` consecutive ports, and returns the first of them.
     public static int nextRange(int count) {
         return nextWith(IntStream.range(0, count).toArray());
     }
 
-    /// A port such that those at the given distances above it are reserved.
+    /// Returns a base port, and reserves the ports at the given distances above it.
     public static synchronized int nextWith(int... distances) {
         while (candidate + IntStream.of(distances).max().orElseThrow() < END) {
             int first = candidate++;

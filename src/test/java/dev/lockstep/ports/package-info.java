@@ -1,4 +1,4 @@
-/// Ports for the tests that listen on one.
+/// Allocates free TCP ports for tests.
 @NullMarked
 package dev.lockstep.ports;
 
