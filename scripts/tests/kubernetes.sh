@@ -330,7 +330,7 @@ cut_off() {
   check "and on the other side" '' inside app1 'echo majority >both'
   soon "which replicates" majority inside app3 'cat both'
   pod new node2 app 'cat both'
-  soon "a new pod on node2 waits, and says why" '.*waits for a majority.*' events new FailedMount
+  soon "a new pod on node2 waits, and says why" '.*is waiting for a majority.*' events new FailedMount
   check "it has not started" Pending phase pod/new
   routes delete node2
   soon "after the cut, there is a conflict copy" 'majority.minority' inside app3 'cat both both*conflict\ node2*'
@@ -353,7 +353,7 @@ END
   check "a running pod reads and writes" old inside running 'cat old; echo alone >alone'
   pod careful node1 app 'cat alone'
   pod bold node1 cache 'cat cached'
-  soon "a new pod waits, and says why" '.*waits for a majority.*' events careful FailedMount
+  soon "a new pod waits, and says why" '.*is waiting for a majority.*' events careful FailedMount
   soon "one with staleStart starts" cached kubectl logs bold
   check "the first still waits" Pending phase pod/careful
   start_node node2
@@ -373,7 +373,7 @@ deleted_claim() {
   for node in "${nodes[@]}"; do
     soon "the directory is gone on $node" '' fails directory "$node" notes
   done
-  check "the volume is restored" 'default/notes-.* is back' lockstep node2 volumes restore default/notes
+  check "the volume is restored" 'default/notes-.* was restored' lockstep node2 volumes restore default/notes
   claim notes
   pod reader node3 notes 'echo $(cat kept/file; stat -c "%a %u" kept)'
   soon "a new claim of that name has its files" 'last words 750 33' kubectl logs reader

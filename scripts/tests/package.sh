@@ -285,7 +285,7 @@ on 3 apt purge lockstep
 on 1 lockstep members remove server2
 wait_for "the end of its node" inside 2 '[ "$(systemctl show -P ActiveState lockstep)" = failed ]'
 check "its service is not started again" inside 2 '[ "$(systemctl show -P ExecMainStatus lockstep)" = 7 ] && [ "$(systemctl show -P NRestarts lockstep)" = 0 ]'
-check "the log says what to do" inside 2 'journalctl --unit lockstep | grep "once this is mended: systemctl start lockstep"'
+check "the log says what to do" inside 2 'journalctl --unit lockstep | grep "after fixing the problem, run: systemctl start lockstep"'
 on 2 lockstep status && check "no node answers" false
 check "it says why" grep -q "server2 was removed from the cluster" "$work/answer"
 page 2 apt purge lockstep

@@ -81,7 +81,7 @@ def place_is_not_moved():
     write("own/fixed/file", "text")
     assert place("own/fixed")[0] == 0
     said = sh(f"""curl -s --noproxy '*' -H 'Content-Type: application/json' -d '{{"to": "other"}}' {API}/v1/move/fixed""")
-    assert "fixed is a place" in said, said
+    assert "fixed is a mount point on this server" in said, said
 
 
 def ask(path, *options):
@@ -129,7 +129,7 @@ def new_server_is_offered_the_places() -> None:
         try:
             assert any("done:" in line for line in new.stderr), "the new node has ended"
             offer = next(line for line in new.stderr if line.startswith("lockstep: "))
-            command = offer.partition("to have it here, too: ")[2]
+            command = offer.partition("to add it on this server, run: ")[2]
             assert command and offer[:-1].isprintable(), offer
             listed, checked = there("sudo lockstep place"), there("sudo lockstep doctor")
             assert listed.stdout == "" and offer in listed.stderr, listed
@@ -137,7 +137,7 @@ def new_server_is_offered_the_places() -> None:
             assert there("ls apart").stdout == ""
             typed = there(command)
             assert typed.returncode == 0 and there("cat apart/*/file").stdout == "text" and not os.path.exists("ran"), typed
-            assert "to have it" not in there("sudo lockstep place").stderr
+            assert "to add it" not in there("sudo lockstep place").stderr
         finally:
             new.terminate()
             new.communicate()

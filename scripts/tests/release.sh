@@ -51,8 +51,8 @@ ln -s "$systems/machine/usr/bin/docker" "$systems/machine/usr/libexec/docker/cli
 PATH=$DOCKER_CONFIG:$PATH:$root/target/helm/bin
 
 line='release.sh: [^[:cntrl:]]*'
-check "a tag of another version is refused" "${line}does not fit${line#* }" fails "$checkout/scripts/build/release.sh" v0.0.1
-check "without an engine, one line says so" "${line}no Docker engine${line#* }" \
+check "a tag of another version is refused" "${line}does not match${line#* }" fails "$checkout/scripts/build/release.sh" v0.0.1
+check "without an engine, one line says so" "${line}cannot connect to a Docker engine${line#* }" \
   fails env "DOCKER_HOST=unix://$machines/none" "$checkout/scripts/build/release.sh"
 "$checkout/scripts/build/release.sh" "v$version"
 

@@ -204,7 +204,7 @@ class Site:
     def order(folder: Folder, verb: str, node: str = "", may_give_up: bool = False) -> dict:
         answer: dict = {}
         until(f"members {verb} {node}", lambda: answer.update(folder.ask(f"/v1/members/{verb}", {"node": node}, 120))
-              or answer.get("done") or " is no member;" in answer.get("error", "") or say(f"  {verb}: {answer}"))
+              or answer.get("done") or " member; members are " in answer.get("error", "") or say(f"  {verb}: {answer}"))
         assert may_give_up or not answer.get("givenUp"), answer
         return answer
 

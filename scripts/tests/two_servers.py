@@ -81,7 +81,7 @@ class Site:
     def one_of_two_is_away(self):
         self.two.end(signal.SIGKILL)
         save(self.one, "alone", MEGABYTE)
-        says(self.one, "srv2 is away. Work on", "status")
+        says(self.one, "srv2 is offline. You can keep working", "status")
         assert self.one.is_ready()
         self.one.end(signal.SIGKILL)
         self.one.start("node")
@@ -165,7 +165,7 @@ class Site:
         run("fallocate", "-l", str(shutil.disk_usage(self.witness.home).free - 60 * MEGABYTE), filler)
         self.two.end(signal.SIGKILL)
         save(self.one, "waits", MEGABYTE)
-        says(self.one, "waits for room", "status")
+        says(self.one, "is waiting for disk space", "status")
         agree(self.one, "goes-on", 100)
         says(self.one, "The disk of srv3 is nearly full", "status")
         assert "waits" not in self.one.ask("ls").stdout

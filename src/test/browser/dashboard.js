@@ -74,10 +74,10 @@ if (!process.env.BASE) {
         const cause = 'it cannot be written: a program has it open for writing, in <b>calc</b> (pid 4711)';
         node.servers = [
             { node: 'web1', state: 'there', cause: '', advice: '' },
-            { node: 'web2', state: 'not placed', cause, advice: 'Close it there.' },
+            { node: 'web2', state: 'not placed', cause, advice: 'Close the file on that server.' },
         ];
         const page = await open('files/team/price-list.csv');
-        const line = page.getByText(`web2: not placed: ${cause}. Close it there.`);
+        const line = page.getByText(`web2: not placed: ${cause}. Close the file on that server.`);
         await line.waitFor();
         await everywhere(page, 'pending');
         node.servers = node.servers.slice(0, 1);

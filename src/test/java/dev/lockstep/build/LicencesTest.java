@@ -66,7 +66,7 @@ final class LicencesTest {
                         "example:unknown:1 has no known licence",
                         "example:unpacked:3 has no known licence",
                         "pom-program.xml has an unreadable artifactItem",
-                        "target/lib/stale-1.jar is no dependency");
+                        "target/lib/stale-1.jar is not a dependency");
         assertThat(ended.code()).isEqualTo(1);
         assertThat(home.resolve("out")).doesNotExist();
     }

@@ -72,7 +72,7 @@ final class CatchingUpIT {
             assertThat(gathered.output()).contains("server2 has not committed vm/disk.raw: " + reason);
             Shell.Ended left = host.run("leave");
             assertThat(left.code()).as(left.output()).isEqualTo(1);
-            assertThat(left.output()).contains("stays a member: vm/disk.raw is not committed");
+            assertThat(left.output()).contains("is still a member: vm/disk.raw is not committed");
         } finally {
             writer.destroyForcibly().waitFor();
         }

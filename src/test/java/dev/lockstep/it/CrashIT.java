@@ -318,7 +318,7 @@ final class CrashIT {
         assertThat(ended.output().lines().filter(line -> line.contains("fail point periodic.round")))
                 .singleElement()
                 .asString()
-                .contains("the node cannot go on: a defect in the thread ")
+                .contains("the node cannot continue: a defect in the thread ")
                 .endsWith(trace.toString());
         assertThat(trace).content().contains("at dev.lockstep.base.periodic.Periodic");
         victim.start();

@@ -80,8 +80,8 @@ final class DeepVerifyIT {
                 cluster.home(), "verify", "--deep", "--api", cluster.node(1).http());
         assertThat(ended.output())
                 .contains("node2: 3 files read again, 2 damaged")
-                .contains("  large was damaged on disk, placed again")
-                .contains("  small was damaged on disk, placed again")
+                .contains("  large was damaged on disk and has been restored")
+                .contains("  small was damaged on disk and has been restored")
                 .contains("node3: 3 files read again, 0 damaged")
                 .contains("all folders are the same");
         assertThat(ended.code()).isZero();
@@ -120,7 +120,7 @@ final class DeepVerifyIT {
                 "--api",
                 cluster.node(3).http());
         assertThat(ended.code()).as(ended.output()).isNotZero();
-        assertThat(ended.output()).contains("waits for a good copy").contains("\"good\":false");
+        assertThat(ended.output()).contains("is waiting for an intact copy").contains("\"good\":false");
         assertThat(cluster.node(3).folder().resolve("f")).hasContent(spoilt);
         assertThat(cluster.node(3).status().get("inSync").asBoolean()).isFalse();
         Files.writeString(cluster.node(1).folder().resolve("f"), "written anew");

@@ -35,7 +35,7 @@ final class GatherIT {
         assertThat(here.items())
                 .hasSize(1003)
                 .isEqualTo(TreeImage.ofFolder(area.on(1)).items());
-        assertThat(ended.output()).contains("/job is here up to log index").doesNotContain("does not answer");
+        assertThat(ended.output()).contains("/job is up to date as of log index").doesNotContain("does not answer");
         Files.delete(area.on(1).resolve("job/out/large"));
     }
 
@@ -52,7 +52,7 @@ final class GatherIT {
             assertThat(area.on(2).resolve("job/result")).hasContent("result");
 
             Shell.Ended other = gather(2, area.name() + "/other", "--timeout", "10");
-            String line = "node2 has not placed " + area.name() + "/other/open: a program has it open for writing";
+            String line = "node2 has not written " + area.name() + "/other/open: a program has it open for writing";
             assertThat(other.code()).as(other.output()).isEqualTo(4);
             assertThat(other.output()).contains("lockstep: waiting: " + line, "lockstep: not settled: " + line);
         }
@@ -84,7 +84,7 @@ final class GatherIT {
         assertThat(gather(1, "--up").output()).containsOnlyOnce("\n").contains("give one of them");
         Shell.Ended withoutOption = Launch.command(SHARED.cluster().home(), "sync", "job");
         assertThat(withoutOption.code()).isEqualTo(2);
-        assertThat(withoutOption.output()).contains("a path is for --from-all");
+        assertThat(withoutOption.output()).contains("a path requires --from-all");
         assertThat(gather(1, "/etc").output()).contains("/etc is not in the folder");
         assertThat(gather(1, "nobody/has/this").code()).isZero();
     }

@@ -311,7 +311,7 @@ final class HistoryIT {
         assertThat(column(told, "gone")).containsExactly("false", "true");
         Shell.Ended ended = command(cluster.node(1), "cat", path + "@" + first);
         assertThat(ended.code()).as(ended.output()).isEqualTo(5);
-        assertThat(ended.output()).contains("no node keeps them");
+        assertThat(ended.output()).contains("no node stores it");
         assertThat(command(cluster.node(1), "log", path).output()).contains("gone");
         assertThat(cluster.node(1).face().restore(path).statusCode()).isEqualTo(410);
     }

@@ -65,7 +65,7 @@ final class KeyRenewalIT {
 
         // server2 is killed after the cluster has admitted its new key, and its folder changes while it is down.
         String before = store(two, one);
-        assertThat(two.run("renew-key", "--timeout", "0").output()).contains("goes on with the renewal by itself");
+        assertThat(two.run("renew-key", "--timeout", "0").output()).contains("continues the renewal in the background");
         two.kill();
         Files.delete(doomed);
         Files.writeString(two.folder().resolve("meanwhile"), "saved between the keys");
@@ -82,8 +82,8 @@ final class KeyRenewalIT {
         reader.stop();
         reader.shell("mv node.p12 .lockstep/shared/keys && mv identity .lockstep/shared && mv marker shared/.lockstep");
         reader.begin("node");
-        reader.awaitLine("may not join with this store");
-        assertThat(reader.log()).contains("may not join with this store");
+        reader.awaitLine("may not join with this state directory");
+        assertThat(reader.log()).contains("may not join with this state directory");
     }
 
     /// Ansible runs a command on all servers in parallel, as this test does.

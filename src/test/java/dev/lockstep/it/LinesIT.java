@@ -108,13 +108,13 @@ final class LinesIT {
     @Test
     void doctorDetectsALinkThatDropsLargePackets() throws Exception {
         assertThat(one.run("doctor").output())
-                .containsPattern("the line to server2: .* ms round trip, at least .* out");
+                .containsPattern("the link to server2: .* ms round trip, at least .* out");
 
         two.shell("nft add table ip tunnel; nft add chain ip tunnel in '{ type filter hook input priority 0; }';"
                 + " nft add rule ip tunnel in meta length gt 1400 drop");
         try {
             assertThat(one.run("doctor").output())
-                    .contains("the line to server2 carries small packets and loses large ones");
+                    .contains("the link to server2 delivers small packets but drops large packets");
         } finally {
             two.shell("nft delete table ip tunnel");
         }

@@ -30,7 +30,7 @@ final class LostMajorityIT {
             Await.until(
                     "its log says that changes wait",
                     SOON,
-                    () -> left.logTail().contains("no majority of the nodes answers: changes wait"));
+                    () -> left.logTail().contains("no majority of the nodes answers: changes cannot be committed"));
             Shell.Ended status = Launch.command(left.folder(), "status", "--check", "--api", left.http());
             assertThat(status.code()).as(status.output()).isEqualTo(9);
 
@@ -53,7 +53,7 @@ final class LostMajorityIT {
                     () -> assertThat(Launch.command(left.folder(), "status", "--api", left.http())
                                     .output())
                             .contains(
-                                    "No server has the bytes of 1 file.",
+                                    "No server has the data of 1 file.",
                                     "film: no server has its bytes; save it again"));
 
             lost.start();

@@ -148,7 +148,7 @@ final class MembershipIT {
         assertThat(joined.items()).hasSizeGreaterThanOrEqualTo(files + files / 4);
         ledger.assertKept(joined, "server4");
         assertThat(four.log())
-                .containsPattern(files / 2 + "  same here and there")
+                .containsPattern(files / 2 + "  identical")
                 .containsPattern(files / 4 + "  only here")
                 .containsPattern(files / 4 + "  different")
                 .containsPattern(" 0  deleted");
@@ -175,7 +175,7 @@ final class MembershipIT {
         assertThat(staying.getLast().done("members", "remove", removed.toString()))
                 .contains("lockstep: nothing changed: " + removed);
         assertThat(staying.getLast().run("members", "remove", "stranger").output())
-                .contains("stranger is no member; members are");
+                .contains("stranger is not a member; members are");
         write(removed, "own", "of the removed one");
         write(staying.getFirst(), "common", "after");
         servers.connect(removed, true);
@@ -184,7 +184,7 @@ final class MembershipIT {
         for (String command : List.of("status", "doctor")) {
             assertThat(removed.run(command).output())
                     .contains(removed + " was removed from the cluster")
-                    .doesNotContain("start it");
+                    .doesNotContain("start it", "start the node:");
         }
         removed.begin("node");
         assertThat(removed.awaitEnd()).contains(removed + " was removed from the cluster");

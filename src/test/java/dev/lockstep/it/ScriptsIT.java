@@ -206,7 +206,7 @@ final class ScriptsIT {
             Shell.Ended kept =
                     Shell.run(home, List.of(script("cleanup_replication.sh"), "--data-dir", data.toString()), PATIENCE);
             assertCode(kept, 0);
-            assertThat(kept.output()).contains("the demo (pid " + demo.pid() + ") has ended", "--delete-data");
+            assertThat(kept.output()).contains("the demo (pid " + demo.pid() + ") has exited", "--delete-data");
             assertThat(demo.waitFor(30, TimeUnit.SECONDS)).isTrue();
             assertThat(isAlive("node1")).isFalse();
             assertThat(data.resolve("node1/f")).hasContent("kept");

@@ -91,15 +91,15 @@ final class ServersIT {
     @Test
     void unauthorizedJoinsAreRefusedWithTheReason() throws Exception {
         Server four = servers.add();
-        assertRefused(four, used, "used or too old");
+        assertRefused(four, used, "already been used or has expired");
         String token = one.invite();
         char last = token.charAt(token.length() - 1);
-        assertRefused(four, token.substring(0, token.length() - 1) + (last == '0' ? '1' : '0'), "used or too old");
+        assertRefused(four, token.substring(0, token.length() - 1) + (last == '0' ? '1' : '0'), "already been used or has expired");
         assertRefused(
-                four, token.replace(one.address(), three.address()), "answers at the address of the one with key");
-        assertRefused(four, token, "the cluster has a node server2", "--id", "server2");
+                four, token.replace(one.address(), three.address()), "answers at the address of the node with key");
+        assertRefused(four, token, "the cluster already has a node server2", "--id", "server2");
         assertThat(one.log())
-                .contains("a peer was refused", four.address() + " with key", "used or too old", "has a node");
+                .contains("a peer was refused", four.address() + " with key", "already been used or has expired", "has a node");
 
         String answer =
                 one.shell("exec 3<>/dev/tcp/" + two.address() + "/8001; echo in plain text >&3; cat <&3 | wc -c");
@@ -118,7 +118,7 @@ final class ServersIT {
     @Test
     void serverAtTheAddressOfAnotherMemberIsRefused() throws Exception {
         one.done("members", "address", "server3", two.address() + ":8001");
-        Await.until("it is told", SOON, () -> one.log().contains("answers at the address of the one with key"));
+        Await.until("it is told", SOON, () -> one.log().contains("answers at the address of the node with key"));
         one.done("members", "address", "server3", three.address() + ":8001");
         Servers.awaitSame(SOON, one, two, three);
     }

@@ -90,7 +90,7 @@ final class SetUpIT {
         String saved = Files.readString(one.configuration()).replace("check-every = \"0d\"", "check-every = \"9d\"");
         Files.writeString(one.configuration(), saved + "history-age = \"long\"\n");
         Shell.Ended refused = one.run("reload");
-        assertThat(refused.output()).contains("history-age", "all settings stay as they were");
+        assertThat(refused.output()).contains("history-age", "no settings were changed");
         assertThat(refused.code()).isEqualTo(1);
         assertThat(one.done("status", "--json")).contains("\"isOn\":false");
 
@@ -106,16 +106,16 @@ final class SetUpIT {
         assertThat(one.done(init(one, "--no-start"))).startsWith("lockstep: nothing changed");
         one.start(init(one));
         assertThat(one.configuration()).content().contains("history-age = \"400d\"");
-        assertThat(one.done(init(one))).startsWith("lockstep: nothing changed").endsWith("and runs");
-        assertThat(one.run(init(one, "--id", "other")).output()).contains("is that of server1");
+        assertThat(one.done(init(one))).startsWith("lockstep: nothing changed").endsWith("and is running");
+        assertThat(one.run(init(one, "--id", "other")).output()).contains("belongs to server1");
 
         String invitation = one.invite();
         two.join(invitation);
         assertThat(two.done(two.joining(invitation))).startsWith("lockstep: nothing changed");
         assertThat(two.done(two.joining(one.invite(), "--send-rate", "8Mbit"))).contains("changed the settings");
-        assertThat(two.run(two.joining(invitation, "--reader")).output()).contains("has joined as a server");
+        assertThat(two.run(two.joining(invitation, "--reader")).output()).contains("has already joined as a server");
         Shell.Ended foreign = two.run(two.joining("lockstep join " + one.address() + ":8001 " + TOKEN));
-        assertThat(foreign.output()).contains("the token is from no member that it knows");
+        assertThat(foreign.output()).contains("the token is not from a known member of that cluster");
         assertThat(foreign.code()).isEqualTo(1);
     }
 
@@ -170,7 +170,7 @@ final class SetUpIT {
                         "--folder",
                         two.folder().toString()),
                 "web2 is not known to the name service");
-        assertRefused(one, one.run(init(one, "--listen", "10.0.0.9:8001")), "10.0.0.9 is no address of this machine");
+        assertRefused(one, one.run(init(one, "--listen", "10.0.0.9:8001")), "10.0.0.9 is not an address of this machine");
         assertRefused(
                 two,
                 two.run(
@@ -213,7 +213,7 @@ final class SetUpIT {
         String script = "export JDK_JAVA_OPTIONS=-Dlockstep.segmentBytesMax=-1; ";
         Shell.Ended ended = one.runAfter(script, init(one));
         assertThat(ended.code()).as(ended.output()).isEqualTo(1);
-        assertThat(ended.output()).contains("everything that was made is removed again");
+        assertThat(ended.output()).contains("everything that this command created has been removed");
         assertThat(one.folder().getParent()).isEmptyDirectory();
         one.start(init(one));
     }

@@ -100,12 +100,12 @@ final class SeveralFoldersIT {
         Files.writeString(shared.resolve("before"), "before");
 
         assertThat(done("folders stop " + shared)).endsWith(" is stopped\n");
-        assertThat(done("folders stop " + shared)).endsWith(" is stopped already\n");
+        assertThat(done("folders stop " + shared)).endsWith(" is already stopped\n");
         assertThat(run("ls").output()).contains("lockstep folders start " + shared);
         assertThat(metrics(photosPort)).contains(sample("stopped", shared, 1), sample("up", photos, 1));
         Files.writeString(shared.resolve("meanwhile"), "meanwhile");
         assertThat(done("folders start " + shared)).endsWith(" is started\n");
-        assertThat(done("folders start " + shared)).endsWith(" runs already\n");
+        assertThat(done("folders start " + shared)).endsWith(" is already running\n");
         done("sync");
         assertThat(done("ls")).contains("before", "meanwhile");
 
@@ -141,7 +141,7 @@ final class SeveralFoldersIT {
         assertThat(run("folders remove " + photos).output())
                 .contains("has the members one, two", "`lockstep leave --folder " + photos + "`");
         done("folders stop " + photos);
-        assertThat(run("folders remove " + photos).output()).contains("other servers may count on");
+        assertThat(run("folders remove " + photos).output()).contains("other servers may still depend on");
         done("folders start " + photos);
         Await.until(
                 "the first node is no longer a member",
@@ -186,7 +186,7 @@ final class SeveralFoldersIT {
         done("folders start " + shared);
         Await.untilAsserted(
                 "the other has run", SOON, () -> assertThat(runs).content().contains("first " + shared));
-        assertThat(done("hooks" + hooks)).contains("[gone] does not run: /no/such is no folder of this server");
+        assertThat(done("hooks" + hooks)).contains("[gone] does not run: /no/such is not a folder of this server");
 
         Path replicated = Files.copy(file, photos.resolve("hooks.toml"));
         assertThat(run("hooks run --file " + replicated + " --state " + home.resolve("hooks"))

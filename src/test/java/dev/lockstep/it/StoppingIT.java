@@ -132,7 +132,7 @@ final class StoppingIT {
         String http = Integer.toString(FreePorts.nextRange(2));
         Shell.Ended other = Launch.command(home, "demo", "--nodes", "2", "--raft-port", raft, "--http-port", http);
         assertThat(other.code()).isEqualTo(1);
-        assertThat(other.output()).contains("data holds a cluster with nodes=3", "another --data");
+        assertThat(other.output()).contains("data holds a cluster that was created with nodes=3", "another --data");
         assertThat(demo.nodes()).allMatch(ProcessHandle::isAlive);
         assertThat(home.resolve("data/.lockstep/demo.pid"))
                 .hasContent(Long.toString(demo.process().pid()));

@@ -221,7 +221,7 @@ final class StorageErrorsIT {
                         area.on(other).resolve("during-" + beat % 20), new SelfDescribing("n", beat, 500).bytes()))) {
             Shell.Ended ended = victim.awaitEnd();
             assertThat(ended.code()).isNotZero();
-            assertThat(ended.output()).contains("cannot go on");
+            assertThat(ended.output()).contains("the node cannot continue");
         }
         area.write(other, "after", "written without the failed node");
         area.awaitContent("after", "written without the failed node");

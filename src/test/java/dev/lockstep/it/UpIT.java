@@ -160,7 +160,7 @@ final class UpIT {
         assertThat(five.state()).doesNotExist();
 
         five.begin(up(five, secret, "--id", "server4"));
-        five.awaitLine("the cluster has a node server4");
+        five.awaitLine("the cluster already has a node server4");
         five.stop();
     }
 

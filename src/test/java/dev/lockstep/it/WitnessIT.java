@@ -23,7 +23,7 @@ final class WitnessIT {
             one.start("init", "--folder", one.folder().toString());
             two.join(one.invite());
             witness.begin(witness.joining(one.invite(), "--witness"));
-            witness.awaitLine("this node votes, and has no folder");
+            witness.awaitLine("this node votes as a witness, and has no folder");
 
             two.kill();
             Files.writeString(one.folder().resolve("letter"), "small");

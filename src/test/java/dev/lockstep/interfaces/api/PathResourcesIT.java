@@ -79,7 +79,7 @@ final class PathResourcesIT {
         long seen = node.json("/v1/list/d").path("index").asLong();
         node.write("d/1/later");
         assertThat(node.ask("DELETE", "/v1/directories/d?until=" + seen, "").body())
-                .contains("d/1/later was changed meanwhile, and stays");
+                .contains("d/1/later was changed in the meantime, so it was not deleted");
         node.sync();
         assertThat(node.folder().resolve("d/1/later")).exists();
 

@@ -118,7 +118,7 @@ final class BarrierTest {
         solo.peerMakesDirectory("d");
         solo.peerCreates("d/f", "in a directory that is missing");
 
-        assertThat(placed(Set.of())).containsExactly(new Problem(RelativePath.of("d"), "not permitted"));
+        assertThat(placed(Set.of())).containsExactly(new Problem(RelativePath.of("d"), "permission denied"));
         faults.clear();
         solo.awaitSettled();
         assertThat(solo.files()).containsKey("d/f");

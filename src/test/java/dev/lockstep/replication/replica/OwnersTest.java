@@ -162,7 +162,7 @@ final class OwnersTest {
         awaitThere("key");
         solo.awaitSettled();
 
-        assertThat(unset()).isEqualTo("user www-data can read root's closed key here");
+        assertThat(unset()).isEqualTo("user www-data can read root's private file key here");
     }
 
     @Test

@@ -98,7 +98,7 @@ class ScrubTest {
         Scrub.Progress progress = scrub();
         assertThat(progress.damaged()).singleElement().satisfies(one -> {
             assertThat(one.path()).isEqualTo(RelativePath.of("f"));
-            assertThat(one.reason()).contains("placed again");
+            assertThat(one.reason()).contains("has been restored");
         });
         assertThat(progress.isAllRepaired()).isTrue();
         assertThat(progress.files()).isEqualTo(1);

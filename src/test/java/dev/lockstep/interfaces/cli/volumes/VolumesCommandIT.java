@@ -77,7 +77,7 @@ final class VolumesCommandIT {
         run(0, "restore --volume shop/uploads photo");
         assertThat(run(0, "cat --volume shop/uploads photo")).isEqualTo("second");
         assertThat(run(2, "cat --volume shop/uploads ../other")).contains("out of the volume");
-        assertThat(run(5, "ls --volume shop/none")).contains("no volume is called shop/none");
+        assertThat(run(5, "ls --volume shop/none")).contains("there is no volume named shop/none");
 
         assertThat(run(6, "volumes remove shop/uploads")).contains("used by pod shop/web-0 on node1");
         byte[] large = new byte[300_000];

@@ -95,7 +95,7 @@ final class NodeConfigTest {
     void malformedPeerIsRejectedWithAOneLineError(String peers) {
         assertThatThrownBy(() -> Peers.parse(peers))
                 .isInstanceOf(InvalidConfiguration.class)
-                .hasMessageContaining("not a peer: '")
+                .hasMessageContaining("invalid peer: '")
                 .message()
                 .doesNotContain("\n");
     }
