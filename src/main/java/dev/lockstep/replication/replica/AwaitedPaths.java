@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The paths that a barrier still waits for.
+/// The paths that a barrier is still waiting for.
 ///
-/// @param some a few of them, first those with a known reason; the reason of the others is empty
+/// @param count the total number of paths
+/// @param some up to three of the paths, starting with those whose reason is known. An unknown reason is empty
 public record AwaitedPaths(int count, List<Problem> some) {
     private static final int NAMED_MAX = 3;
 

@@ -83,8 +83,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// One folder on this node: wires the owners of its state, and gives each its turn. Has no state of its own.
-/// Thread-safe: every method hands its work over to the control loop.
+/// The replica of one folder on this node. This class creates the parts of the control loop, and runs each part
+/// once in every turn of the loop. It has no mutable state of its own.
+///
+/// Thread-safe: the methods hand their work over to the control loop.
 public final class FolderReplica implements AutoCloseable {
     private static final int PENDING_SHOWN = 20;
     private static final int PROBLEMS_SHOWN = 100;
@@ -109,12 +111,12 @@ public final class FolderReplica implements AutoCloseable {
     private final PathStates paths;
     private final List<TurnTaker> turn;
 
-    /// Threads and time, which a simulation replaces.
+    /// The threads and clocks of a replica. A simulation replaces them.
     ///
-    /// @param workers   runs slow reading and syncing; the caller shuts it down after the replica
-    /// @param clock     monotonic, nanoseconds
-    /// @param wallClock for the time that a proposal shows to people
-    /// @param failed    receives a defect: the node must end
+    /// @param workers runs slow reads and syncs. The caller shuts it down after closing the replica
+    /// @param clock a monotonic clock, in nanoseconds
+    /// @param wallClock provides the timestamps that users see on proposals
+    /// @param failed receives an unexpected exception from the control loop, after which the node must exit
     public record Scheduling(
             ControlLoop.Factory loops,
             Executor workers,
@@ -122,25 +124,29 @@ public final class FolderReplica implements AutoCloseable {
             InstantSource wallClock,
             Consumer<Throwable> failed) {}
 
-    /// The calls to the watch, whose events arrive by [#hint].
+    /// The calls that the replica makes to the inotify watch. The events of the watch arrive through [#hint].
     ///
-    /// @param drain      completes once [#hint] has received every event up to the call
-    /// @param listed     receives each directory that a scan lists, on any thread
-    /// @param watchEmpty watches a directory that this node has made, and says whether it is still empty
+    /// @param drain returns a future that completes once [#hint] has received all events from before the call
+    /// @param listed receives each directory that a scan lists, on any thread
+    /// @param watchEmpty starts watching a directory that this node has created, and returns whether it is still
+    ///     empty
     public record Watching(
             Supplier<CompletableFuture<Void>> drain,
             Consumer<RelativePath> listed,
             Predicate<RelativePath> watchEmpty) {}
 
-    /// @param wholeTreeFilesMin a deleted directory with so many files leaves the folder by one rename
-    /// @param rescanEvery       interval of full scans, which find changes that had no event
-    /// @param windowMax         so many entries to place are kept on the heap; more wait in the folder index
-    /// @param changesMax        the scan pauses while so many local changes wait to be proposed
+    /// The limits and intervals of the control loop.
+    ///
+    /// @param wholeTreeFilesMin a deleted directory with at least this many files is removed by a single rename
+    /// @param rescanEvery the minimum pause between full scans, which find changes that had no event
+    /// @param windowMax the number of backlog entries that are kept on the heap. Further entries are stored in
+    ///     the folder index
+    /// @param changesMax the scan pauses while more than this many local changes are waiting to be proposed
     public record Thresholds(int wholeTreeFilesMin, Duration rescanEvery, int windowMax, int changesMax) {
         public static final Thresholds USUAL = new Thresholds(64, Duration.ofSeconds(60), 8192, 8192);
     }
 
-    /// From the disk to the backlog.
+    /// The parts that detect changes on disk and add them to the backlog.
     private record Detection(
             Hints hints,
             SmallContents small,
@@ -149,11 +155,12 @@ public final class FolderReplica implements AutoCloseable {
             CloseOrder closed,
             Scans scans) {}
 
-    /// Keeps index and disk true over restarts, power losses and lost events.
+    /// The parts that keep the folder index consistent with the disk after restarts, power losses and lost
+    /// events.
     private record Upkeep(
             DoubtfulFiles doubtful, Recovery recovery, Rescans rescans, FolderAge age, SyncPoints syncPoints) {}
 
-    /// From the backlog to the log, and back.
+    /// The parts that propose local changes, and that receive the commits from the log.
     private record Proposing(
             LocalChangePolicy localChanges,
             OpenProposals proposals,
@@ -203,35 +210,39 @@ public final class FolderReplica implements AutoCloseable {
         this.turn = turnOrder();
     }
 
-    /// Returns the parts of the control loop in the order in which each turn runs them. The order follows a change
-    /// from the disk to the log, so that a saved file can be scanned, planned and proposed in a single turn.
+    /// Returns the parts of the control loop in the order in which each turn runs them. The order follows a
+    /// change from the disk to the log, so that a change that nothing holds can pass several stages in one turn.
     private List<TurnTaker> turnOrder() {
         LongSupplier clock = scheduling.clock();
         OpenProposals proposals = proposing.proposals();
         ProposalGate gate = proposing.gate();
         return List.of(
-                // New files must have the right kind of owner before any plan proposes them.
+                // This corrects the owners of new files that are already scanned, so it runs before a plan
+                // proposes them.
                 new OwnerSwitch(trees.disk().owners(), trees.index(), trees.observation()),
-                // The scan updates the observation, which all later parts read.
+                // The scan updates the observation, which the plan, the barriers and the sync points read.
                 scanning,
-                // Recovery and the periodic rescans depend on whether the scan has just finished.
+                // Recovery cleans up the disks that the scan has discovered, before a plan writes to them. The
+                // rescans check whether the scan has finished or has halted deletions.
                 upkeep.recovery(),
                 upkeep.rescans(),
-                // These two can request a plan, so they run before the planning.
+                // Both of these parts can request a plan, so they run before the planning.
                 proposing.older(),
                 gate,
                 // The plan writes committed changes to the folder, and queues local changes for proposing.
                 new Planning(trees, proposing.intake(), upkeep.recovery(), proposals, gate, placing.steps(), clock),
-                // The plan has removed entries from the backlog, so the window can load more.
+                // The plan has changed the backlog, so the window can load more entries or defer the excess.
                 window,
-                // The changes that the plan has queued are sent in the same turn.
+                // The changes that the plan has queued are sent in the same turn, if the proposer has capacity.
                 proposals,
                 // Barriers and sync points check the progress, so they run after the parts that make progress.
                 barriers,
                 upkeep.syncPoints(),
-                // The retry timer must include the steps that have failed in this turn.
+                // This computes the time of the next retry, which must include the steps that failed in this
+                // turn.
                 placing.steps(),
-                // The remaining two only do background work for reverted changes, and nothing above waits for them.
+                // The last two parts retry failed reverts and send the history records of reverted files. The
+                // other parts see the results in a later turn, so the position of these two does not matter.
                 proposing.localChanges(),
                 new UndoneLines(stores, cluster, proposals, background, clock));
     }
@@ -376,7 +387,9 @@ public final class FolderReplica implements AutoCloseable {
 
     // --- the turn ---
 
-    /// @return nanoseconds until the next turn, if no task comes before
+    /// Runs one turn of the control loop.
+    ///
+    /// @return the nanoseconds until the next turn is due, unless a task arrives earlier
     private long takeTurn() {
         try (var _ = stores.root().stay();
                 var _ = stores.staged().root().stay()) {
@@ -403,7 +416,7 @@ public final class FolderReplica implements AutoCloseable {
         upkeep.rescans().begin(nowNanos);
     }
 
-    /// Runs a question on the control loop, unless the caller has cancelled it by then.
+    /// Runs a request on the control loop, unless the caller has cancelled the returned future by then.
     private <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         loop.execute(() -> {
@@ -414,12 +427,13 @@ public final class FolderReplica implements AutoCloseable {
         return answer;
     }
 
-    // --- start and end ---
+    // --- starting and stopping ---
 
-    /// Starts the loop. Nothing is placed or proposed before [#caughtUp]; if the last run ended in order, this
-    /// wait is limited.
+    /// Starts the control loop. The loop neither places nor proposes anything until [#caughtUp] is called. If the
+    /// previous run shut down cleanly and [#prefer] has set no other precedence, the loop waits at most 10 s for
+    /// that call.
     ///
-    /// @param onSyncPoint receives each new sync point, on a worker
+    /// @param onSyncPoint receives each new sync point, on a worker thread
     public void start(PreviousRun before, Consumer<SyncPoint> onSyncPoint) {
         upkeep.syncPoints().continueFrom(before.syncedIndex(), onSyncPoint);
         upkeep.recovery().after(before);
@@ -431,12 +445,14 @@ public final class FolderReplica implements AutoCloseable {
         loop.start();
     }
 
-    /// Call this before [#start] for anything but [Precedence#LOG]: then nothing is compared before [#caughtUp].
+    /// Sets which side wins where the folder differs from the catalog. Set any value other than [Precedence#LOG]
+    /// before [#start], so that no file is compared before [#caughtUp].
     public void prefer(Precedence precedence) {
         proposing.localChanges().prefer(precedence);
     }
 
-    /// The catalog has every commit from before this start: the state of the folder when the last run ended.
+    /// Reports that the catalog has every commit from before this start. The catalog is then at least as new as
+    /// the folder was when the previous run ended.
     public void caughtUp() {
         loop.execute(() -> {
             first.endWait(scheduling.clock().getAsLong());
@@ -444,12 +460,14 @@ public final class FolderReplica implements AutoCloseable {
         });
     }
 
-    /// Whether all damage by a power loss was found.
+    /// Returns whether all files that a power loss has damaged have been identified. True if there was no power
+    /// loss.
     public boolean isRecovered() {
         return upkeep.recovery().isDone();
     }
 
-    /// Whether the files that a power loss has damaged are whole again.
+    /// Returns whether the files that a power loss has damaged have been restored, or the wait for them has timed
+    /// out.
     public boolean isRepaired() {
         return upkeep.recovery().isRepaired();
     }
@@ -474,17 +492,17 @@ public final class FolderReplica implements AutoCloseable {
         }
     }
 
-    /// Takes one applied commit, in log order. Blocks while commits are far ahead of the folder.
+    /// Receives one applied commit, in log order. Blocks while the catalog is too far ahead of the folder.
     public void applied(Applied applied) throws InterruptedException {
         proposing.intake().applied(applied);
     }
 
-    /// The log advanced without a command.
+    /// Reports that the log has advanced by an entry that contains no command.
     public void advanced(long logIndex) {
         loop.execute(() -> trees.backlog().handled(logIndex));
     }
 
-    /// The catalog was replaced by a snapshot.
+    /// Reports that the catalog was replaced by a snapshot.
     public void installed(long logIndex) {
         loop.execute(() -> {
             trees.backlog().handled(logIndex);
@@ -492,20 +510,23 @@ public final class FolderReplica implements AutoCloseable {
         });
     }
 
-    /// Proposes a change that was not made in the folder. The result is placed like a change of another node.
+    /// Proposes a change that was not made in the folder, such as a write through the API. After its commit, the
+    /// change is written to the folder like a change from another node.
     ///
-    /// @param paths   that the change is about
-    /// @param change  based on revisions of the catalog
-    /// @param content the bytes, if they travel in the proposal; otherwise they need a [#lease]
-    /// @param person  who asked for it, for the journal; empty if unknown
-    /// @return completes with the outcome; or with nothing, and without a proposal, while a local change at one
-    ///     of the paths is undecided, or if the lease has ended
+    /// @param paths the paths that the change affects
+    /// @param change a change that is based on revisions in the catalog
+    /// @param content the file content, if it is sent inside the proposal. A larger content needs a [#lease]
+    ///     first
+    /// @param person the user who requested the change, for the journal; empty if unknown
+    /// @return completes with the outcome. The result is empty if the change was not made, for example because
+    ///     one of the paths has an undecided local change, or because the lease has expired
     public CompletableFuture<Optional<Outcome>> propose(
             List<RelativePath> paths, Change change, Optional<Bytes> content, String person) {
         return ask(decided -> proposing.proposals().request(paths, change, new Requested(content, person, decided)));
     }
 
-    /// Has a majority keep a large content for [#propose], for two minutes or until this node's session is lost.
+    /// Makes a majority of the voters keep a large content for [#propose]. The lease lasts for two minutes, or
+    /// until this node loses its session.
     ///
     /// @param copy makes the content durable on a majority; must not block
     public CompletableFuture<Void> lease(Digest content, Supplier<CompletableFuture<Void>> copy) {
@@ -518,15 +539,16 @@ public final class FolderReplica implements AutoCloseable {
 
     // --- waiting ---
 
-    /// Waits for every change that had an event before the call, or was made while the node did not run.
+    /// Waits until all earlier local changes are committed. These are the changes that had an event before this
+    /// call, and the changes that were made while the node was not running.
     ///
-    /// @param rescan also scan the whole folder, for changes without an event
+    /// @param rescan whether to scan the whole folder as well, to find changes that had no event
     /// @return completes once these changes are committed
     public CompletableFuture<Void> barrier(boolean rescan) {
         return barrier(RelativePath.ROOT, rescan);
     }
 
-    /// Like [#barrier(boolean)], for the changes at a path, below it and in the directories above it.
+    /// Like [#barrier(boolean)], but waits only for changes to a path, to its descendants and to its ancestors.
     public CompletableFuture<Void> barrier(RelativePath top, boolean rescan) {
         return ask(passed -> first.afterBegin(() -> addBarrier(new Subtree(top), rescan, passed)));
     }
@@ -536,52 +558,58 @@ public final class FolderReplica implements AutoCloseable {
         if (upkeep.recovery().isDone()) {
             var _ = upkeep.doubtful().returnWritten().thenRun(() -> barriers.add(subtree, passed));
         } else {
-            // The recovery gives some edits new names.
+            // Recovery renames some edited files, so the barrier has to wait for the events of those renames.
             upkeep.recovery().whenDone(() -> afterEvents(() -> addBarrier(subtree, rescan, passed)));
         }
     }
 
-    /// The changes that a barrier for the path would wait for now, or skip.
+    /// Returns the uncommitted changes that a barrier for the path would currently wait for or skip.
     public CompletableFuture<AwaitedPaths> uncommitted(RelativePath top) {
         return ask(answer -> answer.complete(barriers.uncommitted(new Subtree(top))));
     }
 
-    /// The changes that it would skip: unreadable directories, files that keep changing, and halted deletions.
+    /// Returns the changes that a barrier for the path would skip: unreadable directories, files that keep
+    /// changing, and halted deletions.
     public CompletableFuture<AwaitedPaths> skipped(RelativePath top) {
         return ask(answer -> answer.complete(barriers.skipped(new Subtree(top))));
     }
 
-    /// @return completes once the commits up to `logIndex` at the path, below it and in the directories above it are
-    ///     in the folder; also waits for entries that this node cannot place at present
+    /// Waits until the folder has all commits up to `logIndex` that affect a path, its descendants or its
+    /// ancestors. Unlike [#placed], this also waits for entries that this node currently cannot write to the
+    /// folder.
     public CompletableFuture<Void> arrived(RelativePath top, long logIndex) {
         return ask(arrived -> barriers.addArrival(new Subtree(top), logIndex, arrived));
     }
 
-    /// The entries that [#arrived] would wait for now.
+    /// Returns the entries that [#arrived] would currently wait for.
     public CompletableFuture<AwaitedPaths> unplaced(RelativePath top, long logIndex) {
         return ask(answer -> answer.complete(barriers.unplaced(new Subtree(top), logIndex)));
     }
 
-    /// @param entries whose commits are waited for; empty for all
-    /// @return completes once every commit up to `logIndex` is in the folder, except for entries that this node
-    ///     cannot place: with the problems of some of these
+    /// Waits until the folder has every commit up to `logIndex`, except for entries that this node cannot write.
+    ///
+    /// @param entries the entries to wait for; an empty set means all entries
+    /// @return completes with the problems of some of the entries that cannot be written
     public CompletableFuture<List<Problem>> placed(long logIndex, Set<EntryId> entries) {
         return ask(placed -> barriers.addPlaced(logIndex, entries, placed));
     }
 
-    /// Whether [#placed] would complete now for all entries.
+    /// Returns whether [#placed] would complete immediately if it were called for all entries.
     public CompletableFuture<Boolean> hasPlaced(long logIndex) {
         return ask(answer -> answer.complete(barriers.passableIndex() >= logIndex));
     }
 
-    /// @return completes once every content of commits up to `logIndex` is durable on this node without the log
+    /// Requests a sync point.
+    ///
+    /// @return completes once the contents of all commits up to `logIndex` are durable on this node outside the
+    ///     log
     public CompletableFuture<Void> syncPoint(long logIndex) {
         return upkeep.syncPoints().request(logIndex);
     }
 
-    // --- questions ---
+    // --- queries ---
 
-    /// The control loop has every commit up to this log index.
+    /// Returns the log index up to which the control loop has received every commit.
     public long handledIndex() {
         return trees.backlog().handledIndex();
     }
@@ -594,7 +622,8 @@ public final class FolderReplica implements AutoCloseable {
         ObservedFolder disk = trees.disk();
         Backlog backlog = trees.backlog();
         OpenProposals proposals = proposing.proposals();
-        // Update the reason of a halt: the folder may have been unmounted, or mounted again, since the scan.
+        // Refresh the reason why deletions are halted: the folder may have been unmounted or mounted since the
+        // scan.
         boolean _ = disk.guard().checkForDeletion();
         disk.root().disks().keepOnly(path -> disk.observation().recordedAt(path) != null);
         return new ReplicaStatus(
@@ -619,7 +648,8 @@ public final class FolderReplica implements AutoCloseable {
                 disk.index().entries());
     }
 
-    /// A sync that fails is listed for the whole folder, unless an entry shows that the disk refuses writes.
+    /// Returns the entries that cannot be written to the folder. If there are none but the last sync has failed,
+    /// returns that failure as a problem of the whole folder.
     private List<Problem> unplaceable() {
         List<Problem> entries = placing.problems().unplaceable(PROBLEMS_SHOWN);
         return entries.isEmpty()
@@ -632,22 +662,25 @@ public final class FolderReplica implements AutoCloseable {
                 : entries;
     }
 
-    /// @return completes with those of the entries whose revision at `logIndex` is not in the folder yet
+    /// Returns the subset of `entries` whose revision at `logIndex` is not in the folder yet.
     public CompletableFuture<Set<EntryId>> lacking(Set<EntryId> entries, long logIndex) {
         return ask(answer -> answer.complete(trees.backlog().lacking(entries, logIndex)));
     }
 
-    /// @return completes once the catalog has the commits from before this start, and was compared with the index
+    /// Waits until the catalog has the commits from before this start, and has been compared with the folder
+    /// index.
     public CompletableFuture<Boolean> compared() {
         return ask(answer -> trees.backlog().whenComplete(() -> answer.complete(true)));
     }
 
-    /// @param path not the root
+    /// Returns how far the latest change of a path has progressed on this node, and what is delaying it.
+    ///
+    /// @param path any path except the root
     public CompletableFuture<PathState> state(RelativePath path) {
         return ask(answer -> answer.complete(paths.of(path)));
     }
 
-    /// The stages of the last edits of a file on this node.
+    /// Returns the durations of the stages that the recent edits of a file have passed on this node.
     public CompletableFuture<List<StageTimes.Passed>> trace(RelativePath path) {
         return ask(answer -> answer.complete(times.of(path)));
     }
@@ -660,7 +693,8 @@ public final class FolderReplica implements AutoCloseable {
         return trees.disk().rules().isIgnored(path, isDirectory);
     }
 
-    /// Whether the last sync failed: after a power loss, superseded revisions may be needed again.
+    /// Returns whether the last sync to disk failed. If it did, superseded revisions may be needed again after a
+    /// power loss.
     public boolean isSyncingFailing() {
         return upkeep.syncPoints().failure().isPresent();
     }

@@ -8,15 +8,17 @@ import dev.lockstep.replication.scan.observed.Observation;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// Removes the records of the missing files from the index, and of the files that were in missing directories. Their
-/// entries are then placed like new ones. A whole folder can be missing, so this takes several steps. Files on a disk
-/// that is away do not count as missing. Owned by the control loop.
+/// Removes the records of missing files from the folder index, including the files that were in missing
+/// directories. The next plans then write their entries to the folder like new entries.
+///
+/// The whole folder may be missing, so the work is split into steps. Files on a disk that is not mounted do not
+/// count as missing. Only the control loop uses this class.
 
 final class ForgottenRecords {
     private final FolderIndex index;
     private final Observation observation;
     private final Cursor<Inode> missing;
-    /// The directories whose children are being visited, the innermost first.
+    /// The stack of directories whose children are being visited, with the innermost directory first.
     private final Deque<Level> open = new ArrayDeque<>();
 
     private record Level(Inode directory, Cursor<IndexRecord> children) {}
@@ -27,6 +29,8 @@ final class ForgottenRecords {
         this.missing = observation.missing();
     }
 
+    /// Removes the next batch of records.
+    ///
     /// @return whether another step is needed
     boolean step() {
         for (int i = 0; i < observation.bounds().filesMax() / 2; i++) {

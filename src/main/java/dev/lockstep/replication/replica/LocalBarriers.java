@@ -24,9 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The control loop's side of `verify.Barrier`: the waits on this node alone, without any call to a peer. A wait ends
-/// when earlier changes in this folder are committed, or when this folder has the commits up to a log index. Both can
-/// be limited to a [Subtree]. Owned by the control loop.
+/// Implements the local part of `verify.Barrier`: the waits that involve only this node and no call to a peer.
+///
+/// A caller waits either until earlier changes in this folder are committed, or until this folder has the commits
+/// up to a log index. Both kinds of wait can be limited to a [Subtree]. Only the control loop uses this class.
 final class LocalBarriers implements TurnTaker {
     private final Scans scans;
     private final Observation observation;
@@ -40,18 +41,21 @@ final class LocalBarriers implements TurnTaker {
     private final List<Placing> placing = new ArrayList<>();
     private final List<Arriving> arriving = new ArrayList<>();
 
-    /// @param entries that are waited for; empty for all
-    /// @param placed  completes with the problems of those that cannot be placed
+    /// A caller that waits until commits are written to the folder.
+    ///
+    /// @param entries the entries to wait for; an empty set means all entries
+    /// @param placed completes with the problems of the entries that cannot be written
     private record Placing(long logIndex, Set<EntryId> entries, CompletableFuture<List<Problem>> placed) {}
 
     private static final class Waiting {
         private final Subtree subtree;
         private final long sequence;
         private final CompletableFuture<Void> passed;
-        /// Files whose changes this barrier still waits for; null until all paths reported before it are scanned.
+        /// The files whose changes this barrier is still waiting for. Null until the scan has handled all paths
+        /// that were reported before the barrier.
         private @Nullable Set<Inode> differing;
 
-        /// See [Steps#replacedDirectories]; the value when `differing` was collected.
+        /// The value of [Steps#replacedDirectories] at the time when `differing` was collected.
         private long replacedDirectories;
 
         private Waiting(Subtree subtree, long sequence, CompletableFuture<Void> passed) {
@@ -65,7 +69,7 @@ final class LocalBarriers implements TurnTaker {
         private final Subtree subtree;
         private final long logIndex;
         private final CompletableFuture<Void> arrived;
-        /// Entries that are still to be placed; null until the backlog has all commits up to the log index.
+        /// The entries that still have to be placed. Null until the backlog has all commits up to `logIndex`.
         private @Nullable Set<EntryId> left;
 
         private Arriving(Subtree subtree, long logIndex, CompletableFuture<Void> arrived) {
@@ -92,24 +96,30 @@ final class LocalBarriers implements TurnTaker {
         this.problems = problems;
     }
 
-    /// @param passed completes when all paths reported so far are scanned and the changes found there are decided
+    /// Adds a barrier for the local changes in a subtree.
+    ///
+    /// @param passed completes when all paths reported so far are scanned, and their changes have an outcome
     void add(Subtree subtree, CompletableFuture<Void> passed) {
         waiting.add(new Waiting(subtree, scans.lastSequence(), passed));
     }
 
-    /// @param arrived completes once the commits up to `logIndex` in the subtree are in the folder, without exception
+    /// Adds a wait for the commits in a subtree, including commits that this node currently cannot write.
+    ///
+    /// @param arrived completes once all commits up to `logIndex` in the subtree are in the folder
     void addArrival(Subtree subtree, long logIndex, CompletableFuture<Void> arrived) {
         arriving.add(new Arriving(subtree, logIndex, arrived));
     }
 
-    /// @param entries that are waited for; empty for all
-    /// @param placed  completed once their commits up to `logIndex` are in the folder, or cannot be placed
+    /// Adds a wait for commits that skips the entries that this node cannot write to the folder.
+    ///
+    /// @param entries the entries to wait for; an empty set means all entries
+    /// @param placed completes once each commit up to `logIndex` is either in the folder or cannot be written
     void addPlaced(long logIndex, Set<EntryId> entries, CompletableFuture<List<Problem>> placed) {
         entries.forEach(backlog::hurry);
         placing.add(new Placing(logIndex, entries, placed));
     }
 
-    /// The folder has every commit up to here, except for entries that cannot be placed.
+    /// Returns the log index up to which the folder has every commit, except for entries that cannot be written.
     long passableIndex() {
         return problems.passableIndex(
                 backlog.isComplete()
@@ -122,7 +132,7 @@ final class LocalBarriers implements TurnTaker {
     public void step(long nowNanos) {
         long handledIndex = backlog.isComplete() ? backlog.handledIndex() : 0;
         Set<EntryId> toPlace = backlog.dirty().entries();
-        // Callers that gave up have cancelled their futures.
+        // A caller that has stopped waiting has cancelled its future.
         placing.removeIf(one -> one.placed().isDone());
         if (!placing.isEmpty()) {
             long passable = passableIndex();
@@ -157,7 +167,7 @@ final class LocalBarriers implements TurnTaker {
             return false;
         }
         if (one.left == null && backlog.deferred().placedIndex() < one.logIndex) {
-            // The paths of deferred entries are unknown.
+            // The paths of deferred entries are unknown, so any of them may be in the subtree.
             return false;
         }
         if (one.left == null) {
@@ -167,7 +177,8 @@ final class LocalBarriers implements TurnTaker {
         return one.left.isEmpty() && !hasUncommittedSurvivor(one.subtree) && one.arrived.complete(null);
     }
 
-    /// Such a file is in this folder, but not in the catalog.
+    /// Returns whether the subtree has a file that another node has deleted, but that was kept because of a local
+    /// change. Such a file is missing from the catalog until it is committed again.
     private boolean hasUncommittedSurvivor(Subtree subtree) {
         return observation.survivors().stream()
                 .anyMatch(
@@ -190,7 +201,7 @@ final class LocalBarriers implements TurnTaker {
                 .toList();
     }
 
-    /// Whether the change of a file is decided, or cannot be while deletions are halted.
+    /// Returns whether the change of a file is decided, or cannot be decided because deletions are halted.
     private boolean needsNoWait(Inode file) {
         return isHalted(file)
                 || !(observation.isDiffering(file) || proposals.files().contains(file));
@@ -204,9 +215,9 @@ final class LocalBarriers implements TurnTaker {
         return item == null ? observation.isMissing(file) && guard.isHalted(file) : guard.isKept(item.diskName(), file);
     }
 
-    // --- arrears ---
+    // --- what a barrier is waiting for ---
 
-    /// The paths of the subtree whose changes no barrier waits for, although they are not committed.
+    /// Returns the paths in the subtree whose changes are not committed, but that barriers do not wait for.
     AwaitedPaths skipped(Subtree subtree) {
         return AwaitedPaths.of(Stream.empty(), obstacles(subtree));
     }

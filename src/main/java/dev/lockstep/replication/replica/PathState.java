@@ -3,28 +3,29 @@ package dev.lockstep.replication.replica;
 import dev.lockstep.base.model.RelativePath;
 import java.util.Optional;
 
-/// Where the latest change of one path is on this node.
+/// Describes how far the latest change of one path has progressed on this node.
 ///
-/// @param cause    a clause without a subject, such as "is being read"; empty if there is nothing to explain
-/// @param logIndex of the path's last change in this node's catalog; 0 if the catalog lacks the path
-/// @param openFile the file that a program has open, if that is the cause
+/// @param cause a clause without a subject, such as "is being read"; empty if there is nothing to explain
+/// @param logIndex the log index of the path's last change in this node's catalog; 0 if the path is not in the
+///     catalog
+/// @param openFile the file that a program has open, if an open file is the cause
 public record PathState(Stage stage, String cause, long logIndex, Optional<RelativePath> openFile) {
-    /// The stages of a change from one folder to another.
+    /// The stages that a change passes between the folder where it was made and the folders of other nodes.
     public enum Stage {
         THERE,
-        /// Neither the folder nor the catalog has the path, or the folder has not been scanned there.
+        /// The path is not in the catalog, and it is either not in the folder or has not been scanned yet.
         ABSENT,
-        /// It is never replicated as it is, or cannot be read.
+        /// The file is of a kind that is never replicated, or it cannot be read.
         NOT_REPLICATED,
-        /// A change in this folder waits for a program to close the file.
+        /// A local change is waiting for a program to close the file.
         OPEN,
-        /// A change in this folder is not committed.
+        /// A local change is not committed yet.
         UNCOMMITTED,
-        /// The same, until a person acts.
+        /// A local change cannot be committed until a person removes the obstacle.
         BLOCKED,
-        /// A committed change is not in this folder yet.
+        /// A committed change has not been written to this folder yet.
         UNPLACED,
-        /// The same, until a person acts.
+        /// A committed change cannot be written to this folder until a person removes the obstacle.
         UNPLACEABLE
     }
 }

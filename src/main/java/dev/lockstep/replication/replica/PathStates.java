@@ -24,8 +24,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Explains why a path is not the same in this folder and in the catalog, from the verdicts of the last plan. For the
-/// control loop.
+/// Explains why a path differs between this folder and the catalog, for `lockstep status PATH`. The explanation
+/// comes from the state of the scan and from the decisions of the last plan. Only the control loop uses this
+/// class.
 record PathStates(FolderTrees trees, Scans scans, ProposalGate gate, PlacingOrder order, PlacementProblems problems) {
 
     PathState of(RelativePath path) {
@@ -84,7 +85,7 @@ record PathStates(FolderTrees trees, Scans scans, ProposalGate gate, PlacingOrde
             return Optional.of(new Found(Stage.UNCOMMITTED, "is proposed, and waits for its commit"));
         }
         return isChanged || (record == null && scans.isPending(path))
-                ? Optional.of(new Found(Stage.UNCOMMITTED, "waits for its turn to be read and proposed"))
+                ? Optional.of(new Found(Stage.UNCOMMITTED, "is waiting to be read and proposed"))
                 : Optional.empty();
     }
 
@@ -116,7 +117,8 @@ record PathStates(FolderTrees trees, Scans scans, ProposalGate gate, PlacingOrde
                         .filter(_ -> isLacking(id)));
     }
 
-    /// An entry stays in the backlog until the plan after the one that has placed it.
+    /// Returns whether the folder lacks the entry's current content or name. The backlog cannot answer this,
+    /// because an entry stays in the backlog for one more plan after it has been placed.
     private boolean isLacking(EntryId id) {
         Entry entry = trees.catalog().<@Nullable Entry>read(view -> view.entry(id));
         IndexRecord record = trees.index().main(id);
@@ -126,7 +128,7 @@ record PathStates(FolderTrees trees, Scans scans, ProposalGate gate, PlacingOrde
                 || !record.diskName().name().equals(entry.name());
     }
 
-    /// The first changes in this folder that are held, with their reasons.
+    /// Returns the first `limit` local changes that are held, each with its reason.
     List<Problem> held(int limit) {
         return gate.held()
                 .limit(limit)

@@ -20,8 +20,8 @@ import dev.lockstep.replication.scan.observed.Observation;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/// Lets [Reconciler] plan the backlog, and hands the plan to [Steps] and to the [ProposalGate]. Owned by the control
-/// loop.
+/// Has [Reconciler] make a plan for the backlog. [Steps] then runs the steps that change the folder, and
+/// [ProposalGate] receives the changes to propose. Only the control loop uses this class.
 final class Planning implements TurnTaker {
     private final Catalog catalog;
     private final FolderIndex index;
@@ -36,7 +36,7 @@ final class Planning implements TurnTaker {
     private final ProposalGate gate;
     private final LongSupplier clock;
     private long nextNanos;
-    /// Whether the last plan that was due waits for a task, such as a commit on its way to the loop.
+    /// Whether a plan was due, but has to wait for a task, such as a commit that has not reached the loop yet.
     private boolean isHeldUp;
 
     Planning(
@@ -81,7 +81,10 @@ final class Planning implements TurnTaker {
                 : backlog.deleted().restNanos(clock.getAsLong());
     }
 
-    /// After a power loss nothing is planned before log and disk are known completely.
+    /// After a power loss, has the damaged files marked before each plan. That requires the control loop to have
+    /// all applied commits, and the folder to be scanned completely.
+    ///
+    /// @return whether a plan may be made now
     private boolean prepareRepair(long nowNanos) {
         if (recovery.isDone()) {
             return true;
@@ -94,18 +97,20 @@ final class Planning implements TurnTaker {
                 && recovery.markDamaged(nowNanos);
     }
 
-    /// @return false if the loop still lacks a commit of the catalog
+    /// Makes a plan and runs it.
+    ///
+    /// @return false if no plan was made, because the catalog has a commit that the loop has not received yet
     private boolean plan(long begunNanos) {
         Reconciler.Plan plan = catalog.walk(view -> view.appliedIndex() > backlog.handledIndex() ? null : plan(view));
         if (plan == null) {
             return false;
         }
 
-        // Plan at most half of the time: a long plan takes as long again after a small change.
+        // Spend at most half of the time on planning: even after a small change, a slow plan is slow again.
         nextNanos = 2 * clock.getAsLong() - begunNanos;
         backlog.planned(plan.left(), steps::isPaused);
         run(plan);
-        // Files with a proposal under way are compared again once it is decided.
+        // A file with a pending proposal returns to the backlog when that proposal is decided.
         backlog.dirty().files().removeIf(this::isWaiting);
         backlog.planIf(backlog.hasMissed() && !proposals.isFull());
         return true;
@@ -128,7 +133,7 @@ final class Planning implements TurnTaker {
         intake.admitAll();
     }
 
-    /// Whether the file, or its new directory, has a proposal under way.
+    /// Returns whether the file, or the directory that it is in now, has a pending proposal.
     private boolean isWaiting(Inode inode) {
         ProposedFiles proposed = proposals.files();
         Item item = proposed.isEmpty() ? null : observation.item(inode);

@@ -17,10 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/// Interventions in a folder, by an administrator or by a check that has found damage. Thread-safe: each is handed over
-/// to the control loop.
+/// Repair actions on a folder. They are requested by an administrator, or by a check that has found damage.
+/// Thread-safe: each action is handed over to the control loop.
 public final class Repairs {
-    /// Further surplus records are left for the next check.
+    /// The maximum number of duplicate index records that one call removes. The next check finds the rest.
     private static final int SURPLUS_MAX = 8192;
 
     private final FolderIndex index;
@@ -47,10 +47,13 @@ public final class Repairs {
         this.loop = background.loop();
     }
 
-    /// Restores a file that the disk has damaged. The damaged content is recorded as its base: it is no
-    /// edit, and the next plan replaces it. The revision stays, so that an edit before that is no conflict.
+    /// Restores a file whose content was corrupted on disk.
     ///
-    /// @param now the damaged content
+    /// The corrupt content is written to the file's index record. It therefore does not count as an edit, and the
+    /// next plan replaces it. The record keeps its revision, so an edit that is made before the replacement does
+    /// not cause a conflict.
+    ///
+    /// @param now the corrupt content
     public void replaceDamaged(IndexRecord record, Content.File now) {
         loop.execute(() -> {
             if (record.equals(index.record(record.inode()))) {
@@ -61,8 +64,9 @@ public final class Repairs {
         });
     }
 
-    /// Compares catalog, index and folder again, after differences were found that no change explains. A second file
-    /// with the same entry becomes a new one, so that all nodes have it.
+    /// Compares the catalog, the folder index and the folder again, after a check has found differences that no
+    /// change explains. If two files are recorded for the same entry, the second file is proposed as a new file,
+    /// so that all nodes receive it.
     public void compareAgain() {
         background.run(this::findSurplus, surplus -> {
             for (IndexRecord record : surplus) {
@@ -98,7 +102,7 @@ public final class Repairs {
         scans.folder();
     }
 
-    /// An administrator has confirmed the deletions.
+    /// Resumes the halted deletions, after an administrator has confirmed them.
     public void resumeDeletions() {
         loop.execute(() -> {
             guard.resume();
@@ -106,17 +110,18 @@ public final class Repairs {
         });
     }
 
-    /// An administrator wants all nodes to have the files of a folder that is older than its index.
+    /// Replicates the files of a folder that is older than its index to all nodes, at an administrator's request.
     public void rollBack() {
         loop.execute(older::accept);
         resumeDeletions();
     }
 
-    /// An administrator wants the missing files back, and an older folder up to date. Without their records, the
-    /// entries of missing files are placed like new ones.
+    /// Restores the missing files and brings an older folder up to date, at an administrator's request. This
+    /// removes the index records of the missing files, so their entries are written to the folder like new
+    /// entries.
     public void restoreMissing() {
         loop.execute(() -> {
-            // Until the comparison has ended, the folder does not count as complete.
+            // The folder must not count as up to date until it has been compared with the catalog again.
             backlog.expectComparison();
             forget(new ForgottenRecords(index, observation));
         });
@@ -132,7 +137,8 @@ public final class Repairs {
         }
     }
 
-    /// An administrator has copied the files of a directory to the disk that is there now.
+    /// Accepts the disk that is currently at a directory, after an administrator has copied the directory's files
+    /// to it.
     public void acceptDisk(RelativePath directory) {
         loop.execute(() -> {
             disks.accept(directory);

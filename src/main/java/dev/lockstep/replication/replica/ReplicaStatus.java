@@ -5,26 +5,27 @@ import dev.lockstep.base.model.RelativePath;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Status of one folder on this node.
+/// The status of one folder on this node.
 ///
-/// @param handledIndex    the control loop has every commit up to here
-/// @param placedIndex     the folder has every commit up to here
-/// @param pending         undecided changes, and paths to be scanned
-/// @param pendingPaths    some of these paths
-/// @param waiting         some of the changes that are held back, with the reason
-/// @param isFindingMore   whether directories with changes are still unread, so that `pending` is too low
-/// @param toPlace         entries whose current revision is not in the folder
-/// @param placedEntries   steps done since the start
-/// @param unplaceable     entries that could not be placed
-/// @param noRoom          files that are not committed because they do not fit on a majority
-/// @param unreadable      paths that could not be read
-/// @param changing        files that change faster than they can be read
-/// @param unsupported     paths that are never replicated
-/// @param ownersUnset     users and groups that this node could not set, for people; empty if there are none
-/// @param deletionsHalted why no deletion is proposed, null if they are
-/// @param missing         number of missing entries, if that is the reason; else 0
-/// @param isOlder         whether the reason is a disk that is older than the index; then no change is proposed
-/// @param isFirstScanDone whether the whole folder was scanned since the start
+/// @param handledIndex the log index up to which the control loop has received every commit
+/// @param placedIndex the log index up to which every commit is in the folder
+/// @param pending the number of undecided changes plus the number of paths that wait to be scanned
+/// @param pendingPaths some of the paths that wait to be scanned
+/// @param waiting some of the local changes that are held, each with its reason
+/// @param isFindingMore whether directories with changes have not been listed yet, so that `pending` is too low
+/// @param toPlace the number of entries whose current revision is not in the folder
+/// @param placedEntries the number of steps that have succeeded since the node started
+/// @param unplaceable entries that could not be written to the folder
+/// @param noRoom files that are not committed because a majority does not have enough free space for them
+/// @param unreadable paths that could not be read
+/// @param changing files that change faster than they can be read
+/// @param unsupported paths that are never replicated
+/// @param ownersUnset a message about the users and groups that this node could not set; empty if there are none
+/// @param deletionsHalted the reason why deletions are not proposed; null if they are proposed
+/// @param missing the number of missing entries, if they are the reason for the halt; otherwise 0
+/// @param isOlder whether the reason for the halt is a disk that is older than the folder index. In that case no
+///     change at all is proposed
+/// @param isFirstScanDone whether the whole folder has been scanned since the node started
 public record ReplicaStatus(
         long handledIndex,
         long placedIndex,
@@ -55,7 +56,7 @@ public record ReplicaStatus(
         unsupported = List.copyOf(unsupported);
     }
 
-    /// Whether no change waits, and no problem blocks one.
+    /// Returns whether no change is pending, and no problem is blocking a change.
     public boolean isSettled() {
         return pending == 0 && toPlace == 0 && isFirstScanDone && deletionsHalted == null && unreadable.isEmpty();
     }

@@ -16,11 +16,12 @@ import dev.lockstep.replication.scan.observed.FolderRules;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.time.Duration;
 
-/// Decides when everything is compared: the disk with the index at intervals, for changes without an event, and the
-/// index with the catalog when commits may be missing. Owned by the control loop.
+/// Schedules the two kinds of full comparison. The disk is compared with the folder index periodically, to find
+/// changes that had no event. The folder index is compared with the catalog whenever the folder may have missed
+/// commits. Only the control loop uses this class.
 final class Rescans implements TurnTaker {
     private static final long CONFIRM_AFTER_NANOS = 2_000_000_000;
-    /// The pause after a scan of the whole folder, as a multiple of its duration.
+    /// The pause after a full scan, as a multiple of the duration of that scan.
     private static final int REST = 50;
     private static final int DELAY_MAX = 10;
 
@@ -36,7 +37,7 @@ final class Rescans implements TurnTaker {
     private final Recovery recovery;
     private final Background background;
     private final long everyNanos;
-    /// 0 while a scan is under way.
+    /// The time of the next full scan; 0 while a full scan is in progress.
     private long nextNanos;
     private long begunNanos;
     private boolean isFirstDone;
@@ -57,7 +58,7 @@ final class Rescans implements TurnTaker {
         this.everyNanos = every.toNanos();
     }
 
-    /// Compares everything for the first time.
+    /// Starts both comparisons for the first time in this run.
     void begin(long nowNanos) {
         begunNanos = nowNanos;
         backlog.handled(catalog.appliedIndex());
@@ -65,9 +66,10 @@ final class Rescans implements TurnTaker {
             findDifferences();
             scans.folder();
         } else {
-            // The scan has to know which files count as missing.
+            // After a power loss, the comparison runs first, because it marks files as missing for the scan.
             continueComparison(new Differences(catalog, index, true), scans::folder);
-            // The recovery may give a directory a new record. The records below the old one are in no listing then.
+            // Recovery may give a directory a new record. No directory listing then reaches the records below the
+            // old record, so only another comparison finds them.
             recovery.whenDone(this::compareWithCatalog);
         }
     }
@@ -77,16 +79,17 @@ final class Rescans implements TurnTaker {
         findDifferences();
     }
 
-    /// Begins a comparison that the backlog expects already.
+    /// Starts a comparison of the folder index with the catalog. The backlog must already expect this comparison.
     void findDifferences() {
         continueComparison(new Differences(catalog, index, false), () -> {});
     }
 
-    /// A worker finds the next page only after the control loop has taken the last one.
+    /// Has a worker find the next page of differences. The worker starts on a page only after the control loop
+    /// has processed the previous page.
     private void continueComparison(Differences differences, Runnable ended) {
         background.run(differences::next, page -> {
             page.shadowed().stream()
-                    // After the loss there may be records of two files that had the same name one after the other.
+                    // After a power loss, the index may have records of two files that used one name in turn.
                     .filter(record -> !observation.isDiffering(record.inode()))
                     .filter(record -> !record.equals(index.at(record.diskName())))
                     .forEach(record -> observation.miss(record.inode()));
@@ -99,7 +102,7 @@ final class Rescans implements TurnTaker {
         });
     }
 
-    /// Whether everything was compared since the start.
+    /// Returns whether the first full scan has finished, and no comparison with the catalog is in progress.
     boolean isFirstDone() {
         return isFirstDone && backlog.isComplete();
     }
@@ -129,12 +132,13 @@ final class Rescans implements TurnTaker {
         return backlog.isComparisonDue() ? 0 : NEVER;
     }
 
-    /// Whether the whole folder was scanned since the start.
+    /// Returns whether the whole folder has been scanned since the node started.
     boolean isFirstScanDone() {
         return isFirstDone;
     }
 
-    /// Files may have been moved during the scan that missed them: a halt is confirmed by another scan.
+    /// Schedules another scan 2 s after deletions were halted. The files may have seemed missing only because
+    /// they were being moved during the previous scan.
     private void confirmHalt(long nowNanos) {
         boolean isHalted = guard.haltReason() != null;
         if (isHalted && !wasHalted) {

@@ -12,14 +12,17 @@ import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.Subtree;
 
-/// Backpressure on the scan: [Scans] compares only as many paths as the stages after it can take, and as fit into
-/// memory. Owned by the control loop.
+/// Applies backpressure to the scan: [Scans] may compare only as many paths as the later stages can accept, and
+/// as fit into memory. Only the control loop uses this class.
 ///
-/// Some changes wait for the end of the scan, so pausing it does not always help. If nothing can be proposed, the plan
-/// learns that the observation [is overfull][Observation#isOverfull]. If that does not help either, the scan
-/// continues.
+/// Pausing the scan does not always reduce the number of changes, because some changes wait for the end of the
+/// scan. If nothing can be proposed, this class marks the observation as [overfull][Observation#isOverfull],
+/// which lets the plan propose more changes without waiting. If that does not help either, this class raises its
+/// limit so that the scan continues.
 final class Scanning implements TurnTaker {
-    /// One plan can prepare the next, but commits of other nodes keep plans coming, too.
+    /// The number of plans without progress after which the scan counts as stalled. Several are allowed, because
+    /// one plan can prepare the next. The number is limited, because commits from other nodes keep causing new
+    /// plans.
     private static final int PLANS_AWAITED_MAX = 4;
 
     private final Hints hints;
@@ -31,9 +34,9 @@ final class Scanning implements TurnTaker {
     private final FirstTurn first;
     private final Recovery recovery;
     private final int changesMax;
-    /// The scan pauses beyond so many changes.
+    /// The scan pauses while the observation has more than this number of changes.
     private int limit;
-    /// The number of plans when the last progress was made.
+    /// The value of the plan counter when progress was last made.
     private long plansBefore;
 
     Scanning(
@@ -88,7 +91,7 @@ final class Scanning implements TurnTaker {
         }
     }
 
-    /// Whether the scan is paused although the changes will not become fewer.
+    /// Returns whether the scan is paused although no pending proposal or plan will reduce the number of changes.
     private boolean isStalled() {
         boolean isPlanAwaited =
                 recovery.isDone() && backlog.isPlanDue() && backlog.plans() - plansBefore < PLANS_AWAITED_MAX;
@@ -103,9 +106,9 @@ final class Scanning implements TurnTaker {
         return gate.isCrowded() ? Scans.Capacity.CROWDED : Scans.Capacity.PLENTY;
     }
 
-    /// Makes every path of the subtree due that had an event.
+    /// Ends the debounce delay of every path in the subtree that had an event.
     ///
-    /// @param rescan also scan the whole folder
+    /// @param rescan whether to scan the whole folder as well
     void hurry(Subtree subtree, boolean rescan) {
         if (rescan) {
             scans.folder();

@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the local changes and the unplaced entries of a [Subtree]. A file that is renamed into a subtree or out of it
-/// belongs to it. For the control loop.
+/// Finds the local changes in a [Subtree], and its entries that are not in the folder yet. A file that is renamed
+/// into or out of a subtree counts as part of that subtree. Only the control loop uses this class.
 record SubtreeFiles(
         Catalog catalog,
         FolderIndex index,
@@ -33,7 +33,7 @@ record SubtreeFiles(
         ProposedFiles proposals,
         Backlog backlog) {
 
-    /// The files whose changes are found, and not decided yet.
+    /// Returns the files in the subtree that have a detected change without an outcome yet.
     Set<Inode> changed(Subtree subtree) {
         Set<Inode> files = new HashSet<>(observation.differing());
         files.addAll(proposals.files());
@@ -43,8 +43,9 @@ record SubtreeFiles(
         return files;
     }
 
-    /// The path of a file on disk, in the index, in its proposal, or after the committed renames of its directories;
-    /// empty if none of them is in the subtree.
+    /// Returns a path of the file that is in the subtree, or empty if there is none. The candidates are the
+    /// file's paths on disk, in the folder index, in its proposal, and after the committed renames of its
+    /// directories.
     Optional<RelativePath> path(Inode file, Subtree subtree) {
         Item item = observation.item(file);
         IndexRecord record = index.record(file);
@@ -54,7 +55,9 @@ record SubtreeFiles(
                 .or(() -> item == null ? Optional.empty() : within(futurePath(item), subtree));
     }
 
-    /// @return null if no directory above has an entry
+    /// Returns the path that the file will have once the committed renames of its directories are placed.
+    ///
+    /// @return null if none of the file's ancestors has an entry in the catalog
     private @Nullable RelativePath futurePath(Item file) {
         Deque<Name> names = new ArrayDeque<>();
         for (Item at = file; at != null && names.size() < Limits.PATH_BYTES_MAX; ) {
@@ -72,8 +75,8 @@ record SubtreeFiles(
         return null;
     }
 
-    /// The entries that lack a commit up to `logIndex` in the folder, each with its path in the catalog or in the
-    /// folder.
+    /// Returns the entries in the subtree that have a commit up to `logIndex` that is not in the folder yet. Each
+    /// entry is mapped to its path in the catalog or in the folder.
     Map<EntryId, RelativePath> unplaced(Subtree subtree, long logIndex) {
         Map<EntryId, RelativePath> entries = new HashMap<>();
         for (EntryId id : backlog.dirty().entries()) {
@@ -89,7 +92,8 @@ record SubtreeFiles(
         return entries;
     }
 
-    /// A record has two paths while the rename of a directory above is undecided.
+    /// Checks two paths, because the indexed path and the path on disk differ while the rename of an ancestor is
+    /// undecided.
     private Optional<RelativePath> path(IndexRecord record, Subtree subtree) {
         return within(index.path(record), subtree).or(() -> within(locations.path(record.diskName()), subtree));
     }

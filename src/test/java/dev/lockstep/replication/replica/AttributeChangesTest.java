@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Changes of mode and mtime, concurrent with other changes.
+/// Tests local changes of mode and mtime that are concurrent with changes on other nodes.
 final class AttributeChangesTest {
     @TempDir
     private Path home;
@@ -30,7 +30,7 @@ final class AttributeChangesTest {
     }
 
     @Test
-    void modeOfWhatWasDeletedElsewhereIsProposedOnceAndTheFileGoes() throws Exception {
+    void remoteDeletionWinsOverLocalChmodAfterAtMostOneProposal() throws Exception {
         Path file = Files.writeString(solo.folder.resolve("a"), "one");
         solo.start();
         solo.stop();
@@ -43,7 +43,7 @@ final class AttributeChangesTest {
     }
 
     @Test
-    void timeOfWhatWasDeletedElsewhereIsProposedOnceAndTheFileGoes() throws Exception {
+    void remoteDeletionWinsOverLocalMtimeChangeAfterAtMostOneProposal() throws Exception {
         Path file = Files.writeString(solo.folder.resolve("a"), "one");
         solo.start();
         solo.stop();

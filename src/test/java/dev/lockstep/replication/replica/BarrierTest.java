@@ -21,7 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A passed barrier guarantees that all earlier changes in the folder are committed: the node may then be lost.
+/// Tests barriers. Once a barrier has completed, all earlier changes in the folder are committed, so they survive
+/// the loss of this node.
 final class BarrierTest {
     @TempDir
     private Path home;
@@ -41,14 +42,14 @@ final class BarrierTest {
     }
 
     @Test
-    void barrierPassesWhenWhatWasThereBeforeIsCommittedAndNotEarlier() throws Exception {
+    void barrierCompletesOnlyAfterEarlierChangesAreCommitted() throws Exception {
         CompletableFuture<Void> held = solo.holdProposals();
         int before = solo.proposals();
         Files.writeString(solo.folder.resolve("f"), "saved before the barrier");
         CompletableFuture<Void> barrier = solo.replica().barrier(true);
         solo.until(() -> solo.proposals() > before);
         solo.pass(Duration.ofSeconds(1));
-        assertThat(barrier).as("nothing is committed").isNotDone();
+        assertThat(barrier).as("the barrier before the commit").isNotDone();
         assertThat(inCatalog("f")).isEmpty();
 
         held.complete(null);
@@ -56,9 +57,9 @@ final class BarrierTest {
         assertThat(inCatalog("f")).isPresent();
     }
 
-    /// A commit from before the start may be missing in the folder.
+    /// A commit from before the restart may not have been written to the folder yet.
     @Test
-    void nothingCountsAsPlacedBeforeTheFolderWasCompared() throws Exception {
+    void noCommitCountsAsPlacedUntilTheFolderIsComparedWithTheCatalog() throws Exception {
         solo.stop();
         Entry missing = solo.peerCreates("f", "committed before the kill");
         solo.launchAfterKill();
@@ -79,9 +80,9 @@ final class BarrierTest {
         assertThat(solo.files()).containsKey("f");
     }
 
-    /// A program keeps one file open, for longer than a save takes.
+    /// A program keeps one file open for longer than a normal save takes.
     @Test
-    void nobodyWaitsForFileThatCannotBePlaced() throws Exception {
+    void waitForPlacedCommitsSkipsFileThatIsOpenForWriting() throws Exception {
         solo.peerCreates("open", "one");
         solo.awaitSettled();
         long before = solo.logIndex();
@@ -95,11 +96,11 @@ final class BarrierTest {
             assertThat(solo.files()).containsEntry("open", "one").containsEntry("other", "placed");
             ReplicaStatus status = solo.status();
             assertThat(status.placedIndex())
-                    .as("sync points and the status count what is in the folder")
+                    .as("the placed index counts only commits that are in the folder")
                     .isEqualTo(before);
             assertThat(status.isSettled()).isFalse();
 
-            // Another revision does not start the wait anew.
+            // A newer revision does not restart the wait for the open file.
             solo.peerEdits("open", "three");
             assertThat(placed(Set.of())).hasSize(1);
         }
@@ -108,9 +109,9 @@ final class BarrierTest {
         assertThat(solo.files()).containsEntry("open", "three");
     }
 
-    /// Nothing was tried with the file: its directory is not there.
+    /// The node never tries to write the file itself, because its directory does not exist.
     @Test
-    void nobodyWaitsForFilesOfDirectoryThatCannotBeCreated() throws Exception {
+    void waitForPlacedCommitsSkipsFilesWhoseDirectoryCannotBeCreated() throws Exception {
         solo.stop();
         solo.seen = root -> FaultyRoot.of(root, faults);
         solo.start();

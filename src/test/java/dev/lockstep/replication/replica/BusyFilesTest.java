@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A program writes to a file again while its previous change is undecided. The test moves the clock.
+/// Tests a file that a program writes again while its previous change is undecided. The test controls the clock.
 final class BusyFilesTest {
     private static final RelativePath A = RelativePath.of("a");
 
@@ -41,10 +41,10 @@ final class BusyFilesTest {
         solo.close();
     }
 
-    /// Otherwise a file that changes all the time would cause an endless row of proposals.
+    /// Without this delay, a file that changes constantly would cause an endless series of proposals.
     @Test
-    void whatIsWrittenMeanwhileIsLeftUntilItIsSettled() throws Exception {
-        int proposals = writeWhileUnderWay(Hint.Cause.CLOSED, Hint.Cause.MODIFIED);
+    void writeDuringAPendingProposalIsProposedAfterTheSettleTime() throws Exception {
+        int proposals = writeDuringProposal(Hint.Cause.CLOSED, Hint.Cause.MODIFIED);
         awaitDecided();
         assertThat(solo.status().isSettled()).isFalse();
         assertThat(solo.proposals()).isEqualTo(proposals);
@@ -52,11 +52,11 @@ final class BusyFilesTest {
         assertCommitted("third");
     }
 
-    /// A write through a mapping causes no event. The mapping keeps the file open.
+    /// A write through a memory mapping causes no event. The mapping keeps the file open.
     @Test
-    void whatNoEventTellsOfIsFoundWhenItIsSettled() throws Exception {
+    void writeWithoutAnEventIsDetectedAfterTheSettleTime() throws Exception {
         try (var _ = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            writeWhileUnderWay(Hint.Cause.MODIFIED, null);
+            writeDuringProposal(Hint.Cause.MODIFIED, null);
             awaitDecided();
             solo.pass(Duration.ofNanos(DirtyPaths.SETTLE_NANOS));
             assertCommitted("third");
@@ -64,21 +64,23 @@ final class BusyFilesTest {
     }
 
     @Test
-    void whatWasClosedMeanwhileIsProposedAtOnce() throws Exception {
-        writeWhileUnderWay(Hint.Cause.CLOSED, Hint.Cause.CLOSED);
+    void fileClosedDuringAPendingProposalIsProposedWithoutDelay() throws Exception {
+        writeDuringProposal(Hint.Cause.CLOSED, Hint.Cause.CLOSED);
         assertCommitted("third");
     }
 
-    /// @return the number of proposals, including the first
-    private int writeWhileUnderWay(Hint.Cause first, Hint.@Nullable Cause told) throws IOException {
+    /// Saves the file, and writes to it again while the proposal for the first save is held.
+    ///
+    /// @return the total number of proposals, including the one for the first save
+    private int writeDuringProposal(Hint.Cause first, Hint.@Nullable Cause secondCause) throws IOException {
         int before = solo.proposals();
         CompletableFuture<Void> hold = solo.holdProposals();
         Files.writeString(file, "second");
         solo.replica().hint(new Hint.Dirty(A, first));
         solo.until(() -> solo.proposals() == before + 1);
         Files.writeString(file, "third");
-        if (told != null) {
-            solo.replica().hint(new Hint.Dirty(A, told));
+        if (secondCause != null) {
+            solo.replica().hint(new Hint.Dirty(A, secondCause));
         }
         solo.turn();
         hold.complete(null);

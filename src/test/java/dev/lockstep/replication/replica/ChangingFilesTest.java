@@ -30,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A program writes to a file in place whenever the node reads or copies it.
+/// Tests a file that a program modifies in place whenever the node reads or copies it. The node lists such a file
+/// as "changing" in its status.
 final class ChangingFilesTest {
     private static final RelativePath IMAGE = RelativePath.of("vm/disk.raw");
     private static final Problem LISTED = new Problem(IMAGE, "changes faster than it can be read");
@@ -91,7 +92,8 @@ final class ChangingFilesTest {
         solo.awaitSettled();
     }
 
-    /// The modification time changes even if the kernel's clock has not ticked.
+    /// Writes to the file, and sets its mtime explicitly so that it changes even if the kernel's clock has not
+    /// ticked.
     private void write() {
         try (FileChannel file = FileChannel.open(image, StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, ++writes), 0);
@@ -120,7 +122,7 @@ final class ChangingFilesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100_000, LARGE})
-    void barrierPassesTheFileAndCommitsTheOthers(int sizeBytes) throws IOException {
+    void barrierSkipsAChangingFileAndWaitsForOtherFiles(int sizeBytes) throws IOException {
         start(sizeBytes);
         writeDuringReads();
         Files.writeString(solo.folder.resolve("page"), "new");
@@ -134,7 +136,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void newFileIsPassedAsWell() throws IOException {
+    void barrierSkipsANewFileThatKeepsChanging() throws IOException {
         solo.start();
         Files.write(image, new byte[LARGE]);
         writeDuringReads();
@@ -145,7 +147,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void fileThatChangesWhileItIsCopiedIsListed() throws IOException {
+    void fileThatChangesDuringEveryCopyIsListedAsChanging() throws IOException {
         start(LARGE);
         writesDuringCopies = true;
         write();
@@ -156,7 +158,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void onlyAPathThatContainsTheFileReportsItAsSkipped() throws IOException {
+    void changingFileIsReportedAsSkippedOnlyForPathsThatContainIt() throws IOException {
         start(LARGE);
         writeDuringReads();
         RelativePath directory = IMAGE.parent();
@@ -169,7 +171,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void listedFileIsReadTwiceAMinute() throws IOException {
+    void changingFileIsReadAboutTwiceAMinute() throws IOException {
         start(LARGE);
         writeDuringReads();
         awaitListed();
@@ -213,7 +215,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void deletionOfAListedFileIsNotDelayed() throws IOException {
+    void deletionOfAChangingFileIsNotDelayed() throws IOException {
         start(LARGE);
         writeDuringReads();
         awaitListed();
@@ -229,7 +231,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void revisionThatWaitsForAListedFileIsListedAsUnplaceable() throws IOException {
+    void remoteEditOfAChangingFileIsReportedAsUnplaceable() throws IOException {
         start(LARGE);
         writeDuringReads();
         awaitListed();
@@ -242,7 +244,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void nodeThatStartsWithSuchAFileHasPlacedEverything() throws Exception {
+    void changingFileDoesNotKeepARestartedNodeFromCatchingUp() throws Exception {
         start(LARGE);
         solo.stop();
         solo.launch();
@@ -255,7 +257,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void fileWhoseVersionsAreCommittedIsNotListed() throws IOException {
+    void fileWhoseVersionsAreCommittedIsNotListedAsChanging() throws IOException {
         start(LARGE);
         for (int step = 0; step < 20; step++) {
             write();

@@ -17,7 +17,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Folders that differ from the catalog because of a fault. No scan and no event finds the difference.
+/// Tests the repair of a folder that differs from the catalog because of a fault. Neither a scan nor an event
+/// detects such a difference.
 final class CompareAgainTest {
     private static final RelativePath SECOND = RelativePath.of("second");
 
@@ -25,7 +26,7 @@ final class CompareAgainTest {
     private Path home;
 
     @Test
-    void secondFileOfAnEntryBecomesAnEntry() throws Exception {
+    void secondFileRecordedForTheSameEntryIsProposedAsANewFile() throws Exception {
         SoloFolder solo = new SoloFolder(home);
         Files.writeString(solo.folder.resolve("first"), "text");
         solo.start();

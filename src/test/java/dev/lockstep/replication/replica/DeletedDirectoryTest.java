@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Another node deletes a directory of many files.
+/// Tests what happens locally when another node deletes a directory with many files.
 final class DeletedDirectoryTest {
     private static final int FILES = 64;
 
@@ -66,17 +66,17 @@ final class DeletedDirectoryTest {
     }
 
     @Test
-    void leavesByOneRename() throws IOException {
+    void largeDirectoryIsRemovedByASingleRename() throws IOException {
         afterRename = () -> assertThat(directory).doesNotExist();
         peerDeletesAll();
         solo.awaitSettled();
         assertThat(renames).isOne();
         assertThat(directory).doesNotExist();
-        assertThat(solo.names("history")).as("its files are kept").isNotEmpty();
+        assertThat(solo.names("history")).as("the deleted files are kept in the history").isNotEmpty();
     }
 
     @Test
-    void staysForAFileWhoseEventIsLate() throws IOException {
+    void directoryIsKeptForANewFileWhoseEventIsLate() throws IOException {
         Files.writeString(directory.resolve("new"), "mine");
         peerDeletesAll();
         solo.awaitSettled();
@@ -85,7 +85,7 @@ final class DeletedDirectoryTest {
     }
 
     @Test
-    void staysForAnEditWhoseEventIsLate() throws IOException {
+    void directoryIsKeptForAnEditWhoseEventIsLate() throws IOException {
         Files.writeString(directory.resolve("f7"), "my edit");
         peerDeletesAll();
         solo.awaitSettled();
@@ -94,7 +94,7 @@ final class DeletedDirectoryTest {
     }
 
     @Test
-    void doesNotTakeAnIgnoredFileAlong() throws IOException {
+    void ignoredFileSurvivesTheDeletionOfItsDirectory() throws IOException {
         Files.writeString(directory.resolve("own.log"), "mine");
         solo.awaitSettled();
         peerDeletesAll();
@@ -104,7 +104,7 @@ final class DeletedDirectoryTest {
     }
 
     @Test
-    void staysWhileAFileIsOpenForWriting() throws IOException {
+    void directoryIsKeptWhileAFileInItIsOpenForWriting() throws IOException {
         try (var _ = FileChannel.open(directory.resolve("f7"), StandardOpenOption.WRITE)) {
             peerDeletesAll();
             solo.until(() -> solo.files().size() == 2);
@@ -115,9 +115,9 @@ final class DeletedDirectoryTest {
         assertThat(directory).doesNotExist();
     }
 
-    /// A program whose working directory it is can still write there.
+    /// A program can still write to the renamed directory if that is its working directory.
     @Test
-    void returnsWithAFileThatWasWrittenJustAfterTheRename() throws IOException {
+    void directoryIsRestoredIfAFileIsWrittenIntoItJustAfterRemoval() throws IOException {
         afterRename = () -> {
             try (Stream<Path> paths = Files.walk(solo.state)) {
                 Path taken =

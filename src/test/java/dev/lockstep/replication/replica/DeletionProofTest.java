@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A missing file is deleted on other nodes only if it is certain that somebody deleted it here.
+/// Tests that a missing file is deleted on other nodes only if it is certain that someone deleted it on this
+/// node.
 class DeletionProofTest {
     private static final String RESUME = "lockstep resume --deletions";
 
@@ -60,7 +61,7 @@ class DeletionProofTest {
         }
     }
 
-    private void tellOfDeleted(String directory, int count) {
+    private void sendDeletionEvents(String directory, int count) {
         for (int i = 0; i < count; i++) {
             solo.replica().hint(new Hint.Dirty(RelativePath.of(directory + "/f" + i), Hint.Cause.DELETED));
         }
@@ -70,7 +71,7 @@ class DeletionProofTest {
         return solo.catalog.read(view -> view.entries());
     }
 
-    /// Waits until a scan of the whole folder has ended, with any result.
+    /// Waits until a full scan has ended, whatever its result.
     private void scan() {
         solo.barrier(true);
     }
@@ -91,7 +92,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void scanThatFindsMostMissingHaltsUntilSomebodySaysGoOn() throws Exception {
+    void deletionsHaltUntilResumedIfAScanFindsMostFilesMissing() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -103,9 +104,9 @@ class DeletionProofTest {
         awaitEntries(51);
     }
 
-    /// Files in a missing directory are not checked one by one.
+    /// The scan does not check the files in a missing directory one by one, but it still has to count them.
     @Test
-    void whatLayInMissingDirectoriesCounts() throws Exception {
+    void filesInMissingDirectoriesCountTowardsTheHaltThreshold() throws Exception {
         makeFiles("a", 100);
         makeFiles("b", 100);
         makeFiles("c", 40);
@@ -119,7 +120,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void startThatFindsMostMissingHalts() throws Exception {
+    void deletionsHaltIfMostFilesAreMissingAtStartup() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -129,9 +130,9 @@ class DeletionProofTest {
         assertThat(entries()).isEqualTo(201);
     }
 
-    /// A request of the API compares its path, also before the scan has listed the folder.
+    /// An API request scans its own path, even before the first scan has listed the folder.
     @Test
-    void startHaltsThoughAnotherComparisonFindsTheDirectoryMissingFirst() throws Exception {
+    void deletionsHaltAtStartupEvenIfAnApiRequestFindsTheDirectoryMissingFirst() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -145,10 +146,10 @@ class DeletionProofTest {
         assertThat(solo.status().deletionsHalted()).contains(RESUME);
     }
 
-    /// As after a restore that has made the directories and few of the files.
+    /// This simulates a restore from a backup that has created the directories but only a few of the files.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void startHaltsThoughOtherDirectoriesHaveTheNames(boolean isOnPurpose) throws Exception {
+    void deletionsHaltAtStartupEvenIfTheDirectoriesWereRecreated(boolean isOnPurpose) throws Exception {
         solo.start();
         solo.peerMakesDirectory("d");
         solo.peerMakesDirectory("d/in");
@@ -174,7 +175,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void copiesInPlaceOfTheFilesAreNoReasonToHalt() throws Exception {
+    void replacingFilesWithCopiesDoesNotHaltDeletions() throws Exception {
         makeFiles("d/in", 200);
         solo.start();
         solo.stop();
@@ -185,17 +186,17 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsWithEventsDuringTheFirstScanAreNoReasonToHalt() throws Exception {
+    void deletionsWithEventsDuringTheFirstScanAreNotHalted() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
         solo.launch();
         removeFiles("d", 150);
-        tellOfDeleted("d", 150);
+        sendDeletionEvents("d", 150);
         awaitCatalog(51);
     }
 
-    /// A node without watches scans every ten seconds.
+    /// A node without inotify watches scans every ten seconds, so it finds the same missing files again.
     @Test
     void confirmedDeletionsAreNotHaltedAgainBeforeTheyAreCommitted() throws Exception {
         makeFiles("d", 200);
@@ -212,7 +213,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void halfOfTheEntriesOrAHundredAreNoReasonToHalt() throws Exception {
+    void deletionsOfUpToHalfTheEntriesOrUpToAHundredAreNotHalted() throws Exception {
         makeFiles("many", 250);
         solo.start();
         removeFiles("many", 120);
@@ -223,9 +224,9 @@ class DeletionProofTest {
         awaitEntries(31);
     }
 
-    /// The scan lists directories during a rename, and finds neither name. No later scan is requested.
+    /// The scan lists the directories during a rename, and finds neither name. The test requests no further scan.
     @Test
-    void haltForWhatIsBackAMomentLaterEndsSoon() throws Exception {
+    void haltEndsAutomaticallyIfFilesWereMissingOnlyBriefly() throws Exception {
         makeFiles("d", 200);
         solo.start();
         Path aside = Files.move(solo.folder.resolve("d"), home.resolve("aside"));
@@ -237,7 +238,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void haltEndsWhenWhatWasMissingIsBack() throws Exception {
+    void haltEndsWhenTheMissingFilesReturn() throws Exception {
         makeFiles("d", 200);
         solo.start();
         Path aside = Files.move(solo.folder.resolve("d"), home.resolve("aside"));
@@ -246,7 +247,8 @@ class DeletionProofTest {
         awaitEntries(201);
     }
 
-    /// An administrator restores lost files: an overflow of events does not explain the other missing ones.
+    /// While an administrator restores lost files, the event queue may overflow. That overflow does not explain
+    /// why the other files are missing.
     @Test
     void lostEventsDoNotEndHalt() throws Exception {
         makeFiles("d", 200);
@@ -262,9 +264,9 @@ class DeletionProofTest {
         assertThat(entries()).isEqualTo(201);
     }
 
-    /// Many files, so that the overflow comes during the scan.
+    /// The test uses many files, so that the event queue overflows during the scan.
     @Test
-    void whatScanMissesBeforeItHearsOfLostEventsIsNoReasonToHalt() throws Exception {
+    void filesFoundMissingJustBeforeAnEventOverflowDoNotHaltDeletions() throws Exception {
         makeFiles("d", 1000);
         onceMissed("d/f0", () -> solo.replica().hint(new Hint.EverythingDirty("overflow")));
         solo.start();
@@ -274,9 +276,9 @@ class DeletionProofTest {
         awaitCatalog(301);
     }
 
-    /// The same during the first scan.
+    /// The event queue overflows during the first scan, which does not explain files that were missing before.
     @Test
-    void eventsLostDuringStartProveNothing() throws Exception {
+    void eventOverflowDuringTheFirstScanDoesNotPreventAHalt() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -287,9 +289,9 @@ class DeletionProofTest {
         assertThat(entries()).isEqualTo(201);
     }
 
-    /// Restoring half of the files does not permit the deletion of the others.
+    /// Restoring some of the missing files does not permit the deletion of the rest.
     @Test
-    void haltHoldsUntilAllIsBack() throws Exception {
+    void haltLastsUntilAllMissingFilesAreRestored() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -305,7 +307,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void missingFilesCanBeTakenAgainInsteadOfDeleted() throws Exception {
+    void missingFilesCanBeRestoredFromTheClusterInsteadOfDeleted() throws Exception {
         solo.start();
         solo.peerMakesDirectory("d");
         for (int file = 0; file < 120; file++) {
@@ -324,9 +326,9 @@ class DeletionProofTest {
         assertThat(solo.proposals()).isZero();
     }
 
-    /// `mv d t; mkdir d; mv t d/in`: the disk is ahead of the events.
+    /// After `mv d t; mkdir d; mv t d/in`, the scan sees the final state before all events have arrived.
     @Test
-    void directoryThatIsOnItsWayIsNotDeleted() throws Exception {
+    void directoryThatIsBeingMovedIsNotDeleted() throws Exception {
         makeFiles("d", 1);
         CompletableFuture<Void> drained = new CompletableFuture<>();
         solo.start();
@@ -352,30 +354,30 @@ class DeletionProofTest {
     }
 
     @Test
-    void whatIsSeenAsItHappensIsNoReasonToHalt() throws Exception {
+    void massDeletionWithEventsIsNotHalted() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
-        tellOfDeleted("d", 150);
+        sendDeletionEvents("d", 150);
         awaitCatalog(51);
     }
 
-    /// A large directory is being deleted while the folder is scanned.
+    /// This simulates a large directory that is being deleted while the folder is scanned.
     @Test
-    void haltEndsWhenTheEventsOfWhatIsMissingComeLate() throws Exception {
+    void haltEndsWhenTheDeletionEventsArriveLate() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
         awaitHalt(RESUME);
-        tellOfDeleted("d", 150);
+        sendDeletionEvents("d", 150);
         awaitCatalog(51);
     }
 
-    /// For example a directory of 100,000 files that is deleted during a periodic scan.
+    /// This happens, for example, if a directory with 100,000 files is deleted during a periodic scan.
     @Test
-    void whatScanMissesWhileEventsAreLostIsNoReasonToHalt() throws Exception {
+    void filesFoundMissingDuringAnEventOverflowDoNotHaltDeletions() throws Exception {
         makeFiles("d", 200);
-        // The scan misses it after more than 100 of 150 others.
+        // The scan reaches this file after it has found more than 100 of the 150 deleted files missing.
         loseEventsOnceMissed("d/f6");
         solo.start();
         removeFiles("d", 150);
@@ -385,7 +387,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void lostEventsUnderRootThatStayedWatchedAreNoReasonToHalt() throws Exception {
+    void eventOverflowInAWatchedFolderDoesNotHaltDeletions() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -393,14 +395,14 @@ class DeletionProofTest {
         awaitCatalog(51);
     }
 
-    /// Requests no scan, which could halt deletions.
+    /// Waits until the catalog has `count` entries. It requests no scan, because a scan could halt deletions.
     private void awaitCatalog(long count) {
         solo.until(() -> entries() == count);
         assertThat(solo.status().deletionsHalted()).isNull();
     }
 
     @Test
-    void timeWithoutWatchIsJudgedAsScan() throws Exception {
+    void massDeletionWhileTheFolderIsUnwatchedIsHalted() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -409,9 +411,9 @@ class DeletionProofTest {
         assertThat(entries()).isEqualTo(201);
     }
 
-    /// While deletions are halted, none is proposed at all.
+    /// While deletions are halted, no deletion is proposed, even if it has an event.
     @Test
-    void haltHoldsForWhatIsSeenLater() throws Exception {
+    void haltAlsoAppliesToLaterDeletionsWithEvents() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -426,7 +428,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void folderWithoutMarkerProvesNothing() throws Exception {
+    void deletionsHaltWhileTheFolderMarkerIsMissing() throws Exception {
         makeFiles("d", 5);
         solo.start();
         Path marker = solo.folder.resolve(".lockstep");
@@ -438,9 +440,9 @@ class DeletionProofTest {
         awaitEntries(5);
     }
 
-    /// The previous file of that name cannot be deleted yet, so the name cannot be reused either.
+    /// The replaced file cannot be deleted from the catalog yet, so its name cannot be reused either.
     @Test
-    void fileRenamedOverAnotherWhileDeletionsAreHaltedIsNoConflict() throws Exception {
+    void renameOverAnotherFileDuringAHaltCausesNoConflict() throws Exception {
         makeFiles("d", 5);
         solo.start();
         Path marker = solo.folder.resolve(".lockstep");
@@ -457,7 +459,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void folderThatWasReplacedProvesNothing() throws Exception {
+    void deletionsHaltWhileTheFolderIsReplacedByAnotherDirectory() throws Exception {
         makeFiles("d", 5);
         solo.start();
         Path aside = Files.move(solo.folder, home.resolve("aside"));
@@ -474,7 +476,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void whatCannotBeReadIsNotGone() throws Exception {
+    void unreadableFilesAreNotTreatedAsDeleted() throws Exception {
         FaultyRoot.Faults faults = new FaultyRoot.Faults();
         solo.seen = root -> FaultyRoot.of(root, faults);
         makeFiles("d", 5);
@@ -494,19 +496,20 @@ class DeletionProofTest {
         awaitEntries(5);
     }
 
-    /// The folder disappears after the scan that misses a file, and before the proposal.
+    /// The folder's marker disappears after the scan has found a file missing, but before the deletion is
+    /// proposed.
     @Test
-    void folderIsLookedAtOnceMoreBeforeAnythingIsProposed() throws Exception {
+    void folderMarkerIsCheckedAgainBeforeADeletionIsProposed() throws Exception {
         makeFiles("d", 5);
         Path marker = solo.folder.resolve(".lockstep");
         Path aside = home.resolve("marker");
         boolean[] isArmed = {false};
-        Deed deed = () -> {
+        Action action = () -> {
             if (isArmed[0] && Files.exists(marker)) {
                 Files.move(marker, aside);
             }
         };
-        solo.seen = root -> root.location().equals(solo.folder) ? whenMissed(root, "d/f0", deed) : root;
+        solo.seen = root -> root.location().equals(solo.folder) ? whenMissed(root, "d/f0", action) : root;
         solo.start();
         removeFiles("d", 1);
         isArmed[0] = true;
@@ -518,7 +521,7 @@ class DeletionProofTest {
         awaitEntries(5);
     }
 
-    /// The event queue overflows when the path is found missing.
+    /// Makes the event queue overflow when the scan finds the path missing.
     private void loseEventsOnceMissed(String path) {
         onceMissed(path, () -> {
             for (int i = 0; i < 20_005; i++) {
@@ -527,23 +530,23 @@ class DeletionProofTest {
         });
     }
 
-    private void onceMissed(String path, Deed deed) {
+    private void onceMissed(String path, Action action) {
         boolean[] isDone = {false};
-        Deed once = () -> {
+        Action once = () -> {
             if (!isDone[0]) {
                 isDone[0] = true;
-                deed.run();
+                action.run();
             }
         };
         solo.seen = root -> root.location().equals(solo.folder) ? whenMissed(root, path, once) : root;
     }
 
-    private interface Deed {
+    private interface Action {
         void run() throws IOException;
     }
 
-    /// A root that acts as soon as the path was found missing.
-    private static FolderRoot whenMissed(FolderRoot root, String path, Deed deed) {
+    /// Returns a root that runs an action as soon as the path is found missing.
+    private static FolderRoot whenMissed(FolderRoot root, String path, Action action) {
         RelativePath missed = RelativePath.of(path);
         return (FolderRoot) Proxy.newProxyInstance(
                 FolderRoot.class.getClassLoader(), new Class<?>[] {FolderRoot.class}, (proxy, method, arguments) -> {
@@ -555,7 +558,7 @@ class DeletionProofTest {
                     }
                     boolean isMissed = method.getName().equals("stat") && missed.equals(arguments[0]);
                     if (isMissed && !(result instanceof Stamp)) {
-                        deed.run();
+                        action.run();
                     }
                     return result;
                 });

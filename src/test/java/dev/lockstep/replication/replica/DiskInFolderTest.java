@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A disk that is mounted at a directory of the folder, and sometimes is not.
+/// Tests a disk that is mounted on a directory inside the folder, and that is sometimes unmounted.
 class DiskInFolderTest {
     private static final String NOT_MOUNTED = "the disk of media is not mounted";
 
@@ -69,7 +69,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void nothingIsDeletedThatWasOnAnUnmountedDisk() throws Exception {
+    void filesOnAnUnmountedDiskAreNotDeleted() throws Exception {
         EntryId before = solo.entry("media/deep/c").id();
         disk.unmount();
         Files.delete(solo.folder.resolve("other"));
@@ -100,7 +100,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void nothingIsDeletedThatWasOnADiskWhichIsMissingAtTheStart() throws Exception {
+    void filesOnADiskThatIsMissingAtStartupAreNotDeleted() throws Exception {
         solo.stop();
         disk.unmount();
         solo.launch();
@@ -109,7 +109,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void nothingIsDeletedWhileAnotherDiskIsMounted() throws Exception {
+    void filesAreNotDeletedWhileADifferentDiskIsMounted() throws Exception {
         disk.unmount();
         disk.mount(2);
         Files.writeString(media.resolve("new"), "on the other disk");
@@ -118,9 +118,9 @@ class DiskInFolderTest {
         assertThat(isEntry("media/new")).isFalse();
     }
 
-    /// The mount point is missing, too.
+    /// In this test, the mount point itself is missing, too.
     @Test
-    void nothingIsDeletedWithTheDirectoryAbove() throws Exception {
+    void deletingTheParentOfAMountPointKeepsTheFilesOfTheUnmountedDisk() throws Exception {
         Path above = Files.createDirectory(solo.folder.resolve("above"));
         Files.writeString(above.resolve("beside"), "on the disk of the folder");
         FakeDisk inner = new FakeDisk(solo.folder, "above/inner", home.resolve("aside2"));
@@ -141,7 +141,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void nothingIsPlacedWhereTheDiskBelongs() throws Exception {
+    void noFileIsWrittenToTheMountPointWhileTheDiskIsUnmounted() throws Exception {
         disk.unmount();
         awaitHalt(NOT_MOUNTED);
         solo.peerCreates("media/deep/new", "from elsewhere");
@@ -155,9 +155,9 @@ class DiskInFolderTest {
         assertThat(media).isEmptyDirectory();
     }
 
-    /// Files cannot be renamed from or to another disk, so steps use the disk itself.
+    /// Files cannot be renamed across disks, so the node stages them on the mounted disk itself.
     @Test
-    void changesOfOthersReachTheDisk() throws Exception {
+    void remoteChangesAreWrittenToTheMountedDisk() throws Exception {
         solo.peerCreates("media/deep/new", "from elsewhere");
         solo.peerEdits("media/a", "edited elsewhere");
         solo.peerDeletes("media/b");
@@ -176,7 +176,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void whatOthersMoveBetweenTheDisksIsMoved() throws Exception {
+    void remoteMovesBetweenTwoDisksAreApplied() throws Exception {
         solo.peerMoves("media/a", "a");
         solo.peerMoves("other", "media/other");
         solo.peerMoves("media/deep", "deep");
@@ -196,7 +196,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void filesOnTwoDisksChangePlaces() throws Exception {
+    void filesOnTwoDisksCanSwapNames() throws Exception {
         solo.peerMoves("media/a", "third");
         solo.peerMoves("other", "media/a");
         solo.peerMoves("third", "other");
@@ -207,7 +207,7 @@ class DiskInFolderTest {
                 .hasSize(4);
     }
 
-    /// Too large to be copied by the control loop.
+    /// The files are too large to be copied on the control loop, so a worker copies them.
     @Test
     void largeFilesReachTheDiskAndTheHistory() throws Exception {
         String first = "first ".repeat(400_000);
@@ -227,9 +227,9 @@ class DiskInFolderTest {
         await(() -> assertThat(media.resolve(".lockstep").toFile().list()).isNullOrEmpty());
     }
 
-    /// The process was killed after it had moved the old file away.
+    /// This simulates a process that was killed after it had moved the old file to the disk's staging directory.
     @Test
-    void whatWasBetweenFolderAndDiskIsFoundAgain() throws Exception {
+    void editLeftInTheStagingDirectoryOfADiskIsRecoveredAfterAKill() throws Exception {
         solo.stop();
         Path hidden = Files.createDirectories(media.resolve(".lockstep"));
         StagedName name = StagedName.gone(
@@ -244,9 +244,9 @@ class DiskInFolderTest {
         assertThat(hidden).isEmptyDirectory();
     }
 
-    /// The disk was taken out on purpose.
+    /// An administrator has removed the disk on purpose.
     @Test
-    void whatIsAwayForGoodIsDeletedOnceSomebodySaysSo() throws Exception {
+    void filesOfARemovedDiskAreDeletedAfterDeletionsAreResumed() throws Exception {
         disk.unmount();
         awaitHalt(NOT_MOUNTED);
         solo.replica().repairs().resumeDeletions();
@@ -258,7 +258,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void whatWasCopiedFromTheDiskStaysTheSameEntry() throws Exception {
+    void filesCopiedFromARemovedDiskKeepTheirEntries() throws Exception {
         EntryId before = solo.entry("media/a").id();
         long revision = solo.entry("media/a").revision().logIndex();
         disk.unmount();
@@ -275,9 +275,9 @@ class DiskInFolderTest {
         assertThat(solo.conflictCopies()).isEmpty();
     }
 
-    /// The directory had no records, so any disk may be mounted there.
+    /// The folder index has no files below the directory, so any disk may be mounted there.
     @Test
-    void diskIsMountedOnAnEmptyDirectory() throws Exception {
+    void anyDiskCanBeMountedOnAnEmptyDirectory() throws Exception {
         solo.stop();
         FakeDisk second = new FakeDisk(solo.folder, "photos", home.resolve("aside2"));
         disk.unmount();

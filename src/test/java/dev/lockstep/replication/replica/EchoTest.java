@@ -7,13 +7,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node does not propose the files that it placed itself.
+/// Tests that a node does not propose the files that it has itself written to the folder.
 final class EchoTest {
     @TempDir
     private Path home;
 
     @Test
-    void whatWasPlacedIsNotProposed() throws Exception {
+    void filesReceivedFromOtherNodesAreNotProposedAgain() throws Exception {
         SoloFolder solo = new SoloFolder(home);
         try {
             solo.start();

@@ -16,8 +16,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Simulates disks mounted at a directory of a folder, without root rights: files below it report another device,
-/// and renames across the border fail.
+/// Simulates disks that are mounted on a directory inside a folder, without needing root privileges. The files
+/// below that directory report a different device number, and renames into or out of it fail.
 final class FakeDisk {
     private static final long FIRST_NUMBER = 1L << 62;
 
@@ -27,7 +27,7 @@ final class FakeDisk {
     private final Path aside;
     private volatile long device;
 
-    /// @param aside directory for the files of unmounted disks
+    /// @param aside the directory that stores the files of unmounted disks
     FakeDisk(Path folder, String name, Path aside) throws IOException {
         this.folder = folder;
         this.point = Files.createDirectories(folder.resolve(name));
@@ -35,7 +35,7 @@ final class FakeDisk {
         this.aside = Files.createDirectories(aside);
     }
 
-    /// @param disk its number; its files are kept while it is unmounted
+    /// @param disk the number of the disk. Each disk keeps its files while it is unmounted
     void mount(int disk) throws IOException {
         Files.move(point, aside.resolve("bare"));
         device = FIRST_NUMBER + disk;

@@ -18,10 +18,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A real root whose operations the test can make fail by name, and which can run an action before a path is
-/// read. Thread-safe.
+/// Wraps a real folder root, so that a test can make its operations fail by name, or run an action before a path
+/// is read. Thread-safe.
 public final class FaultyRoot implements InvocationHandler {
-    /// The operations that fail now, such as `syncfs`; a rename into another root is `renameOut`.
+    /// The operations that currently fail, by method name, such as `syncfs`. A rename into another root has the
+    /// name `renameOut`.
     public static final class Faults {
         private final Map<String, Errno> byOperation = new ConcurrentHashMap<>();
         private final AtomicInteger met = new AtomicInteger();
@@ -29,18 +30,18 @@ public final class FaultyRoot implements InvocationHandler {
 
         private volatile Runnable atOpen = () -> {};
 
-        /// The action to run before a file is opened for reading.
+        /// Sets the action to run before a file is opened for reading.
         public void atOpen(Runnable act) {
             atOpen = act;
         }
 
-        /// Whether the file system has rename(2) only, as with FUSE.
+        /// Whether the file system supports only plain rename(2) without flags, as FUSE file systems may.
         volatile boolean isPlain;
 
-        /// Runs before a hard link is made.
+        /// The action to run before a hard link is created.
         volatile Callable<?> beforeLink = () -> null;
 
-        /// The action to run before a path is read.
+        /// Sets the action to run before the stat data of a path is read.
         void atLook(Consumer<RelativePath> act) {
             atLook = act;
         }
@@ -53,7 +54,7 @@ public final class FaultyRoot implements InvocationHandler {
             byOperation.clear();
         }
 
-        /// Number of failed calls.
+        /// Returns the number of calls that have been made to fail.
         public int met() {
             return met.get();
         }
@@ -72,7 +73,7 @@ public final class FaultyRoot implements InvocationHandler {
                 FolderRoot.class.getClassLoader(), new Class<?>[] {FolderRoot.class}, new FaultyRoot(root, faults));
     }
 
-    /// Proxies delegate `equals`; here the proxy itself is compared.
+    /// Compares references on purpose, because a proxy delegates `equals` to the wrapped root.
     @SuppressWarnings("ReferenceEquality")
     private static String operation(Object proxy, Method method, Object @Nullable [] arguments) {
         boolean isOut = method.getName().equals("rename") && arguments != null && arguments[1] != proxy;
@@ -82,7 +83,7 @@ public final class FaultyRoot implements InvocationHandler {
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
         if (Set.of("look", "openFound", "isMarked", "unlinkIfThere").contains(method.getName())) {
-            // A default method calls other operations, each of which can fail.
+            // Run default methods on the proxy, so that each operation that they call can fail.
             return InvocationHandler.invokeDefault(proxy, method, arguments);
         }
         Errno errno = faults.byOperation.get(operation(proxy, method, arguments));

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node has caught up when the files are in its folder, not when their commits are in its catalog.
+/// Tests that a node has caught up only when the files are in its folder, not when their commits are in its
+/// catalog.
 final class FolderCatchUpTest {
     @TempDir
     private Path home;
@@ -36,7 +37,7 @@ final class FolderCatchUpTest {
     private OptionalLong startIndex = OptionalLong.empty();
     private long snapshotIndex;
 
-    /// No fetch ever ends.
+    /// Peers whose fetches never complete.
     private record SlowPeers(PeerContents transfer) implements PeerContents {
         @Override
         public CompletableFuture<Void> makeDurable(Content.File content) {
@@ -82,7 +83,7 @@ final class FolderCatchUpTest {
     }
 
     @Test
-    void fileThatIsStillFetchedDelaysIt() {
+    void fileThatIsStillBeingFetchedDelaysCatchUp() {
         peerCreatesLargeFile();
         startIndex = OptionalLong.of(solo.logIndex());
 
@@ -90,7 +91,7 @@ final class FolderCatchUpTest {
     }
 
     @Test
-    void commitsAfterTheStartDoNotDelayIt() {
+    void commitsAfterStartupDoNotDelayCatchUp() {
         solo.peerCreates("page", "old");
         assertThat(isDone()).as("before the leader has answered").isFalse();
         startIndex = OptionalLong.of(solo.logIndex());
@@ -100,7 +101,7 @@ final class FolderCatchUpTest {
     }
 
     @Test
-    void fileThatCannotBePlacedDoesNotDelayIt() {
+    void fileThatCannotBeWrittenDoesNotDelayCatchUp() {
         faults.set("renameOut", Errno.NO_SPACE);
         solo.peerCreates("page", "old");
         startIndex = OptionalLong.of(solo.logIndex());
@@ -110,7 +111,7 @@ final class FolderCatchUpTest {
     }
 
     @Test
-    void snapshotStartsItAgain() {
+    void installingASnapshotRestartsCatchUp() {
         startIndex = OptionalLong.of(solo.logIndex());
         assertThat(isDone()).isTrue();
 

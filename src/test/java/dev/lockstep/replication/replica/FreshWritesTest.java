@@ -13,10 +13,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A program rewrites a file in place during a scan: it truncates the file first.
+/// Tests a file that a program truncates and rewrites in place during a scan.
 final class FreshWritesTest {
     private static final RelativePath A = RelativePath.of("a");
-    /// Shorter than the settle time of a file.
+    /// The delay before the program writes the new content. It is shorter than the settle time of a file.
     private static final long LATER_NANOS = 150_000_000;
 
     private static final RelativePath MARKER = RelativePath.of(".lockstep");
@@ -48,7 +48,7 @@ final class FreshWritesTest {
     }
 
     @Test
-    void whatStandsThereBetweenEmptyingAndFillingIsNotProposed() throws Exception {
+    void emptyFileBetweenTruncationAndRewriteIsNotProposed() throws Exception {
         solo.stop();
         int before = solo.proposals();
         isToEmpty.set(true);
@@ -57,9 +57,9 @@ final class FreshWritesTest {
         assertThat(solo.proposals() - before).isEqualTo(1);
     }
 
-    /// Placing detects, too, that the file differs from its record.
+    /// The attempt to write the peer's edit also detects that the file differs from its index record.
     @Test
-    void whatStandsThereMeanwhileIsNotProposedWhenAPeersEditIsToBePlaced() throws Exception {
+    void brieflyEmptyFileIsNotProposedWhileARemoteEditIsPending() throws Exception {
         solo.stop();
         solo.peerEdits("a", "of a peer");
         int before = solo.proposals();
@@ -78,7 +78,8 @@ final class FreshWritesTest {
                 .isPresent();
     }
 
-    /// The program writes when its file is scanned, after the whole scan, or a little later.
+    /// Simulates the program, which truncates the file when the scan reaches it. The program writes the new
+    /// content at the end of the scan, or after a short delay if `isToFillLater` is set.
     private void act(RelativePath looked) {
         try {
             if (looked.equals(A) && isToEmpty.getAndSet(false)) {

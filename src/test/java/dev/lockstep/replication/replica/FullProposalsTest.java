@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Many changes that are found before any of them is proposed. Together they are too large for an entry of the log.
+/// Tests many changes that are all detected before the first is proposed. Together they are too large for one log
+/// entry.
 final class FullProposalsTest {
     private static final int FILES = 70;
 
@@ -49,7 +50,8 @@ final class FullProposalsTest {
         solo.close();
     }
 
-    /// The replica finds all changes before it proposes the first one, as on a busy machine.
+    /// Makes the replica detect all changes before it proposes any, as on a busy machine, and waits for their
+    /// commits.
     private void awaitAgreed() {
         solo.holdCommits();
         solo.peerMakesDirectory("other");
@@ -68,7 +70,7 @@ final class FullProposalsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1_000, 24_000, Limits.INLINE_BYTES_MAX - 1, Limits.INLINE_BYTES_MAX})
-    void newDirectoriesOfSmallFilesAreAgreedOn(int fileBytes) throws IOException {
+    void newDirectoriesWithManySmallFilesAreCommitted(int fileBytes) throws IOException {
         Random random = new Random(fileBytes);
         for (String album : List.of("spring", "spring/may", "summer")) {
             Path directory = Files.createDirectory(solo.folder.resolve(album));
@@ -82,7 +84,8 @@ final class FullProposalsTest {
         assertThat(entries()).isEqualTo(3 * FILES + 4);
     }
 
-    /// Makes a directory, if `expected` files of hundreds of directories each do not exist.
+    /// Proposes a new directory on the condition that `expected` files do not exist. Each of these files has a
+    /// path of 600 directories, which makes the change large.
     private CompletableFuture<Optional<Outcome>> make(String name, int expected) {
         EntryPath.Ancestor step = new EntryPath.Ancestor(EntryId.ROOT, Name.of("x".repeat(Name.BYTES_MAX)));
         List<Change.Expected> absent = IntStream.range(0, expected)
@@ -99,14 +102,14 @@ final class FullProposalsTest {
     }
 
     @Test
-    void changeThatNoEntryHoldsIsRefusedAndHoldsUpNothing() {
+    void changeTooLargeForALogEntryIsRefusedWithoutBlockingLaterChanges() {
         assertThat(solo.answer(make("never", 8))).containsInstanceOf(Outcome.Refused.class);
         assertThat(solo.answer(make("later", 0))).containsInstanceOf(Outcome.Accepted.class);
         assertThat(entries()).isEqualTo(1);
     }
 
     @Test
-    void changesThatNoEntryHoldsTogetherAreMadeOneByOne() {
+    void changesTooLargeForOneLogEntryAreProposedSeparately() {
         CompletableFuture<Void> mayCommit = solo.holdProposals();
         List<CompletableFuture<Optional<Outcome>>> made =
                 IntStream.range(0, 12).mapToObj(number -> make("d" + number, 4)).toList();
@@ -115,7 +118,7 @@ final class FullProposalsTest {
         assertThat(entries()).isEqualTo(12);
     }
 
-    /// Each deletion names the deleted directories above.
+    /// The proposal is large because each deletion contains the names of all its deleted ancestors.
     @Test
     void deepDirectoriesWithLongNamesAreDeleted() throws IOException {
         List<String> names =

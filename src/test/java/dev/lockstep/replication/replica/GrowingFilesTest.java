@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A file grows on another node or on this one, with the kernel's own leases.
+/// Tests a file that is appended to on another node or on this node. The tests use real kernel file leases.
 final class GrowingFilesTest {
     private static final RelativePath LIST = RelativePath.of("list");
 
@@ -77,7 +77,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void longerFileThatWasSavedWholeDoesNotChangeUnderAReader() throws Exception {
+    void openReaderSeesRemoteAppendsButNotRemoteRewrites() throws Exception {
         try (FileChannel reader = FileChannel.open(file)) {
             solo.peerEdits("list", "ann\nbob\n");
             solo.awaitSettled();
@@ -91,7 +91,7 @@ final class GrowingFilesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void programThatHasNotReadTheAppendedLineMakesAConflictCopy(boolean isKilled) throws Exception {
+    void rewriteThatMissedARemoteAppendBecomesAConflictCopy(boolean isKilled) throws Exception {
         try (FileChannel program = open()) {
             peerAppends("ann\nbob\n");
             if (isKilled) {
@@ -105,7 +105,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void programThatAppendsFirstAndRewritesThenMakesAConflictCopy() throws Exception {
+    void rewriteThatMissedARemoteAppendConflictsEvenAfterALocalAppend() throws Exception {
         try (FileChannel program = open()) {
             peerAppends("ann\nbob\n");
             write(program, 8, "cy\n");
@@ -118,7 +118,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void editAfterTheProgramHasClosedTheFileIsNoConflict() throws Exception {
+    void editAfterTheProgramHasClosedTheFileDoesNotConflict() throws Exception {
         try (FileChannel _ = open()) {
             peerAppends("ann\nbob\n");
         }
@@ -130,7 +130,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void onlyTheSameFileGrowsInPlace() throws Exception {
+    void longerFileCountsAsAppendedOnlyIfItKeepsItsInode() throws Exception {
         Revision first = solo.entry("list").revision();
         Files.writeString(file, "bob\n", StandardOpenOption.APPEND);
         solo.awaitSettled();
@@ -143,7 +143,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void versionThatABarrierTakesIsUnfinishedUntilItsWriterClosesTheFile() throws Exception {
+    void versionCommittedByABarrierIsUnfinishedUntilTheFileIsClosed() throws Exception {
         try (FileChannel program = open()) {
             write(program, 0, "dump");
             solo.replica().hint(new Hint.Dirty(LIST, Hint.Cause.MODIFIED));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two hard links of one file here are two files on other nodes.
+/// Tests two hard links to one local file, which are two separate files on other nodes.
 final class HardLinksTest {
     @TempDir
     private Path home;
@@ -46,7 +46,7 @@ final class HardLinksTest {
     }
 
     @Test
-    void modeSetElsewhereReachesOneNameOnly() throws Exception {
+    void remoteChmodAffectsOnlyOneHardLink() throws Exception {
         long before = solo.logIndex();
         solo.peerCommits(new Change.SetAttributes(
                 solo.entry("a").id(), OptionalInt.of(0755), OptionalLong.empty(), Optional.empty(), Optional.empty()));
@@ -56,11 +56,11 @@ final class HardLinksTest {
         assertThat(solo.logIndex()).as("nothing is proposed").isEqualTo(before + 1);
         assertThat(solo.files()).isEqualTo(Map.of("a", "content", "b", "content"));
         assertThat(solo.names("staged")).isEmpty();
-        assertThat(solo.names("history")).as("the content is not old").isEmpty();
+        assertThat(solo.names("history")).as("the unchanged content is not moved to the history").isEmpty();
     }
 
     @Test
-    void timeSetElsewhereReachesOneNameOnly() throws Exception {
+    void remoteMtimeChangeAffectsOnlyOneHardLink() throws Exception {
         long before = solo.logIndex();
         FileTime time = Files.getLastModifiedTime(other);
         FileTime then = FileTime.from(1_234_567_890_123_456_789L, TimeUnit.NANOSECONDS);
@@ -77,7 +77,7 @@ final class HardLinksTest {
     }
 
     @Test
-    void contentPlacedThroughOneNameLeavesTheOtherOneKnown() throws Exception {
+    void remoteEditOfOneHardLinkKeepsTheOtherLinkIndexed() throws Exception {
         long before = solo.logIndex();
         solo.peerEdits("a", "new");
         solo.until(() -> isKnownAsItIs("b"));
@@ -88,7 +88,7 @@ final class HardLinksTest {
     }
 
     @Test
-    void deletionOfOneNameElsewhereLeavesTheOtherOneKnown() throws Exception {
+    void remoteDeletionOfOneHardLinkKeepsTheOtherLinkIndexed() throws Exception {
         solo.peerDeletes("a");
         solo.until(() -> !Files.exists(one) && isKnownAsItIs("b"));
         solo.awaitSettled();
@@ -98,7 +98,8 @@ final class HardLinksTest {
         assertThat(solo.files()).isEqualTo(Map.of("b", "edited"));
     }
 
-    /// Requests no scan of the whole folder.
+    /// Returns whether the index has the current stat data of a file with one remaining link. Requests no full
+    /// scan.
     private boolean isKnownAsItIs(String name) throws IOException {
         try (NativeFolderRoot root = NativeFolderRoot.open(solo.folder)) {
             Stamp stamp = root.stat(RelativePath.of(name));

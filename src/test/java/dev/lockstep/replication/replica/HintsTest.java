@@ -24,10 +24,10 @@ class HintsTest {
         return new Hint.Dirty(RelativePath.of("f" + number), Hint.Cause.CLOSED);
     }
 
-    /// Otherwise a node that receives a million files would handle no commits, and its own proposals would stay
-    /// undecided.
+    /// Otherwise a node that gets events for a million files would process no commits, and its own proposals
+    /// would stay undecided.
     @Test
-    void loopAnswersBeforeItHasFollowedAllHints() throws Exception {
+    void controlLoopAnswersRequestsWhileManyHintsAreQueued() throws Exception {
         SoloFolder solo = new SoloFolder(home);
         try {
             solo.start();
@@ -42,7 +42,7 @@ class HintsTest {
         }
     }
 
-    /// The listing of a new directory reads its files before their events arrive.
+    /// The scan of a new directory reads its files before their events arrive.
     @Test
     void filesThatWereReadAheadOfTheirEventsAreProposedTogether() throws Exception {
         SoloFolder solo = new SoloFolder(home);
@@ -74,7 +74,7 @@ class HintsTest {
     }
 
     @Test
-    void whatIsTooMuchIsComparedAsAWhole() {
+    void hintQueueOverflowCausesAScanOfTheWholeFolder() {
         Hints hints = new Hints();
         for (int i = 0; i < 2 * MANY; i++) {
             assertThat(hints.add(hint(i))).isEqualTo(i == 0);

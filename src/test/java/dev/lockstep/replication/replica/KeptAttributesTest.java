@@ -26,12 +26,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Extended attributes of files that other nodes change. SELinux need not run: root may write its labels.
+/// Tests the extended attributes of files that other nodes change. SELinux does not have to be enabled, because
+/// root can write SELinux labels without it.
 final class KeptAttributesTest {
     private static final String TAG = "user.tag";
     private static final String LABEL = "security.selinux";
     private static final String WEB = "system_u:object_r:httpd_sys_content_t:s0";
-    /// More than what travels in the log.
+    /// A content that is too large to be sent inside a log entry.
     private static final String LARGE = "large".repeat(20_000);
 
     @TempDir
@@ -50,21 +51,21 @@ final class KeptAttributesTest {
     }
 
     @Test
-    void nextRevisionHasTheAttributesOfUsers() throws Exception {
+    void remoteEditKeepsUserExtendedAttributes() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         set("f", TAG, "invoice");
         set("f", "user.empty", "");
         solo.start();
-        assumeTrue(attributes("f").containsKey(TAG), "a file system with extended attributes");
+        assumeTrue(attributes("f").containsKey(TAG), "requires a file system with extended attributes");
         peerEdits("f", "two", 0400);
         assertThat(attributes("f")).isEqualTo(Map.of(TAG, "invoice", "user.empty", ""));
         peerEdits("f", LARGE, 0400);
         assertThat(attributes("f")).isEqualTo(Map.of(TAG, "invoice", "user.empty", ""));
-        assertStill();
+        assertNothingIsProposed();
     }
 
     @Test
-    void nextRevisionHasTheLabel() throws Exception {
+    void remoteEditKeepsTheSelinuxLabel() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         label("f");
         solo.start();
@@ -73,7 +74,7 @@ final class KeptAttributesTest {
     }
 
     @Test
-    void newFileHasTheLabelOfItsDirectoryAlone() throws Exception {
+    void newFileInheritsOnlyTheSelinuxLabelFromItsDirectory() throws Exception {
         Files.createDirectory(solo.folder.resolve("web"));
         label("web");
         set("web", TAG, "invoice");
@@ -86,14 +87,14 @@ final class KeptAttributesTest {
             assertThat(attributes(path)).as(path).isEqualTo(Map.of(LABEL, WEB));
         }
         assertThat(attributes("other")).isEmpty();
-        assertStill();
+        assertNothingIsProposed();
 
         label("");
         peerMakes("top", SoloFolder.file("top"), "top");
         assertThat(attributes("top")).isEqualTo(Map.of(LABEL, WEB));
     }
 
-    private void assertStill() {
+    private void assertNothingIsProposed() {
         long before = solo.logIndex();
         solo.awaitSettled();
         assertThat(solo.logIndex()).isEqualTo(before);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Changes that exceed one proposal.
+/// Tests changes that are too large for one proposal.
 final class LargeChangesTest {
     @TempDir
     private Path home;
@@ -44,7 +44,7 @@ final class LargeChangesTest {
     }
 
     @Test
-    void manyFilesMoveAtOnce() throws Exception {
+    void hundredsOfSimultaneousMovesAreCommittedWithoutConflicts() throws Exception {
         make("from", 700);
         Files.createDirectory(solo.folder.resolve("to"));
         solo.start();
@@ -57,9 +57,10 @@ final class LargeChangesTest {
         assertThat(solo.conflictCopies()).isEmpty();
     }
 
-    /// Their contents need no memory, since they are in the cluster.
+    /// The contents of the files that were read again are already committed, so they must not count against the
+    /// memory limit for proposals.
     @Test
-    void changesFromOutsideAreTakenTogetherAfterManyFilesWereRead() throws Exception {
+    void concurrentApiChangesAreAcceptedAfterManyUnchangedFilesWereRead() throws Exception {
         for (int i = 0; i < 300; i++) {
             Files.writeString(solo.folder.resolve("f" + i), i + "x".repeat(20_000));
         }
@@ -102,9 +103,9 @@ final class LargeChangesTest {
         assertCatalogIsFolder(0);
     }
 
-    /// More directories than one plan handles, and no files.
+    /// The directory contains no files, but more subdirectories than one plan can handle.
     @Test
-    void directoryWithManyInItIsDeleted() throws Exception {
+    void directoryWithThousandsOfSubdirectoriesIsDeleted() throws Exception {
         make("gone", 2500);
         solo.start();
         Files.move(solo.folder.resolve("gone"), home.resolve("elsewhere"));
@@ -112,10 +113,10 @@ final class LargeChangesTest {
         solo.until(() -> solo.catalog.<Long>read(Catalog.View::entries) == 0);
     }
 
-    /// Otherwise the deletion of the directory is refused because of undecided files in it, and the directory
-    /// comes back.
+    /// Otherwise the cluster would refuse to delete the directory because of the undecided files in it, and the
+    /// directory would reappear.
     @Test
-    void directoryIsDeletedAfterWhatWasMadeInIt() throws Exception {
+    void directoryDeletionWaitsForThePendingCreationOfItsFile() throws Exception {
         Files.createDirectory(solo.folder.resolve("x"));
         solo.start();
         CompletableFuture<Void> mayCommit = solo.holdProposals();
@@ -131,7 +132,7 @@ final class LargeChangesTest {
     }
 
     @Test
-    void whatLeavesDirectoryBeforeItsDeletionIsMoved() throws Exception {
+    void entriesMovedOutOfADeletedDirectoryKeepTheirIdentity() throws Exception {
         make("from", 2500);
         Files.createDirectory(solo.folder.resolve("to"));
         solo.start();
@@ -146,12 +147,12 @@ final class LargeChangesTest {
         assertThat(solo.entry("to/d2499").id()).isEqualTo(before.id());
     }
 
-    /// The replacement of a directory is proposed after the deletion of all files in the old one.
+    /// The replacement of a directory is proposed after the deletion of everything in the old directory.
     @Test
-    void directoryTakesTheNameOfOneWithManyInIt() throws Exception {
+    void directoryCanReplaceALargeDirectoryWithoutConflicts() throws Exception {
         make("build", 150);
         make("build.new", 3);
-        // Otherwise more than half of the entries are missing, and their deletion is halted.
+        // Without these entries, more than half of all entries would be missing, and deletions would halt.
         make("source", 150);
         solo.start();
         solo.stop();
@@ -165,9 +166,9 @@ final class LargeChangesTest {
         assertThat(solo.conflictCopies()).isEmpty();
     }
 
-    /// The status explains why the directory still exists.
+    /// The status has to explain why the deleted directory still exists.
     @Test
-    void directoryThatHoldsSocketStaysAndIsListed() throws Exception {
+    void deletedDirectoryThatContainsASocketIsKeptAndReported() throws Exception {
         make("run", 1);
         solo.start();
         solo.awaitSettled();

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Folders with many more files than the control loop keeps on the heap. Its limits are lowered to make them small.
+/// Tests folders with many more files than the control loop keeps on the heap. The tests lower the limits of the
+/// loop, so that a few hundred files are enough.
 final class LargeFolderTest {
     private static final int WINDOW = 32;
     private static final int FILES = 10 * WINDOW;
@@ -58,7 +59,7 @@ final class LargeFolderTest {
     // --- from the catalog to the folder ---
 
     @Test
-    void newcomerFetchesEachFileOnceAndInBatches() throws Exception {
+    void newNodeFetchesEachFileOnceAndInBatches() throws Exception {
         solo.start();
         peer.installSnapshot(paths);
 
@@ -82,7 +83,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void newcomerWithTheSameFilesFetchesAndProposesNothing() throws Exception {
+    void newNodeWithIdenticalFilesFetchesAndProposesNothing() throws Exception {
         write(paths);
         solo.launchBehind();
         solo.turn();
@@ -124,7 +125,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void linksWaitForTheirFilesEvenIfTheyFillTheWindow() throws Exception {
+    void symlinksWaitForTheirTargetsEvenIfTheyFillTheBacklogWindow() throws Exception {
         solo.start();
         solo.isLogCut = true;
         IntStream.range(0, 3 * WINDOW).forEach(i -> peer.link("link" + i, "uploads"));
@@ -138,7 +139,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void filesThatCannotBePlacedHoldUpNeitherOthersNorBarriers() throws Exception {
+    void unwritableFilesBlockNeitherOtherFilesNorBarriers() throws Exception {
         solo.peerMakesDirectory("open");
         solo.start();
         faults.set("mkdir", Errno.NO_SPACE);
@@ -154,7 +155,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void markWaitsForDeferredFilesOfItsDirectory() throws Exception {
+    void markerFileWaitsForDeferredFilesInItsDirectory() throws Exception {
         solo.start();
         peer.withheld.add(paths.getFirst());
         paths.forEach(peer::commit);
@@ -171,7 +172,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void deletionsDuringAnAbsenceAreCarriedOut() throws Exception {
+    void deletionsCommittedWhileTheNodeWasDownAreApplied() throws Exception {
         write(paths);
         solo.start();
         solo.stop();
@@ -183,7 +184,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void backlogOfAKilledRunIsRemovedFromTheStore() throws Exception {
+    void storedBacklogOfAKilledNodeIsCleanedUpAfterRestart() throws Exception {
         solo.start();
         peer.withheld.addAll(paths);
         peer.installSnapshot(paths);
@@ -298,7 +299,7 @@ final class LargeFolderTest {
     // --- renames of directories ---
 
     @Test
-    void renameOfADirectoryLooksAtNothingBelowIt() throws Exception {
+    void renamingADirectoryDoesNotScanItsContents() throws Exception {
         write(paths);
         solo.start();
         solo.pass(Duration.ofSeconds(1));
@@ -318,7 +319,7 @@ final class LargeFolderTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void editThatARenameHasOvertakenIsFound(boolean isComparedBetween) throws Exception {
+    void editIsDetectedIfItsDirectoryIsRenamedBeforeTheScan(boolean isComparedBetween) throws Exception {
         write(paths);
         solo.start();
         solo.pass(Duration.ofSeconds(1));
@@ -341,7 +342,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void fileThatARenameTakesOutOfAnIgnoredPathIsFound() throws Exception {
+    void ignoredFileIsReplicatedAfterARenameMovesItOutOfTheIgnoredPath() throws Exception {
         Files.writeString(solo.folder.resolve(".lockstepignore"), "/uploads/000/cache\n");
         write(List.of("uploads/000/kept", "uploads/000/cache"));
         solo.start();

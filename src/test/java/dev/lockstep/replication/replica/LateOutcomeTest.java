@@ -11,8 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A program appends to a log. Its node ends while an edit is on the way to the leader, which commits it after the
-/// node's next start.
+/// Tests a log file that a program appends to. The node stops while an edit is in flight to the leader, and the
+/// leader commits that edit after the node has restarted.
 final class LateOutcomeTest {
 
     @TempDir
@@ -46,7 +46,7 @@ final class LateOutcomeTest {
     }
 
     @Test
-    void isNoConflictAfterAnOrderlyEnd() throws Exception {
+    void editCommittedAfterACleanRestartCausesNoConflict() throws Exception {
         int before = solo.allProposals();
         solo.launch();
         awaitProposal(before);
@@ -56,7 +56,7 @@ final class LateOutcomeTest {
     }
 
     @Test
-    void isNoConflictAfterAKill() throws Exception {
+    void editCommittedAfterAKillCausesNoConflict() throws Exception {
         int before = solo.allProposals();
         solo.launchAfterKill();
         solo.replica().caughtUp();
@@ -66,9 +66,10 @@ final class LateOutcomeTest {
         assertNoConflict();
     }
 
-    /// The catalog stores a limited number of outcomes: the first one of this run has replaced that of the edit.
+    /// The catalog stores only a limited number of outcomes. Here the first outcome of the new run replaces the
+    /// outcome of the edit.
     @Test
-    void isNoConflictIfTheOutcomeIsLostInASnapshot() throws Exception {
+    void editWhoseOutcomeIsLostInASnapshotCausesNoConflict() throws Exception {
         int before = solo.allProposals();
         solo.launch();
         awaitProposal(before);
@@ -82,7 +83,7 @@ final class LateOutcomeTest {
     }
 
     @Test
-    void changesAreFoundAndPendingBeforeTheEditIsDecided() throws Exception {
+    void newChangesAreDetectedWhileAnEditFromBeforeTheRestartIsUndecided() throws Exception {
         int before = solo.allProposals();
         Files.writeString(solo.folder.resolve("new"), "content");
         solo.launch();

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Counts the objects on the heap that one object keeps alive. It follows the fields of Lockstep's own classes, and the
-/// elements of collections.
+/// Counts the heap objects that are reachable from one object. It follows the fields of Lockstep's own classes
+/// and the elements of collections.
 
 final class LiveObjects {
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
@@ -31,7 +31,7 @@ final class LiveObjects {
 
     private LiveObjects() {}
 
-    /// @param leftOut types whose objects are not followed
+    /// @param leftOut the types whose references are not followed
     static int from(Object root, List<Class<?>> leftOut) {
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         Deque<Object> open = new ArrayDeque<>(List.of(root));

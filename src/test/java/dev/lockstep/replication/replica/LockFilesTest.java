@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Two people open a document at the same time, and the other node's lock file is committed first.
+/// Tests lock files and other generated files. In most tests, two people open a document at the same time, and
+/// the lock file from the other node is committed first.
 final class LockFilesTest {
     private static final String LOCK = ".~lock.plan.odt#";
 
@@ -45,7 +46,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void firstOneTakesThePlaceOfTheOther() throws Exception {
+    void firstCommittedLockFileReplacesTheOtherWithoutAConflictCopy() throws Exception {
         openAtTheSameTime();
         solo.awaitSettled();
         assertThat(solo.files()).isEqualTo(Map.of(LOCK, "theirs"));
@@ -53,7 +54,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void lockFileIsProposedAgainWhenTheOtherOneIsGone() throws Exception {
+    void localLockFileIsCommittedIfTheRemoteLockFileWasDeleted() throws Exception {
         CompletableFuture<Void> held = openButHold();
         solo.peerCreates(LOCK, "theirs");
         solo.peerDeletes(LOCK);
@@ -64,7 +65,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void nothingIsLeftWhenBothHaveClosedTheDocument() throws Exception {
+    void noLockFileRemainsAfterBothUsersCloseTheDocument() throws Exception {
         openAtTheSameTime();
         Files.delete(file);
         solo.awaitSettled();
@@ -75,7 +76,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void whatTheOtherProgramWritesIntoItsLockFileMeanwhileWins() throws Exception {
+    void remoteEditOfALockFileWinsOverAConcurrentLocalEdit() throws Exception {
         Files.writeString(file, "ours");
         solo.awaitSettled();
         CompletableFuture<Void> held = solo.holdProposals();
@@ -93,9 +94,9 @@ final class LockFilesTest {
         assertThat(solo.proposals()).isEqualTo(proposals);
     }
 
-    /// Only the index survives a kill.
+    /// The proposal is decided while the node is down, so only the folder index remembers it.
     @Test
-    void outcomeThatIsHeardOfAfterTheStartCountsAsWell() throws Exception {
+    void lockFileThatLostWhileTheNodeWasDownIsReplacedAfterRestart() throws Exception {
         CompletableFuture<Void> held = openButHold();
         solo.peerCreates(LOCK, "theirs");
         solo.stop();
@@ -107,9 +108,9 @@ final class LockFilesTest {
         assertThat(solo.conflictCopies()).isEmpty();
     }
 
-    /// CVS backups have similar names, but hold a user's work.
+    /// CVS backup files have names that resemble lock files, but they contain a user's work.
     @Test
-    void fileWhoseNameMerelyLooksAlikeBecomesConflictCopy() throws Exception {
+    void fileThatOnlyResemblesALockFileBecomesAConflictCopy() throws Exception {
         CompletableFuture<Void> held = solo.holdProposals();
         int before = solo.proposals();
         Files.writeString(solo.folder.resolve(".#notes.txt.1.4"), "ours");
@@ -152,7 +153,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void listInTheFolderAddsGeneratedFilesAndExceptsBuiltInOnes() throws Exception {
+    void lockstepgeneratedFileAddsPatternsAndOverridesBuiltInPatterns() throws Exception {
         Files.writeString(solo.folder.resolve(".lockstepgenerated"), "\uFEFFsitemap.xml\r\n!Thumbs.db\r\n");
         Files.writeString(solo.folder.resolve("plan.dwg"), "drawing");
         solo.awaitSettled();
@@ -176,16 +177,16 @@ final class LockFilesTest {
                 "storage/framework/views/.gitignore",
                 "__pycache__/notes.txt"
             })
-    void fileThatPeopleWriteBecomesConflictCopy(String path) throws Exception {
+    void handWrittenFileThatResemblesAGeneratedFileBecomesAConflictCopy(String path) throws Exception {
         Files.createDirectories(solo.folder.resolve(path).getParent());
         solo.awaitSettled();
         saveAtTheSameTime(path, () -> Files.writeString(solo.folder.resolve(path), "ours"));
         assertThat(solo.files()).hasSize(2).containsValues("ours", "theirs");
     }
 
-    /// A swap file may have the only copy of unsaved text.
+    /// A swap file may contain the only copy of unsaved text.
     @Test
-    void loserIsInTheHistoryOfItsNameAndInTheJournal() throws Exception {
+    void droppedSwapFileAppearsInTheHistoryAndTheJournal() throws Exception {
         RelativePath path = RelativePath.of(".notes.txt.swp");
         saveAtTheSameTime(".notes.txt.swp", () -> Files.writeString(solo.folder.resolve(".notes.txt.swp"), "ours"));
 
@@ -201,7 +202,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void templateThatIsCompiledUnderAnotherNameGetsNoCopy() throws Exception {
+    void generatedFileRenamedFromATemporaryNameGetsNoConflictCopy() throws Exception {
         Path temporary =
                 Files.createDirectory(solo.folder.resolve("templates_c")).resolve("wrt6a1");
         Files.writeString(temporary, "ours");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A program writes a new file slowly. The clock moves only while the test waits.
+/// Tests a new file that a program writes slowly. The clock advances only while the test waits.
 final class NewFilesTest {
     private static final long PAUSE_NANOS = DirtyPaths.UNFINISHED_NANOS / 3;
 
@@ -45,7 +45,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void fileIsProposedOnceAndWhole() throws Exception {
+    void slowlyWrittenFileIsProposedOnceAfterItIsClosed() throws Exception {
         int before = solo.proposals();
         try (var _ = Files.newOutputStream(file)) {
             hint(Hint.Cause.CREATED);
@@ -62,9 +62,9 @@ final class NewFilesTest {
         assertThat(solo.proposals()).isEqualTo(before + 1);
     }
 
-    /// For example with a scan every minute.
+    /// The periodic scan, which can run every minute, must not propose the incomplete file.
     @Test
-    void comparingTheFolderMeanwhileDoesNotProposeIt() throws Exception {
+    void fullScanDoesNotProposeAFileThatIsStillBeingWritten() throws Exception {
         int before = solo.proposals();
         create();
         append("one ");
@@ -77,7 +77,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void fileThatStaysOpenIsProposedWhenItIsQuiet() throws Exception {
+    void fileThatStaysOpenIsProposedWhenWritesPause() throws Exception {
         create();
         append("one ");
         await("one ");
@@ -86,7 +86,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void fileThatIsNeverQuietIsProposedInTheEnd() throws Exception {
+    void continuouslyWrittenFileIsProposedAfterTheMaximumDelay() throws Exception {
         create();
         StringBuilder written = new StringBuilder();
         for (long passed = 0; passed < DirtyPaths.UNFINISHED_LONGEST_NANOS; passed += PAUSE_NANOS) {
@@ -101,7 +101,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void barrierCommitsWhatIsThere() throws Exception {
+    void barrierCommitsThePartialContentOfAnOpenFile() throws Exception {
         create();
         append("one ");
         pass(PAUSE_NANOS);
@@ -111,7 +111,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void barrierThatComparesTheFolderDoesNotWaitForTheProgram() throws Exception {
+    void barrierWithAFullScanDoesNotWaitForAnOpenFileToBeClosed() throws Exception {
         create();
         append("one ");
         CompletableFuture<Void> passed = solo.replica().barrier(true);
@@ -120,9 +120,9 @@ final class NewFilesTest {
         assertThat(passed).isCompleted();
     }
 
-    /// Git writes its objects like this.
+    /// Git writes its objects this way: it completes a temporary file, and then hard-links it to the final name.
     @Test
-    void finishedFileThatGetsAnotherNameIsProposedSoon() throws Exception {
+    void completeFileThatIsHardLinkedIntoTheFolderIsProposedSoon() throws Exception {
         Path written = Files.writeString(home.resolve("written"), "whole");
         Files.createLink(file, written);
         Files.delete(written);
@@ -131,9 +131,9 @@ final class NewFilesTest {
         assertThat(solo.nowNanos()).isLessThan(DirtyPaths.UNFINISHED_NANOS);
     }
 
-    /// The file was created before its directory was watched.
+    /// The file was created before its directory was watched, so there is no event for its creation.
     @Test
-    void largeFileInDirectoryThatWasJustMadeWaitsForItsProgram() throws Exception {
+    void largeFileInANewDirectoryIsNotProposedUntilItIsClosed() throws Exception {
         path = RelativePath.of("d/a");
         file = Files.createDirectory(solo.folder.resolve("d")).resolve("a");
         String begun = "x".repeat(SmallContents.EACH_BYTES_MAX + 1);
@@ -151,7 +151,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void fileThatTakesThePlaceOfAnOpenOneIsProposedAtOnce() throws Exception {
+    void fileRenamedOverAnOpenFileIsProposedWithoutDelay() throws Exception {
         create();
         append("one ");
         pass(PAUSE_NANOS);

@@ -13,10 +13,11 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Builds up to `b8556545` renamed an entry that had to make way into the directory of staged files.
+/// Tests an upgrade from builds up to `b8556545`. When an entry had to free its name, those builds moved it into
+/// the staging directory.
 final class OlderAsideTest {
     @Test
-    void directoryThatWasLeftThereReturnsWithAFileThatWasNeverProposed(@TempDir Path home) throws Exception {
+    void directoryLeftInStagingIsRestoredWithItsUncommittedFile(@TempDir Path home) throws Exception {
         SoloFolder solo = new SoloFolder(home);
         Files.writeString(Files.createDirectory(solo.folder.resolve("a")).resolve("known"), "one");
         solo.start();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An edit reaches the log after two edits of another node.
+/// Tests a local edit that reaches the log after two edits of the same file from another node.
 final class OvertakenEditsTest {
     @TempDir
     Path home;
@@ -45,13 +45,13 @@ final class OvertakenEditsTest {
     }
 
     @Test
-    void leavesNoCopyIfTheOtherNodeHadTheSameContent() throws Exception {
+    void lateEditLeavesNoConflictCopyIfTheOtherNodeSavedTheSameContent() throws Exception {
         edit("release 2");
         assertThat(solo.files()).containsOnlyKeys("page").containsValue("release 3");
     }
 
     @Test
-    void isKeptAsACopyIfItReturnsToAnOldContent() throws Exception {
+    void lateEditThatRestoresOldContentIsKeptAsAConflictCopy() throws Exception {
         edit("release 0");
         assertThat(solo.files()).hasSize(2).containsEntry("page", "release 3").containsValue("release 0");
     }

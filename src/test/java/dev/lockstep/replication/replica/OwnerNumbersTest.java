@@ -27,7 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// One folder of a cluster that replicates owners by number. On every Debian 1 is daemon, and 33 is www-data.
+/// Tests a folder in a cluster that replicates owners by numeric id. On every Debian system, id 1 is `daemon` and
+/// id 33 is `www-data`.
 final class OwnerNumbersTest {
     private static final Content DIRECTORY = new Content.Directory();
 
@@ -39,7 +40,7 @@ final class OwnerNumbersTest {
     @BeforeEach
     void found() throws IOException {
         solo = new SoloFolder(home);
-        assumeTrue("root".equals(System.getProperty("user.name")), "only root may give files away");
+        assumeTrue("root".equals(System.getProperty("user.name")), "only root may change the owner of a file");
     }
 
     @AfterEach
@@ -48,7 +49,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void numbersAndBitsOfDirectoriesAreProposedAndSetuidIsNot() throws Exception {
+    void numericOwnersAndDirectoryBitsAreProposedButSetuidIsNot() throws Exception {
         startByNumber();
         set(Files.createDirectory(at("team")), 33, 02775);
         set(Files.writeString(at("team/key"), "secret"), 0, 0600);
@@ -65,7 +66,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void numbersAndBitsAreSetAndNothingIsInherited() throws Exception {
+    void remoteOwnersAndModeBitsAreSetWithoutInheritingFromTheParent() throws Exception {
         startByNumber();
         peerMakes("team", DIRECTORY, 02775, "+33");
         peerMakes("team/plain", DIRECTORY, 0755, "+0");
@@ -81,7 +82,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void withoutTheAgreementNoMemberMakesFilesOfRootOrSetsBits() throws Exception {
+    void withoutNumericOwnersPeersCannotCreateRootFilesOrSetSetgid() throws Exception {
         solo.start();
         peerMakes("web", DIRECTORY, 02775, "www-data");
         peerMakes("web/key", SoloFolder.file("secret"), 0644, "+0", "secret");
@@ -91,7 +92,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void agreementChangesNoEntryAndOlderOnesKeepTheirNamesUntilTheOwnerChanges() throws Exception {
+    void existingEntriesKeepOwnerNamesUntilTheirOwnerChanges() throws Exception {
         set(Files.writeString(at("f"), "content"), 33, 0644);
         Files.writeString(at("key"), "secret");
         solo.start();
@@ -115,7 +116,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void bitFromBeforeTheAgreementStaysHereAndIsNamed() throws Exception {
+    void stickyBitFromBeforeNumericOwnersStaysLocalAndIsReported() throws Exception {
         set(Files.createDirectory(at("tmp")), 0, 01777);
         solo.start();
         solo.peerAgreesOnOwnerNumbers();
@@ -126,7 +127,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void conversionLeavesTheSetuidBitOfThisNodeAndAChownDoesNot() throws Exception {
+    void localSetuidBitSurvivesConversionToNumbersButNotAChown() throws Exception {
         set(Files.writeString(at("tool"), "program"), 0, 04755);
         startByNumber();
         peerSets("tool", solo.entry("tool").attributes().ownedBy("+0", "+0"));
@@ -137,7 +138,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void nameInAnOlderListCanStillBeRemoved() throws Exception {
+    void userNameInAnOlderAclCanStillBeRemoved() throws Exception {
         Files.writeString(at("f"), "content");
         allow("f", "u::rw,u:1:r,u:33:r,g::-,m::r,o::-");
         solo.start();
@@ -148,7 +149,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void filesThatWereScannedWhileTheLogWasReadGetNumbers() throws Exception {
+    void filesScannedDuringLogReplayGetNumericOwners() throws Exception {
         set(Files.createDirectory(at("team")), 33, 02775);
         solo.launchBehind();
         solo.until(() -> solo.status().isFirstScanDone());
@@ -159,7 +160,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void nodeWithoutRightsKeepsWhatWasAgreedAndSaysSo() throws Exception {
+    void unprivilegedNodeKeepsCommittedOwnersAndReportsThatItCannotSetThem() throws Exception {
         OrdinaryUser.own(home);
         OrdinaryUser.run(() -> {
             startByNumber();
@@ -170,14 +171,14 @@ final class OwnerNumbersTest {
             Files.writeString(at("tmp/key"), " and more", StandardOpenOption.APPEND);
             solo.awaitSettled();
             assertThat(agreed("tmp/key")).isEqualTo("600 +0:+0");
-            // The thread is still in the group of root.
+            // The test thread still belongs to the group root, so that group can be set.
             assertQuiet("group 33 is not set here, user 33 is not set here, user root is not set here");
             return null;
         });
     }
 
     @Test
-    void conversionTakesTheIdsOfThisNodeOnlyIfTheyAreAsAgreed() {
+    void conversionUsesLocalIdsOnlyIfTheFileMatchesTheCatalog() {
         Owners owners = new Owners(() -> 0, () -> true);
         Stamp web = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02750, 2, 33, 33, "");
         assertThat(owners.inNumbers(
@@ -186,12 +187,12 @@ final class OwnerNumbersTest {
         assertThat(owners.inNumbers(new Attributes(0750, 0, "nobody-has-this-name", "www-data"), web))
                 .isEmpty();
         assertThat(owners.inNumbers(new Attributes(0700, 0), web))
-                .as("root has closed it elsewhere")
+                .as("root has made the directory private on another node")
                 .isEmpty();
     }
 
     @Test
-    void requestsMakeEntriesOfTheirUserButNeverOfRoot() {
+    void apiRequestsCreateEntriesOwnedByTheCallerButNeverByRoot() {
         LocalUsers users = new LocalUsers(() -> 0, () -> true);
         Stamp team = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02775, 2, 1, 1, "");
         assertThat(users.ofNew(33, Kind.DIRECTORY, team)).isEqualTo(new Attributes(02755, 0, "+33", "+1"));
@@ -220,7 +221,7 @@ final class OwnerNumbersTest {
         long before = solo.logIndex();
         solo.awaitSettled();
         solo.awaitSettled();
-        assertThat(solo.logIndex()).as("the log is still").isEqualTo(before);
+        assertThat(solo.logIndex()).as("nothing is added to the log").isEqualTo(before);
         assertThat(solo.status().ownersUnset()).isEqualTo(unset);
     }
 
@@ -240,7 +241,8 @@ final class OwnerNumbersTest {
         try (NativeFolderRoot root = NativeFolderRoot.open(solo.folder)) {
             RelativePath at = RelativePath.of(path);
             assumeTrue(
-                    root.rights(at, requireNonNull(root.stat(at))).setLists(0640, lists), "a file system with lists");
+                    root.rights(at, requireNonNull(root.stat(at))).setLists(0640, lists),
+                    "requires a file system with ACLs");
         }
     }
 

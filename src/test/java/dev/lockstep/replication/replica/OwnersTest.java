@@ -30,7 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Owners of files, here and on other nodes: with root rights, which allow to change them, and without.
+/// Tests how file owners and ACLs are replicated, both with and without the root privileges needed to change
+/// owners.
 final class OwnersTest {
     private static final String WEB = "www-data";
     private static final String STRANGER = "nobody-has-this-name";
@@ -56,8 +57,8 @@ final class OwnersTest {
     }
 
     @Test
-    void everySortOfEntryBelongsToItsUser() throws Exception {
-        assumeMayGiveAway();
+    void filesDirectoriesAndSymlinksGetTheirCommittedOwner() throws Exception {
+        assumeMayChown();
         solo.start();
         peerMakes("directory", new Content.Directory(), WEB);
         peerMakes("link", new Content.Symlink(Bytes.utf8("nowhere")), WEB);
@@ -71,8 +72,8 @@ final class OwnersTest {
     }
 
     @Test
-    void ownerAloneIsSetWithoutTouchingTheContent() throws Exception {
-        assumeMayGiveAway();
+    void remoteChownIsAppliedWithoutRewritingTheFile() throws Exception {
+        assumeMayChown();
         solo.start();
         peerMakes("f", SoloFolder.file("content"), "", "content");
         awaitThere("f");
@@ -84,12 +85,12 @@ final class OwnersTest {
     }
 
     @Test
-    void nameThatDoesNotExistHereIsNeverReportedAsAnEdit() throws Exception {
+    void ownerThatDoesNotExistLocallyIsNotProposedAsAChange() throws Exception {
         assertWhatCannotBeSetIsKept(STRANGER, "does not exist here");
     }
 
     @Test
-    void ownerThatMayNotBeSetIsNeverReportedAsAnEdit() throws Exception {
+    void ownerThatTheNodeMayNotSetIsNotProposedAsAChange() throws Exception {
         OrdinaryUser.own(home);
         OrdinaryUser.run(() -> {
             assertWhatCannotBeSetIsKept(WEB, "is not set here");
@@ -113,8 +114,8 @@ final class OwnersTest {
     }
 
     @Test
-    void unknownNameLeavesTheOwnerThatWasThere() throws Exception {
-        assumeMayGiveAway();
+    void remoteEditWithAnUnknownOwnerKeepsThePreviousOwner() throws Exception {
+        assumeMayChown();
         solo.start();
         peerMakes("f", SoloFolder.file("one"), WEB, "one");
         awaitThere("f");
@@ -133,8 +134,8 @@ final class OwnersTest {
     }
 
     @Test
-    void rootIsNobodyElsewhere() throws Exception {
-        assumeMayGiveAway();
+    void fileCreatedByRootGetsItsDirectorysOwnerOnOtherNodes() throws Exception {
+        assumeMayChown();
         give("", WEB);
         solo.start();
         peerMakes("named", SoloFolder.file("named"), "root", "named");
@@ -149,8 +150,8 @@ final class OwnersTest {
     }
 
     @Test
-    void closedFileOfRootThatGetsTheOwnerOfItsDirectoryIsNamed() throws Exception {
-        assumeMayGiveAway();
+    void privateFileOfRootThatInheritsAnotherOwnerIsReported() throws Exception {
+        assumeMayChown();
         give("", WEB);
         solo.start();
         peerMakes("page", SoloFolder.file("page"), 0644, "", "page");
@@ -166,8 +167,8 @@ final class OwnersTest {
     }
 
     @Test
-    void whoHasNoNameHasTheSameNumberEverywhere() throws Exception {
-        assumeMayGiveAway();
+    void ownerWithoutANameIsReplicatedByNumber() throws Exception {
+        assumeMayChown();
         Files.createDirectory(solo.folder.resolve("uploads"));
         give("uploads", NAMELESS);
         solo.start();
@@ -183,10 +184,10 @@ final class OwnersTest {
         assertThat(unset()).isEmpty();
     }
 
-    /// Whoever has the number here is not who had it there.
+    /// The user who has this id on this node is not the user who had it on the other node.
     @Test
-    void numberThatHasANameHereGetsNothingUntilItIsGivenByHand() throws Exception {
-        assumeMayGiveAway();
+    void numericOwnerThatIsANamedLocalUserIsNotSetAutomatically() throws Exception {
+        assumeMayChown();
         int web = (int) Files.getAttribute(give("", WEB), "unix:uid");
         give("", "root");
         solo.start();
@@ -200,14 +201,15 @@ final class OwnersTest {
         assertNothingIsProposed();
         solo.stop();
         solo.start();
-        assertThat(unset()).as("by a new comparison").isEmpty();
+        assertThat(unset()).as("after the scan at the restart").isEmpty();
         assertThat(owners("f")).isEqualTo("+" + web + ":+" + web);
     }
 
-    /// Older builds replicated no numbers: the cluster does not hear of all their files at the update.
+    /// Older releases did not replicate numeric owners. An upgrade must not cause a proposal for each of their
+    /// files.
     @Test
-    void numberThatWasNotAgreedIsProposedOnlyWhenSomebodySetsIt() throws Exception {
-        assumeMayGiveAway();
+    void inheritedNumericOwnerIsProposedOnlyAfterAnExplicitChown() throws Exception {
+        assumeMayChown();
         give("", NAMELESS);
         solo.start();
         peerMakes("f", SoloFolder.file("content"), "", "content");
@@ -223,8 +225,8 @@ final class OwnersTest {
     }
 
     @Test
-    void fileGivenToRootIsRootsWhereItsDirectoryIs() throws Exception {
-        assumeMayGiveAway();
+    void remoteChownToRootIsAppliedOnlyIfRootOwnsTheParentDirectory() throws Exception {
+        assumeMayChown();
         solo.start();
         peerMakes("jail", new Content.Directory(), WEB);
         peerMakes("jail/f", SoloFolder.file("content"), WEB, "content");
@@ -232,7 +234,7 @@ final class OwnersTest {
         solo.peerCommits(owners("jail/f", "root", "root"));
         assertNothingIsProposed();
         assertThat(owner("jail/f"))
-                .as("no node makes another one create files of root")
+                .as("a node cannot make another node create files owned by root")
                 .isEqualTo(WEB + ":" + WEB);
         assertThat(unset()).isEqualTo("group root is not set here, user root is not set here");
 
@@ -242,12 +244,12 @@ final class OwnersTest {
         assertNothingIsProposed();
         solo.stop();
         solo.start();
-        assertThat(unset()).as("by a new comparison").isEmpty();
+        assertThat(unset()).as("after the scan at the restart").isEmpty();
     }
 
     @Test
-    void givingAFileToRootIsProposedAndReplacingItAsRootIsNot() throws Exception {
-        assumeMayGiveAway();
+    void chownToRootIsReplicatedButReplacingAFileAsRootSetsNoOwner() throws Exception {
+        assumeMayChown();
         for (String path : new String[] {"given", "replaced"}) {
             Files.writeString(solo.folder.resolve(path), "content");
             give(path, WEB);
@@ -263,22 +265,22 @@ final class OwnersTest {
     }
 
     @Test
-    void chownHereIsProposedAsAttributesAlone() throws Exception {
-        assumeMayGiveAway();
+    void localChownIsProposedWithoutANewContentRevision() throws Exception {
+        assumeMayChown();
         Files.writeString(solo.folder.resolve("f"), "content");
         solo.start();
         Entry before = solo.entry("f");
         give("f", WEB);
         solo.awaitSettled();
         assertThat(solo.entry("f").attributes()).isEqualTo(before.attributes().ownedBy(WEB, WEB));
-        assertThat(solo.entry("f").revision()).as("the content is no new one").isEqualTo(before.revision());
+        assertThat(solo.entry("f").revision()).as("the content revision is unchanged").isEqualTo(before.revision());
         assertNothingIsProposed();
     }
 
     // --- access control lists ---
 
     @Test
-    void listsAreAsAgreedAndNoEdits() throws Exception {
+    void remoteAclsAreAppliedExactlyAndNotProposedAgain() throws Exception {
         assumeLists();
         solo.start();
         allow("", 0755, "d:u::rwx,d:g::rwx,d:u:1:rwx,d:m::rwx,d:o::rx");
@@ -303,7 +305,7 @@ final class OwnersTest {
     }
 
     @Test
-    void listThatIsSetHereIsProposedAsAttributesAlone() throws Exception {
+    void localAclChangeIsProposedWithoutANewContentRevision() throws Exception {
         assumeLists();
         Files.writeString(solo.folder.resolve("f"), "content");
         Files.createDirectory(solo.folder.resolve("team"));
@@ -314,7 +316,7 @@ final class OwnersTest {
         solo.awaitSettled();
         assertThat(agreed("f")).isEqualTo("600 ," + PAYROLL);
         assertThat(agreed("team")).isEqualTo("750 ," + TEAM);
-        assertThat(solo.entry("f").revision()).as("the content is no new one").isEqualTo(before.revision());
+        assertThat(solo.entry("f").revision()).as("the content revision is unchanged").isEqualTo(before.revision());
 
         Files.setPosixFilePermissions(solo.folder.resolve("f"), PosixFilePermissions.fromString("rw----r--"));
         solo.awaitSettled();
@@ -326,7 +328,7 @@ final class OwnersTest {
     }
 
     @Test
-    void whoIsMissingHereStaysInTheList() throws Exception {
+    void userWhoDoesNotExistLocallyStaysInTheReplicatedAcl() throws Exception {
         assumeLists();
         solo.start();
         String list = "u::rw,u:daemon:r,u:" + STRANGER + ":rw,g::-,m::rw,o::-";
@@ -347,7 +349,7 @@ final class OwnersTest {
     }
 
     @Test
-    void listForSomebodyWithoutNameHasTheNumber() throws Exception {
+    void aclEntryForAUserWithoutANameIsReplicatedByNumber() throws Exception {
         assumeLists();
         Files.writeString(solo.folder.resolve("f"), "content");
         String list = "u::rw,u:%s:r,u:%s:r,g::-,m::r,o::-";
@@ -361,9 +363,9 @@ final class OwnersTest {
         assertNothingIsProposed();
     }
 
-    /// Builds without access control lists recorded none, and took the mask for the rights of the group.
+    /// Releases without ACL support recorded no ACL, and mistook the ACL mask for the permissions of the group.
     @Test
-    void listThatAnOlderBuildDidNotSeeIsFound() throws Exception {
+    void aclThatAnOlderReleaseIgnoredIsProposedAfterUpgrade() throws Exception {
         assumeLists();
         Files.writeString(solo.folder.resolve("f"), "content");
         Files.setPosixFilePermissions(solo.folder.resolve("f"), PosixFilePermissions.fromString("rw-r-----"));
@@ -378,9 +380,9 @@ final class OwnersTest {
         assertNothingIsProposed();
     }
 
-    /// Such a build parsed the list as a part of the group name.
+    /// A release without ACL support parsed the ACL as part of the group name.
     @Test
-    void listThatAnOlderBuildDidNotSetIsSet() throws Exception {
+    void aclThatAnOlderReleaseDidNotApplyIsAppliedAfterUpgrade() throws Exception {
         assumeLists();
         solo.start();
         peerMakes("f", SoloFolder.file("content"), 0600, WEB + "," + PAYROLL, "content");
@@ -397,7 +399,7 @@ final class OwnersTest {
     }
 
     @Test
-    void listsAreNoEditsAfterAPowerLoss() throws Exception {
+    void aclsAreNotMistakenForEditsAfterAPowerLoss() throws Exception {
         assumeLists();
         solo.start();
         peerMakes("f", SoloFolder.file("content"), 0600, "," + PAYROLL, "content");
@@ -415,13 +417,14 @@ final class OwnersTest {
     private void assumeLists() throws IOException {
         assumeTrue(
                 Files.readAllLines(Path.of("/etc/passwd")).stream().anyMatch(line -> line.startsWith("daemon:x:1:")),
-                "a Debian has the user daemon");
+                "requires the user daemon with id 1, as on Debian");
         Path probe = Files.createFile(home.resolve("probe"));
         try (NativeFolderRoot root = NativeFolderRoot.open(home)) {
             RelativePath path = RelativePath.of(home.relativize(probe).toString());
             Stamp stamp = requireNonNull(root.stat(path));
             assumeTrue(
-                    root.rights(path, stamp).setLists(0640, "u::rw,u:1:r,g::-,m::r,o::-"), "a file system with lists");
+                    root.rights(path, stamp).setLists(0640, "u::rw,u:1:r,g::-,m::r,o::-"),
+                    "requires a file system with ACLs");
         }
     }
 
@@ -439,19 +442,19 @@ final class OwnersTest {
         }
     }
 
-    /// Mode and lists on disk.
+    /// Returns the mode and the ACLs that the file has on disk.
     private String allowed(String path) throws IOException {
         Stamp stamp = stamp(path);
         return Integer.toOctalString(stamp.mode()) + " " + stamp.lists();
     }
 
-    /// User and group of the entry.
+    /// Returns the user and the group that the file has in the catalog.
     private String owners(String path) {
         Attributes attributes = solo.entry(path).attributes();
         return attributes.owner() + ":" + attributes.group();
     }
 
-    /// Mode and group of the entry.
+    /// Returns the mode and the group that the file has in the catalog. The group field includes the ACLs.
     private String agreed(String path) {
         Attributes attributes = solo.entry(path).attributes();
         return Integer.toOctalString(attributes.mode()) + " " + attributes.group();
@@ -487,14 +490,14 @@ final class OwnersTest {
         long before = solo.logIndex();
         solo.awaitSettled();
         solo.awaitSettled();
-        assertThat(solo.logIndex()).as("the log is still").isEqualTo(before);
+        assertThat(solo.logIndex()).as("nothing is added to the log").isEqualTo(before);
     }
 
     private String unset() {
         return solo.status().ownersUnset();
     }
 
-    /// User and group.
+    /// Returns the user and the group that the file has on disk.
     private String owner(String path) throws IOException {
         Path file = solo.folder.resolve(path);
         return Files.getAttribute(file, "posix:owner", LinkOption.NOFOLLOW_LINKS) + ":"
@@ -517,12 +520,12 @@ final class OwnersTest {
         return "root".equals(System.getProperty("user.name"));
     }
 
-    private void assumeMayGiveAway() throws IOException {
-        assumeTrue(isRoot(), "only root may give files away");
+    private void assumeMayChown() throws IOException {
+        assumeTrue(isRoot(), "only root may change the owner of a file");
         try {
             home.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(WEB);
         } catch (UserPrincipalNotFoundException unknown) {
-            assumeTrue(false, "a Debian has the user " + WEB);
+            assumeTrue(false, "requires the user " + WEB);
         }
     }
 }

@@ -18,13 +18,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/// The files of another node, for a [SoloFolder] that has to fetch them. Each file contains its own path.
+/// Simulates the files on another node, for a [SoloFolder] that has to fetch them. Each file contains its own
+/// path.
 
 final class PeerFiles implements PeerContents {
-    /// Contents that this node answers no request for.
+    /// The contents that the simulated peer refuses to send.
     final Set<String> withheld = new HashSet<>();
 
-    /// The number of spaces after the path in each file.
+    /// The number of spaces that follow the path in each file.
     int padding;
 
     private final SoloFolder solo;
@@ -32,27 +33,27 @@ final class PeerFiles implements PeerContents {
     private int sent;
     private int requests;
 
-    /// Call this before the start.
+    /// Installs this object as the peers of `solo`. Call this before `solo` is started.
     PeerFiles(SoloFolder solo) {
         this.solo = solo;
         solo.peers = _ -> this;
     }
 
-    /// `count` paths, with `each` of them in one directory below `top`.
+    /// Returns `count` file paths below `top`, with `each` files per subdirectory.
     static List<String> paths(String top, int count, int each) {
         return IntStream.range(0, count)
                 .mapToObj(i -> "%s/%03d/%05d".formatted(top, i / each, i))
                 .toList();
     }
 
-    /// Commits the files. The node gets them as a snapshot, without their contents.
+    /// Commits the files, and delivers them to the node as a snapshot, without their contents.
     void installSnapshot(List<String> paths) {
         solo.isLogCut = true;
         paths.forEach(this::commit);
         solo.installSnapshot();
     }
 
-    /// Commits a file. The commit reaches the node without the content, like that of a large file.
+    /// Commits a file. The node receives the commit without the content, as it would for a large file.
     void commit(String path) {
         String content = path + " ".repeat(padding);
         Content.File file = SoloFolder.file(content);
@@ -69,7 +70,7 @@ final class PeerFiles implements PeerContents {
                 solo.entryPath(path), Optional.empty(), Revision.NONE, content, new Attributes(0644, 1_000_000_000L));
     }
 
-    /// The number of contents that were sent.
+    /// Returns the number of contents that were sent.
     int sent() {
         return sent;
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A folder on a file system that can neither rename without replacing nor exchange names.
+/// Tests a folder on a file system that supports neither `RENAME_NOREPLACE` nor `RENAME_EXCHANGE`.
 class PlainDiskTest {
     @TempDir
     Path home;
@@ -59,19 +59,19 @@ class PlainDiskTest {
     }
 
     @Test
-    void changesOfOthersArePlacedByLinks() throws Exception {
+    void remoteChangesAreAppliedUsingHardLinks() throws Exception {
         changesOfOthersArePlaced();
         assertThat(faults.met()).isPositive();
     }
 
     @Test
-    void changesOfOthersArePlacedWithoutLinks() throws Exception {
+    void remoteChangesAreAppliedIfHardLinksAreNotPermitted() throws Exception {
         faults.set("link", Errno.PERMISSION);
         changesOfOthersArePlaced();
     }
 
     @Test
-    void filesOfTwoNamesChangePlaces() throws Exception {
+    void twoFilesCanSwapNames() throws Exception {
         solo.peerMoves("moved", "third");
         solo.peerMoves("edited", "moved");
         solo.peerMoves("third", "edited");
@@ -79,9 +79,9 @@ class PlainDiskTest {
         assertThat(solo.files()).containsEntry("moved", "old edited").containsEntry("edited", "old moved");
     }
 
-    /// While the old file is out and the new one has no name yet.
+    /// The program saves its file after the old file was moved away, and before the new file has taken the name.
     @Test
-    void fileThatAProgramSavesInTheGapIsKept() throws Exception {
+    void fileSavedDuringANonAtomicReplacementIsKept() throws Exception {
         Path edited = solo.folder.resolve("edited");
         AtomicBoolean isSaved = new AtomicBoolean();
         faults.beforeLink = () -> {
@@ -96,9 +96,9 @@ class PlainDiskTest {
         assertThat(solo.files()).containsValue("saved in the gap").containsValue("by another node");
     }
 
-    /// The old file was moved away, and the new one was not placed.
+    /// The node was killed after it had moved the old file away, and before it had placed the new file.
     @Test
-    void killInTheGapDeletesNothing() throws Exception {
+    void killDuringANonAtomicReplacementDeletesNothing() throws Exception {
         Entry before = solo.entry("edited");
         solo.stop();
         StagedName name = StagedName.place(

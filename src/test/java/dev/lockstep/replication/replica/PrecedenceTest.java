@@ -42,7 +42,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class PrecedenceTest {
-    /// No events say that the files are closed, so they have to look old.
+    /// A clock that is an hour ahead. The tests send no close events, so files must look old to count as
+    /// complete.
     private static final InstantSource LATER = InstantSource.offset(InstantSource.system(), Duration.ofHours(1));
 
     private static final String LARGE = "123456789\n".repeat(4000);
@@ -50,7 +51,7 @@ final class PrecedenceTest {
     @TempDir
     Path home;
 
-    /// A node that is stopped, with an older copy of the cluster's site.
+    /// Returns a stopped node whose folder has an older copy of the cluster's directory `site`.
     private SoloFolder withOlderCopy(Precedence precedence) throws Exception {
         SoloFolder node = new SoloFolder(home);
         node.peerMakesDirectory("site");
@@ -67,7 +68,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void withTheirsTheFolderBecomesTheClustersAndKeepsItsOwnFilesOutside() throws Exception {
+    void joinWithTheirsRevertsLocalFilesAndKeepsCopiesOfThem() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.THEIRS);
 
         node.startWithLog();
@@ -82,7 +83,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void withOursDifferentFilesBecomeTheNextRevision() throws Exception {
+    void joinWithOursCommitsDifferingFilesAsNewRevisions() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.OURS);
         EntryId page = node.entry("site/page").id();
 
@@ -96,7 +97,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void fileThatIsSavedWhereNoServerHasTheBytesIsTheNextRevision() throws Exception {
+    void savingOverAFileWhoseContentIsLostCausesNoConflict() throws Exception {
         SoloFolder node = new SoloFolder(home);
         node.start();
         Entry edited = node.peerCreates("edited", "first");
@@ -120,7 +121,7 @@ final class PrecedenceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void everyChangeOnAReaderIsUndoneAndNoWrittenFileIsLost(int seed) throws Exception {
+    void readerRevertsEveryLocalChangeAndKeepsEveryWrittenFile(int seed) throws Exception {
         SoloFolder node = reader();
         Map<String, String> agreed = new TreeMap<>();
         for (String directory : List.of("a", "b", "a/c")) {
@@ -132,7 +133,7 @@ final class PrecedenceTest {
         }
         node.awaitSettled();
         for (String text : agreed.values()) {
-            // In place of the servers, from which a reader fetches.
+            // The local history stands in for the servers from which a reader would fetch the contents.
             node.contents().keepHistory(Digest.of(Bytes.utf8(text)), Bytes.utf8(text));
         }
         Random random = new Random(seed);
@@ -153,7 +154,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void linesOfAReaderThatIsCutOffSurviveAKillAndAreSentOnce() throws Exception {
+    void historyRecordsOfADisconnectedReaderSurviveAKillAndAreSentOnce() throws Exception {
         SoloFolder node = reader();
         var _ = node.holdAllProposals();
         int count = Proposal.CHANGES_MAX + 6;
@@ -181,7 +182,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void lineThatWasCommittedJustBeforeAKillIsNotRepeated() throws Exception {
+    void historyRecordCommittedJustBeforeAKillIsNotSentAgain() throws Exception {
         SoloFolder node = reader();
         Files.writeString(node.folder.resolve("opens-the-session"), "first");
         node.awaitSettled();
@@ -205,7 +206,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void linesWaitForAnOlderMemberWithoutFillingTheLog() throws Exception {
+    void historyRecordsAreNotProposedWhileAMemberRunsAnOlderRelease() throws Exception {
         SoloFolder node = reader();
         node.hasOlderMember = true;
         Files.writeString(node.folder.resolve("upload"), "text");
@@ -221,7 +222,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void lineThatIsAddedToALargeFileCostsItsOwnBytes() throws Exception {
+    void revertedAppendToALargeFileStoresOnlyTheAppendedBytes() throws Exception {
         SoloFolder node = readerWithLog();
 
         for (String line : List.of("one", "two")) {
@@ -239,7 +240,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void logThatStaysOpenHasOneCopyAndItsBaseOutlivesTheNextRevision() throws Exception {
+    void appendsToAnOpenLogShareOneCopyAndStayReadableAfterARemoteEdit() throws Exception {
         SoloFolder node = readerWithLog();
 
         try (OutputStream log = Files.newOutputStream(node.folder.resolve("app.log"), StandardOpenOption.APPEND)) {
@@ -262,7 +263,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void largeFileWithAnotherBeginningIsKeptWholeAndOnce() throws Exception {
+    void revertedRewriteOfALargeFileIsStoredOnceInFull() throws Exception {
         SoloFolder node = readerWithLog();
 
         Files.writeString(node.folder.resolve("app.log"), "new" + LARGE);
@@ -296,12 +297,12 @@ final class PrecedenceTest {
         return node;
     }
 
-    /// In place of the servers, from which a reader fetches.
+    /// Stages a content locally. This stands in for the servers from which a reader would fetch it.
     private static void serve(SoloFolder node, String text) throws IOException {
         node.contents().stage(SoloFolder.file(text).digest(), Bytes.utf8(text));
     }
 
-    /// The undone versions that `log` shows for a path, as `cat` gives them; newest first.
+    /// Returns the contents of the undone versions that `lockstep log` would list for a path, newest first.
     private static List<String> versions(SoloFolder node, String path) throws IOException {
         List<String> texts = new ArrayList<>();
         for (HistoryRecord line :
@@ -332,7 +333,7 @@ final class PrecedenceTest {
                 default -> Files.writeString(one, text);
             }
         } catch (FileSystemException impossible) {
-            // Something else has the name, or its directory is missing.
+            // The random change is impossible, for example because the name is taken or the directory is missing.
         }
     }
 
@@ -341,7 +342,7 @@ final class PrecedenceTest {
         return paths.get(random.nextInt(paths.size()));
     }
 
-    /// Path and content of each file that was kept.
+    /// Returns the path and the content of each copy in the directory `undone`.
     private static List<String> undone(SoloFolder node) throws IOException {
         Path top = Files.createDirectories(node.state.resolve("undone"));
         List<String> kept = new ArrayList<>();

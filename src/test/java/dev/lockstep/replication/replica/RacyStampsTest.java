@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Edits without a new stamp, because the clock of the file system ticks slowly.
+/// Tests edits that leave the stat data of a file unchanged, because the file system's clock is coarse.
 final class RacyStampsTest {
     private static final long TICK_NANOS = 1_500_000_000L;
 
@@ -34,7 +34,7 @@ final class RacyStampsTest {
     private SoloFolder solo;
     private Path file;
     private final AtomicInteger reads = new AtomicInteger();
-    /// From this time on all changes get the same date.
+    /// All changes after this time get the same ctime.
     private volatile long clockStopsAtNanos = Long.MAX_VALUE;
 
     @BeforeEach
@@ -51,7 +51,7 @@ final class RacyStampsTest {
     }
 
     @Test
-    void editOfTheSameSizeAndTimeWithinOneTickIsFoundThroughItsHint() throws Exception {
+    void editWithUnchangedStatDataIsDetectedThroughItsEvent() throws Exception {
         editUnseenBy(() -> {
             hint();
             solo.until(() -> holds("one"));
@@ -61,7 +61,7 @@ final class RacyStampsTest {
     }
 
     @Test
-    void editOfTheSameSizeAndTimeWithinOneTickIsFoundAfterRestart() throws Exception {
+    void editWithUnchangedStatDataIsDetectedAfterRestart() throws Exception {
         editUnseenBy(() -> {
             hint();
             solo.until(() -> holds("one"));
@@ -71,9 +71,9 @@ final class RacyStampsTest {
         assertThat(holds("two")).isTrue();
     }
 
-    /// Only the ctime differs, which programs cannot set.
+    /// The edit changes only the ctime, which programs cannot set.
     @Test
-    void editUnderARestoredTimeIsFoundAfterRestart() throws Exception {
+    void editWithARestoredMtimeIsDetectedAfterRestart() throws Exception {
         Files.writeString(file, "one");
         hint();
         solo.until(() -> holds("one"));
@@ -90,7 +90,7 @@ final class RacyStampsTest {
     }
 
     @Test
-    void fileIsReadOnceMoreAndThenNotAgain() throws Exception {
+    void fileIsNotReadAgainOnceItsStatDataIsReliable() throws Exception {
         Files.writeString(file, "one");
         hint();
         solo.until(() -> holds("one"));
@@ -106,7 +106,7 @@ final class RacyStampsTest {
     }
 
     @Test
-    void placedFileIsNotReadAgain() throws Exception {
+    void receivedFileIsReadAgainOnlyAfterAWriteEvent() throws Exception {
         Files.writeString(file, "one");
         solo.awaitSettled();
         solo.peerEdits("a", "two");
@@ -129,9 +129,10 @@ final class RacyStampsTest {
         void run() throws Exception;
     }
 
-    /// Writes "one", waits until it is found, and overwrites it with "two": size, mtime and ctime stay the same.
+    /// Writes "one", waits until the node has detected it, and overwrites it with "two". Size, mtime and ctime
+    /// stay the same.
     private void editUnseenBy(Act finding) throws Exception {
-        // Earlier than the time that the kernel gives the next write.
+        // This time is earlier than the timestamp that the kernel will give the next write.
         Instant now = Instant.ofEpochMilli(System.currentTimeMillis() - 100);
         clockStopsAtNanos = now.toEpochMilli() * 1_000_000L;
         solo.wallClock = InstantSource.fixed(now);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Files that do not fit on a majority hold up no later file.
+/// Tests that files for which a majority has no free space do not delay later files.
 final class RefusedFilesTest {
     private static final String LARGE = "x".repeat(Limits.INLINE_BYTES_MAX + 1);
 
@@ -39,21 +39,21 @@ final class RefusedFilesTest {
     }
 
     @Test
-    void laterFilePassesThem() throws IOException {
+    void refusedFilesDoNotBlockALaterFile() throws IOException {
         save("album/one", LARGE + 1);
         save("album/two", LARGE + 2);
         laterFileIsCommitted();
     }
 
     @Test
-    void laterFilePassesEqualOnes() throws IOException {
+    void refusedFilesWithIdenticalContentDoNotBlockALaterFile() throws IOException {
         save("album/one", LARGE);
         save("album/two", LARGE);
         laterFileIsCommitted();
     }
 
     @Test
-    void laterFilePassesThoseWhoseDirectoryWasRenamed() throws IOException {
+    void refusedFilesInARenamedDirectoryDoNotBlockALaterFile() throws IOException {
         save("album/one", LARGE + 1);
         save("album/two", LARGE + 2);
         Files.move(solo.folder.resolve("album"), solo.folder.resolve("renamed"));
@@ -63,7 +63,7 @@ final class RefusedFilesTest {
     }
 
     @Test
-    void laterFilePassesThoseOfANewDirectory() throws IOException {
+    void refusedFilesInANewDirectoryDoNotBlockALaterFile() throws IOException {
         Files.createDirectories(solo.folder.resolve("new/thumbnails"));
         for (int i = 0; i < 3; i++) {
             Files.writeString(solo.folder.resolve("new/" + i), LARGE + i);

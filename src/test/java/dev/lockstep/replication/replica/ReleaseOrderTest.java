@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A release is published by a link, or by two directories that change their names.
+/// Tests the order of changes when a release is published by switching a symlink or by swapping two directories.
 final class ReleaseOrderTest {
     private static final String LARGE = "x".repeat(Limits.INLINE_BYTES_MAX + 1);
 
@@ -52,7 +52,7 @@ final class ReleaseOrderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"site.2", "./site.2/", "docs/../site.2", "FOLDER/site.2", "site.2/large"})
-    void linkWaitsForTheFilesBelowItsTarget(String target) throws Exception {
+    void symlinkWaitsForTheFilesBelowItsTarget(String target) throws Exception {
         Files.createDirectory(solo.folder.resolve("docs"));
         Path link = Files.createSymbolicLink(solo.folder.resolve("site"), Path.of("site.1"));
         solo.start();
@@ -73,9 +73,9 @@ final class ReleaseOrderTest {
         assertThat(solo.folder.resolve("site.2/large")).exists();
     }
 
-    /// As by `rsync` into a directory that exists.
+    /// The file is updated in an existing directory, as `rsync` would do.
     @Test
-    void linkWaitsForTheNewVersionOfAFileButNotForOneThatIsOpen() throws Exception {
+    void symlinkWaitsForAnUpdatedFileUnlessThatFileIsOpenForWriting() throws Exception {
         Path site = Files.createSymbolicLink(solo.folder.resolve("site"), Path.of("site.1"));
         solo.start();
         Entry page = solo.entry("site.2/f0");
@@ -103,7 +103,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void newLinkWaitsAndOneToAnotherDirectoryDoesNot() throws Exception {
+    void newSymlinkWaitsOnlyIfItsOwnTargetIsIncomplete() throws Exception {
         solo.start();
         lackLargeFile();
         Attributes attributes = new Attributes(0777, 1);
@@ -122,7 +122,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void directoriesChangeNamesOnceNeitherLacksAFile() throws Exception {
+    void directoriesSwapNamesOnlyWhenBothAreComplete() throws Exception {
         solo.start();
         lackLargeFile();
         solo.peerCommits(new Change.Move(List.of(
@@ -138,7 +138,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void directoryLeavesItsNameToALinkThatNeedNotWait() throws Exception {
+    void directoryKeepsItsNameUntilTheSymlinkThatReplacesItIsReady() throws Exception {
         solo.start();
         lackLargeFile();
         solo.peerCommits(List.of(
@@ -159,7 +159,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void linkIsProposedAfterTheEditsBelowItsTarget() throws Exception {
+    void symlinkIsProposedAfterTheEditsBelowItsTarget() throws Exception {
         solo.start();
         Files.writeString(solo.folder.resolve("site.1/f0"), "edited");
         Files.createSymbolicLink(solo.folder.resolve("site"), Path.of("site.1"));
@@ -169,9 +169,9 @@ final class ReleaseOrderTest {
         assertThat(solo.entry("site").revision().logIndex()).isEqualTo(solo.logIndex());
     }
 
-    /// More files than one proposal holds.
+    /// The target directory has more files than fit into one proposal.
     @Test
-    void linkIsProposedAfterTheFilesBelowItsTarget() throws Exception {
+    void symlinkIsProposedAfterTheNewFilesBelowItsTarget() throws Exception {
         solo.start();
         release("site.3", 700);
         Files.createSymbolicLink(solo.folder.resolve("site"), Path.of("site.3"));

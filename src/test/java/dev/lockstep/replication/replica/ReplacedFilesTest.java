@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Files that are replaced while programs use them.
+/// Tests files that the node replaces while programs are using them.
 final class ReplacedFilesTest {
     @TempDir
     private Path home;
@@ -60,7 +60,7 @@ final class ReplacedFilesTest {
     }
 
     @Test
-    void fileThatNobodyHasOpenBecomesHistory() throws Exception {
+    void replacedFileIsMovedToTheHistory() throws Exception {
         replaceByPeer("two");
         solo.awaitSettled();
         assertThat(solo.names("staged")).isEmpty();
@@ -68,7 +68,7 @@ final class ReplacedFilesTest {
     }
 
     @Test
-    void fileThatIsOnlyReadBecomesHistory() throws Exception {
+    void replacedFileIsMovedToTheHistoryWhileItIsOpenForReading() throws Exception {
         try (RandomAccessFile reader = new RandomAccessFile(file.toFile(), "r")) {
             replaceByPeer("two");
             solo.awaitSettled();
@@ -79,7 +79,7 @@ final class ReplacedFilesTest {
     }
 
     @Test
-    void historyIsNoLinkToWhatIsWrittenUnderAnotherName() throws Exception {
+    void writeThroughAnotherHardLinkDoesNotChangeTheHistory() throws Exception {
         Path other = Files.createLink(home.resolve("other"), file);
         replaceByPeer("two");
         solo.awaitSettled();
@@ -88,9 +88,9 @@ final class ReplacedFilesTest {
         assertThat(solo.names("staged")).isEmpty();
     }
 
-    /// The program waits until the file is placed, and then writes to it.
+    /// The program opens the file just as the node replaces it, and writes as soon as the open call returns.
     @Test
-    void whatProgramWritesAtTheMomentOfTheExchangeIsKept() throws Exception {
+    void writeDuringTheReplacementOfAFileIsKept() throws Exception {
         solo.stop();
         ExecutorService programs = Executors.newSingleThreadExecutor();
         List<Future<?>> written = new ArrayList<>();
@@ -107,7 +107,7 @@ final class ReplacedFilesTest {
                 return null;
             }));
             opens.await();
-            // By now the program most likely waits for the file; its content is kept in any case.
+            // By now the program is probably blocked in its open call. Its write must be kept in any case.
             LockSupport.parkNanos(2_000_000);
             return null;
         });
@@ -122,9 +122,9 @@ final class ReplacedFilesTest {
         assertThat(solo.names("staged")).isEmpty();
     }
 
-    /// During a lease, a program that opens the file without waiting would fail.
+    /// While the node holds a kernel lease on a file, a non-blocking open of that file would fail.
     @Test
-    void fileIsNotLeasedWhereProgramsFindIt() throws Exception {
+    void kernelLeaseIsNeverTakenOnAFileInsideTheFolder() throws Exception {
         solo.stop();
         Set<Path> leased = ConcurrentHashMap.newKeySet();
         solo.seen = root -> leasing(root, leased, true);
@@ -134,9 +134,10 @@ final class ReplacedFilesTest {
         assertThat(leased).isNotEmpty().noneMatch(path -> path.startsWith(solo.folder));
     }
 
-    /// Without a lease, each such question reads the open files of all processes, and the folder's work waits.
+    /// Without a lease, each check for writers has to list the open files of all processes, which delays the
+    /// control loop.
     @Test
-    void withoutLeasesWritersAreNotSoughtWhileAReplacedFileIsWatched() throws Exception {
+    void withoutLeasesAReplacedFileIsNotRepeatedlyCheckedForWriters() throws Exception {
         solo.stop();
         List<Path> asked = new CopyOnWriteArrayList<>();
         solo.seen = root -> leasing(root, asked, false);
@@ -157,15 +158,15 @@ final class ReplacedFilesTest {
         assertThat(history("one")).hasContent("one");
     }
 
-    /// Programs that watch the folder forget a file if its last event is a removal.
+    /// Programs that watch the folder consider a file deleted if its last event is a removal.
     @Test
-    void lastEventSaysThatTheFileWasSaved() throws Exception {
+    void lastInotifyEventOfAReplacedFileIsCloseWrite() throws Exception {
         assertThat(lastEvents(() -> replaceByPeer("two")).get("a")).isEqualTo(Inotify.CLOSE_WRITE);
     }
 
-    /// For example after a cycle of renames on another node.
+    /// Files swap their names, for example, after a cycle of renames on another node.
     @Test
-    void programsKnowOfFilesThatChangePlaces() throws Exception {
+    void lastInotifyEventOfSwappedFilesIsNotARemoval() throws Exception {
         Files.writeString(solo.folder.resolve("b"), "two");
         solo.awaitSettled();
         Map<String, Integer> last = lastEvents(() -> {
@@ -181,7 +182,7 @@ final class ReplacedFilesTest {
         void run() throws Exception;
     }
 
-    /// For each name, the last event that shows whether a file exists.
+    /// Runs an action, and returns for each name the last inotify event that shows whether the file exists.
     private Map<String, Integer> lastEvents(Act act) throws Exception {
         int telling = Inotify.MOVED_TO | Inotify.MOVED_FROM | Inotify.CLOSE_WRITE | Inotify.DELETE;
         Map<String, Integer> last = new HashMap<>();
@@ -215,7 +216,7 @@ final class ReplacedFilesTest {
                 .resolve(Digest.of(Bytes.utf8(content)).toString());
     }
 
-    /// A root that records the files for which a lease is requested.
+    /// Returns a root that records the files for which a lease is requested.
     private static FolderRoot leasing(FolderRoot real, Collection<Path> leased, boolean isGranted) {
         return observed(
                 real,
@@ -236,7 +237,7 @@ final class ReplacedFilesTest {
                                 }));
     }
 
-    /// A root that runs an action just before a rename.
+    /// Returns a root that runs an action just before each rename with the given mode.
     private static FolderRoot before(FolderRoot real, RenameMode mode, Callable<?> act) {
         return observed(
                 real,

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A user moves a directory out of the folder, and back while its deletion is being proposed.
+/// Tests a directory that a user moves out of the folder, and moves back while its deletion is being proposed.
 class ReturnedDirectoryTest {
 
     @TempDir
@@ -39,7 +39,7 @@ class ReturnedDirectoryTest {
         Files.writeString(solo.folder.resolve("other"), "x");
         solo.replica().hint(new Hint.Dirty(RelativePath.of("other"), Hint.Cause.CLOSED));
         assertThat(solo.status().pending())
-                .as("the deletion, and both files, which wait for it")
+                .as("the deletion of the directory and the two new files are pending")
                 .isEqualTo(3);
     }
 
@@ -57,7 +57,7 @@ class ReturnedDirectoryTest {
     }
 
     @Test
-    void staysWithAllThatIsInIt() throws Exception {
+    void directoryMovedBackIsKeptWithItsFiles() throws Exception {
         held.complete(null);
         solo.awaitSettled();
         assertThat(solo.files()).containsOnlyKeys("d/f", "other");
@@ -65,7 +65,7 @@ class ReturnedDirectoryTest {
     }
 
     @Test
-    void staysAwayIfItIsDeletedAtOnce() throws Exception {
+    void directoryMovedBackAndThenDeletedDoesNotReappear() throws Exception {
         Files.delete(directory.resolve("f"));
         Files.delete(directory);
         solo.replica().hint(new Hint.Dirty(RelativePath.of("d/f"), Hint.Cause.DELETED));

@@ -24,13 +24,17 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Compares a folder with one that is ten times as large: the control loop may keep no more objects alive, work no
-/// longer in one turn, and work no more for each file. Work is counted in operations on the store of the index. The
-/// limits of the loop are lowered, so that even the small folder exceeds them.
+/// Compares the cost of a folder with the cost of a folder that is ten times as large. Three measures must not
+/// grow much: the number of live objects, the work in the longest turn of the control loop, and the work per
+/// file.
+///
+/// Work is measured in operations on the store of the folder index. The limits of the loop are lowered, so that
+/// even the small folder exceeds them.
 final class ScalingTest {
     private static final int FILES = 1200;
     private static final int IN_DIRECTORY = 200;
-    /// The stores and the test itself, and caches with a fixed limit that the small folder does not reach.
+    /// The types whose objects are not counted: the stores, the test fixtures, and caches with a fixed limit that
+    /// the small folder does not reach.
     private static final List<Class<?>> NOT_COUNTED = List.of(
             SoloFolder.class,
             SteppedLoop.class,
@@ -69,12 +73,12 @@ final class ScalingTest {
                     .isLessThan(1.3 * before.workForEachFile());
         });
         soft.assertThat(Objects.requireNonNull(large.get("renaming")).workForEachFile() * 10)
-                .as("the whole work of a rename")
+                .as("the total work of a directory rename")
                 .isLessThan(2 * Objects.requireNonNull(small.get("renaming")).workForEachFile());
         soft.assertAll();
     }
 
-    /// The commits arrive by the log, and faster than their contents.
+    /// The commits arrive through the log, faster than their contents can be fetched.
     @Test
     void heapDoesNotGrowWithTheBacklog(@TempDir Path home) throws Exception {
         int small = liveObjectsWithBacklog(home.resolve("small"), FILES / 4);

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Files whose content is damaged although their stamps did not change. There are no peers: good copies come from
-/// the history.
+/// Tests files whose content is corrupt although their stat data is unchanged (bit rot). There are no peers, so
+/// intact copies come from the history.
 class ScrubTest {
     private static final String GOOD = "good ".repeat(2000);
-    /// Too large for the log, which would bring it back.
+    /// A content that is too large for a log entry, so the node cannot restore it from the log.
     private static final String LARGE = GOOD.repeat(10);
 
     private Path home;
@@ -69,12 +69,12 @@ class ScrubTest {
         solo.turn();
     }
 
-    /// Creates a replicated file, and then changes a byte of it on disk.
-    private Path spoilt() throws IOException {
-        return spoilt(GOOD);
+    /// Creates a replicated file, and then corrupts one of its bytes on disk.
+    private Path corruptFile() throws IOException {
+        return corruptFile(GOOD);
     }
 
-    private Path spoilt(String content) throws IOException {
+    private Path corruptFile(String content) throws IOException {
         Path file = solo.folder.resolve("f");
         Files.writeString(file, content);
         solo.start();
@@ -86,14 +86,14 @@ class ScrubTest {
     }
 
     @Test
-    void rottenFileIsPlacedAgainAndNeverProposed() throws Exception {
-        Path file = spoilt();
+    void corruptFileIsRestoredAndNeverProposed() throws Exception {
+        Path file = corruptFile();
         String rot = Files.readString(file);
         assertThat(rot).isNotEqualTo(GOOD);
         var before = solo.entry("f");
         keep(GOOD);
         solo.awaitSettled();
-        assertThat(solo.entry("f")).as("a scan sees nothing").isEqualTo(before);
+        assertThat(solo.entry("f")).as("a scan does not detect the corruption").isEqualTo(before);
 
         Scrub.Progress progress = scrub();
         assertThat(progress.damaged()).singleElement().satisfies(one -> {
@@ -114,10 +114,11 @@ class ScrubTest {
         assertThat(scrub().damaged()).isEmpty();
     }
 
-    /// Without a good copy the file stays damaged, but an event at it does not turn the damage into an edit.
+    /// Without an intact copy the file stays corrupt, but a later change of its mode must not turn the corruption
+    /// into an edit.
     @Test
-    void rotIsNoEditHoweverTheFileIsTouched() throws Exception {
-        Path file = spoilt();
+    void corruptionIsNotProposedAsAnEditAfterAChmod() throws Exception {
+        Path file = corruptFile();
         var before = solo.entry("f");
         scrubUntilDamageIsFound();
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
@@ -129,9 +130,9 @@ class ScrubTest {
         assertThat(solo.entry("f").content()).isEqualTo(before.content());
     }
 
-    /// Its damage was found, and cannot be repaired.
+    /// Creates a corrupt file that the scrub has detected but cannot repair, because no intact copy exists.
     private Path damagedWithoutACopy() throws IOException {
-        Path file = spoilt(LARGE);
+        Path file = corruptFile(LARGE);
         for (String part : List.of("staged", "history")) {
             for (String copy : solo.names(part)) {
                 Files.delete(solo.state.resolve(part).resolve(copy));
@@ -143,7 +144,7 @@ class ScrubTest {
     }
 
     @Test
-    void repairGoesOnAfterARestart() throws Exception {
+    void repairContinuesAfterARestart() throws Exception {
         Path file = damagedWithoutACopy();
         solo.stop();
         keep(LARGE);
@@ -151,9 +152,10 @@ class ScrubTest {
         assertThat(file).hasContent(LARGE);
     }
 
-    /// Nobody has a good copy, so a conflict would leave the name to bytes that never come.
+    /// No intact copy exists. If the edit became a conflict copy, the original name would wait forever for its
+    /// content.
     @Test
-    void editOfRottenFileIsAnEdit() throws Exception {
+    void editOfACorruptFileIsCommittedWithoutAConflict() throws Exception {
         Path file = damagedWithoutACopy();
         Files.writeString(file, "written anew");
         solo.awaitSettled();
@@ -165,7 +167,7 @@ class ScrubTest {
     }
 
     @Test
-    void filesThatAreRightAreLeftAlone() throws Exception {
+    void intactFilesAreNotModified() throws Exception {
         Files.writeString(solo.folder.resolve("a"), "a");
         Files.writeString(solo.folder.resolve("empty"), "");
         Files.createDirectory(solo.folder.resolve("d"));

@@ -76,13 +76,16 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/// A real folder with a real replica and a log in memory, without other nodes. [#stop] works like a kill:
-/// catalog, index and disk survive. The replica has no thread and no clock of its own: it works only
-/// in [#turn], [#pass] and [#until], so a test sees the same order of events in every run. For one test thread.
+/// A test fixture with a real folder, a real replica and an in-memory log, but no other nodes. [#stop] works like
+/// a kill: the catalog, the folder index and the files survive.
+///
+/// The replica has no thread and no clock of its own. It runs only inside methods such as [#turn], [#pass] and
+/// [#until], so a test sees the same order of events in every run. Use it from one test thread.
 public final class SoloFolder {
     public static final NodeId SELF = new NodeId("node1");
     private static final NodeId PEER = new NodeId("node2");
-    /// On the replica's clock. Shorter than the time to the next rescan, which would find what events must.
+    /// The timeout for waits, on the replica's clock. It is shorter than the rescan interval, so that a rescan
+    /// cannot hide a change that an event should have reported.
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     public final Path folder;
@@ -90,33 +93,33 @@ public final class SoloFolder {
     public final Catalog catalog = new Catalog(new MemoryStore());
     public final MemoryIndexStore records = new MemoryIndexStore();
     public FolderIndex index = new FolderIndex(records);
-    /// Wraps the roots of the replica, for races and failing disks.
+    /// Wraps the replica's folder and state roots, so that a test can inject races and disk failures.
     public UnaryOperator<FolderRoot> seen = root -> root;
-    /// Wraps the transfer of contents.
+    /// Wraps the transfer of contents, so that a test can simulate peers.
     UnaryOperator<PeerContents> peers = transfer -> transfer;
-    /// Replaces the watch.
+    /// Simulates draining the inotify watch.
     Supplier<CompletableFuture<Void>> drain = () -> CompletableFuture.completedFuture(null);
-    /// Whether commits reach the catalog only, as in a snapshot that the node is to install.
+    /// Whether commits reach only the catalog and not the replica, as if they were part of a snapshot.
     boolean isLogCut;
 
-    /// The replica's clock for the age of a change. Files have real times, so it is the real clock, and the time
-    /// that the current wait has skipped.
+    /// The wall clock that the replica uses to compute the age of a change. Files have real timestamps, so this
+    /// is the real time plus the simulated time that the current wait has skipped.
     InstantSource wallClock = () -> Instant.now().plusNanos(waitedNanos());
 
-    /// From the next start on.
+    /// The precedence that the replica gets at its next start.
     Precedence precedence = Precedence.LOG;
 
-    /// From the next start on.
+    /// The thresholds that the replica gets at its next start.
     FolderReplica.Thresholds thresholds = FolderReplica.Thresholds.USUAL;
-    /// Runs each turn of the control loop.
+    /// Runs each turn of the control loop. A test can replace it to observe the turns.
     Executor aroundTurn = Runnable::run;
-    /// Whether a member cannot read the newest format of the log.
+    /// Whether to simulate a member that cannot read the newest log format.
     boolean hasOlderMember;
 
-    /// Log index of the last sync point.
+    /// The log index of the last sync point.
     public final AtomicLong syncedIndex = new AtomicLong();
 
-    /// The error that ends the process.
+    /// The sync failure that would make a real node exit; null if there was none.
     public final AtomicReference<@Nullable IOException> lostWrites = new AtomicReference<>();
 
     private final SteppedLoop loop = new SteppedLoop();
@@ -151,32 +154,32 @@ public final class SoloFolder {
         awaitSettled();
     }
 
-    /// Starts the replica, and waits for nothing.
+    /// Starts the replica without waiting for its first scan.
     public void launch() throws IOException {
         launchBehind();
         replica().caughtUp();
     }
 
-    /// Like [#launch], for a node that has yet to learn how far the log is.
+    /// Like [#launch], but does not tell the replica that its catalog has caught up.
     void launchBehind() throws IOException {
         begin(started -> started.start(PreviousRun.NONE, point -> syncedIndex.set(point.logIndex())));
     }
 
-    /// Starts as after a power loss: the log, whose entries are all durable, is applied first.
+    /// Starts the replica as after a power loss. The whole log is durable, and is replayed first.
     ///
-    /// @param syncedIndex log index of the last sync point
+    /// @param syncedIndex the log index of the last sync point
     public void startAfterPowerLoss(long syncedIndex) throws Exception {
         startAfterPowerLoss(syncedIndex, TimeUnit.MILLISECONDS.toNanos(nextMillisecond()));
     }
 
-    /// @param nowNanos of the boot, since 1970
+    /// @param nowNanos the time of the boot, in nanoseconds since 1970
     public void startAfterPowerLoss(long syncedIndex, long nowNanos) throws Exception {
         launchAfterPowerLoss(syncedIndex, nowNanos);
         awaitSettled();
         until(replica()::isRepaired);
     }
 
-    /// Like [#startAfterPowerLoss], but waits for nothing.
+    /// Like [#startAfterPowerLoss], but does not wait for the repair.
     public void launchAfterPowerLoss(long syncedIndex, long nowNanos) throws Exception {
         PowerLoss loss = new PowerLoss(syncedIndex, 0, nowNanos);
         begin(started -> started.start(new PreviousRun(syncedIndex, true, 0, Optional.of(loss)), index -> {}));
@@ -184,7 +187,8 @@ public final class SoloFolder {
         replica().caughtUp();
     }
 
-    /// Starts as after a kill: the catalog is as before, and the log since the last snapshot is applied again.
+    /// Starts the replica and replays the log, as after a restart. The catalog is unchanged, and the replica is
+    /// not told that it was killed.
     void startWithLog() throws Exception {
         launch();
         replay();
@@ -192,7 +196,7 @@ public final class SoloFolder {
         awaitSettled();
     }
 
-    /// Starts as after a kill that the state directory records.
+    /// Starts the replica and replays the log, and tells the replica that the previous run was killed.
     void startAfterKill() throws Exception {
         launchAfterKill();
         replay();
@@ -200,20 +204,20 @@ public final class SoloFolder {
         awaitSettled();
     }
 
-    /// Like [#startAfterKill], but the replica has not yet received the log again.
+    /// Like [#startAfterKill], but does not replay the log and does not wait.
     void launchAfterKill() throws IOException {
         begin(started -> started.start(new PreviousRun(0, true, 0, Optional.empty()), index -> {}));
         replica().advanced(logIndex);
     }
 
-    /// Applies the log since the last snapshot again.
+    /// Replays the log to the replica.
     void replay() throws InterruptedException {
         for (int at = 0; at < commands.size(); at++) {
             replica().applied(catalog.apply(at + 1, commands.get(at)));
         }
     }
 
-    /// Waits for the next millisecond, so that the boot is later than all writes.
+    /// Waits for the next millisecond and returns it, so that a simulated boot is later than all previous writes.
     public static long nextMillisecond() {
         long before = System.currentTimeMillis();
         long now = before;
@@ -280,7 +284,7 @@ public final class SoloFolder {
         return restNanos.get();
     }
 
-    /// Waits for the threads of the transfer, so that its answers come at the same point of every run.
+    /// Blocks until each transfer has finished, so that its result arrives at the same point in every test run.
     private record Awaited(PeerContents transfer) implements PeerContents {
         @Override
         public CompletableFuture<Void> makeDurable(Content.File content) {
@@ -311,7 +315,7 @@ public final class SoloFolder {
         replica = null;
     }
 
-    /// As [#stop], with the last sync of an orderly shutdown.
+    /// Like [#stop], but with the final sync of a clean shutdown.
     public void stopInOrder() throws Exception {
         replica().close();
         replica().syncAtEnd();
@@ -322,7 +326,7 @@ public final class SoloFolder {
         return Objects.requireNonNull(contents);
     }
 
-    /// Reads all files again, on the scrub's own thread.
+    /// Starts a scrub, which reads all files again on its own thread.
     void startScrub() {
         scrub().start(fatal);
     }
@@ -337,13 +341,13 @@ public final class SoloFolder {
 
     // --- steps ---
 
-    /// Lets the replica do all that it can without time passing.
+    /// Runs the replica until it is idle, without letting time pass.
     void turn() {
         waitBeganNanos = loop.nowNanos();
         loop.runUntilIdle();
     }
 
-    /// Lets the replica work for so long.
+    /// Runs the replica for a period of simulated time.
     public void pass(Duration time) {
         long endNanos = loop.nowNanos() + time.toNanos();
         turn();
@@ -353,7 +357,7 @@ public final class SoloFolder {
         awaitTick();
     }
 
-    /// Lets the replica work until the fact holds at a moment when it is idle.
+    /// Runs the replica until it is idle and the condition is true.
     public void until(Callable<Boolean> fact) {
         untilAsserted(() -> assertThat(fact.call()).as("after %s", PATIENCE).isTrue());
     }
@@ -370,7 +374,8 @@ public final class SoloFolder {
         awaitTick();
     }
 
-    /// Lets the replica work until another thread, which needs its answers, has made the fact true.
+    /// Runs the replica until another thread, which depends on the replica's answers, has made the condition
+    /// true.
     public void untilOtherThread(Callable<Boolean> fact) {
         Awaitility.await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
             pass(Duration.ofMillis(10));
@@ -378,18 +383,18 @@ public final class SoloFolder {
         });
     }
 
-    /// Lets the replica work until it has answered.
+    /// Runs the replica until the future has completed, and returns that future.
     public <T extends @Nullable Object> CompletableFuture<T> ended(CompletableFuture<T> answer) {
         until(answer::isDone);
         return answer;
     }
 
-    /// As [#ended], and throws if the answer is a failure.
+    /// Like [#ended], but returns the result, and throws if the future has failed.
     public <T extends @Nullable Object> T answer(CompletableFuture<T> answer) {
         return ended(answer).join();
     }
 
-    /// When the replica is idle; no time passes.
+    /// Returns the status of the replica once it is idle, without letting time pass.
     public ReplicaStatus status() {
         loop.runUntilIdle();
         CompletableFuture<ReplicaStatus> status = replica().status();
@@ -397,9 +402,9 @@ public final class SoloFolder {
         return status.resultNow();
     }
 
-    /// Waits until the changes so far are committed.
+    /// Waits until all changes so far are committed.
     ///
-    /// @param rescan also those without an event
+    /// @param rescan whether to scan the whole folder as well, to find changes that had no event
     public void barrier(boolean rescan) {
         answer(replica().barrier(rescan));
     }
@@ -416,7 +421,7 @@ public final class SoloFolder {
         return loop.nowNanos();
     }
 
-    /// Runs a job after the current turn.
+    /// Returns an executor that runs each job after the current turn.
     Executor workers() {
         return loop.workers();
     }
@@ -429,8 +434,8 @@ public final class SoloFolder {
         return loop.nowNanos() - waitBeganNanos;
     }
 
-    /// The replica takes the skipped time for real. So the file system's clock must have ticked before the test
-    /// writes again, or that write might leave a stamp unchanged.
+    /// Waits for a real tick of the file system's clock if simulated time has passed. The replica assumes that
+    /// the skipped time was real, so it would miss a following write that left the stat data unchanged.
     private void awaitTick() {
         long beganNanos = System.nanoTime();
         while (waitedNanos() > 0 && System.nanoTime() - beganNanos < tickNanos) {
@@ -440,29 +445,29 @@ public final class SoloFolder {
 
     // --- the cluster ---
 
-    /// No change of this node is committed before the returned future completes.
+    /// Delays the commits of this node's changes until the returned future is completed.
     public CompletableFuture<Void> holdProposals() {
         mayCommit = new CompletableFuture<>();
         return mayCommit;
     }
 
-    /// Like [#holdProposals], and no session is opened either.
+    /// Like [#holdProposals], but also delays the proposals that open a session.
     CompletableFuture<Void> holdAllProposals() {
         mayOpen = holdProposals();
         return mayOpen;
     }
 
-    /// Without those that open a session.
+    /// Returns the number of proposals so far, excluding those that open a session.
     public int proposals() {
         return proposals.get() - openings.get();
     }
 
-    /// With those that open a session.
+    /// Returns the number of proposals so far, including those that open a session.
     int allProposals() {
         return proposals.get();
     }
 
-    /// The contents of the undone versions at a path.
+    /// Returns the contents of the undone versions in the history of a path.
     public List<Content> undone(String path) {
         return catalog.read(view -> view.history(RelativePath.of(path), 99)).stream()
                 .filter(line -> line.what() == HistoryRecord.What.UNDONE)
@@ -506,8 +511,8 @@ public final class SoloFolder {
         }
     }
 
-    /// From now on the replica learns of commits late. While the catalog has one that it does not know, it plans
-    /// nothing.
+    /// Withholds all following commits from the replica until [#tellCommits]. The replica makes no plan while the
+    /// catalog has a commit that the replica has not received.
     void holdCommits() {
         untold = new ArrayList<>();
     }
@@ -518,7 +523,7 @@ public final class SoloFolder {
         held.forEach(this::tell);
     }
 
-    /// The node gets the commits since [#isLogCut] as a snapshot.
+    /// Delivers the commits since [#isLogCut] was set to the replica as a snapshot.
     void installSnapshot() {
         isLogCut = false;
         replica().installed(logIndex());
@@ -528,7 +533,7 @@ public final class SoloFolder {
         return logIndex;
     }
 
-    /// Another node's change is committed.
+    /// Commits a change from another node.
     public void peerCommits(Change change, String... contents) {
         peerCommits(List.of(change), contents);
     }
@@ -543,7 +548,7 @@ public final class SoloFolder {
         commit(CommandCodec.encode(new Command.UseOwnerNumbers()));
     }
 
-    /// Another node edits a file.
+    /// Commits another node's edit of a file.
     public Entry peerEdits(String path, String content) {
         Entry before = entry(path);
         peerCommits(
@@ -566,13 +571,13 @@ public final class SoloFolder {
         peerCommits(new Change.Delete(before.id(), before.revision(), entryPath(path)));
     }
 
-    /// Another node removes ignored files from the catalog.
+    /// Commits another node's removal of an ignored file from the catalog.
     void peerReleases(String path, String rules) {
         Entry before = entry(path);
         peerCommits(new Change.Release(before.id(), before.revision(), entryPath(path), file(rules)));
     }
 
-    /// Another node creates a file under a free name.
+    /// Commits a new file from another node.
     public Entry peerCreates(String path, String content) {
         Attributes attributes = new Attributes(0644, 1_000_000_000L);
         peerCommits(
@@ -580,7 +585,7 @@ public final class SoloFolder {
         return entry(path);
     }
 
-    /// A third node creates a file: that is in no order with those of the peer.
+    /// Commits a new file from a third node. That file does not have to wait for the files of the usual peer.
     void otherPeerCreates(String path, String content) {
         Change put = new Change.Put(
                 entryPath(path), Optional.empty(), Revision.NONE, file(content), new Attributes(0644, 1_000_000_000L));
@@ -595,7 +600,7 @@ public final class SoloFolder {
                 new Change.Put(entryPath(path), Optional.empty(), Revision.NONE, new Content.Directory(), attributes));
     }
 
-    /// The place, with the entries of all known directories.
+    /// Converts a path to an [EntryPath], with the entry ids of all ancestors that are in the catalog.
     EntryPath entryPath(String text) {
         RelativePath path = RelativePath.of(text);
         List<EntryPath.Ancestor> steps = new ArrayList<>();
@@ -625,7 +630,7 @@ public final class SoloFolder {
 
     // --- the disk ---
 
-    /// Path and content of every file in the folder except the marker, sorted.
+    /// Returns the path and the content of every file in the folder except the marker, sorted by path.
     public SortedMap<String, String> files() throws IOException {
         SortedMap<String, String> found = new TreeMap<>();
         try (Stream<Path> paths = Files.walk(folder)) {
@@ -637,12 +642,12 @@ public final class SoloFolder {
         return found;
     }
 
-    /// The index record at the path.
+    /// Returns the index record at the path, or null if there is none.
     public @Nullable IndexRecord recorded(String path) {
         return index.at(RelativePath.of(path));
     }
 
-    /// The names in a subdirectory of the state directory.
+    /// Returns the sorted file names in a subdirectory of the state directory.
     public List<String> names(String part) throws IOException {
         try (Stream<Path> paths = Files.list(state.resolve(part))) {
             return paths.map(path -> path.getFileName().toString()).sorted().toList();

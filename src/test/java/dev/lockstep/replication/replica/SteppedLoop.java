@@ -7,12 +7,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
-/// The control loops, the workers and the clock of a [SoloFolder]. Nothing runs and no time passes except in
-/// [#runUntilIdle] and [#rest], on the test's thread. Other threads may hand over tasks.
+/// Simulates the control loop, the workers and the clock of a [SoloFolder]. Code runs and time passes only inside
+/// [#runUntilIdle] and [#rest], on the test's thread. Other threads may submit tasks.
 final class SteppedLoop {
     private static final int TASKS_AT_ONCE = 256;
     private static final long REST_NANOS_MAX = Duration.ofSeconds(1).toNanos();
-    /// A turn takes this long if it asks for the next one at once.
+    /// The simulated duration of a turn that requests the next turn immediately.
     private static final long TURN_NANOS = 10_000;
 
     private static final int TURNS_MAX = 200_000;
@@ -48,13 +48,13 @@ final class SteppedLoop {
         }
     }
 
-    /// The loop of the next replica. Its defects are thrown to the test.
+    /// Creates the control loop for the next replica. Exceptions in the loop propagate to the test.
     ControlLoop make(LongSupplier work) {
         loop = new Loop(work);
         return loop;
     }
 
-    /// Runs its jobs between the turns.
+    /// Returns an executor that runs its jobs between the turns.
     Executor workers() {
         return jobs::add;
     }
@@ -63,12 +63,12 @@ final class SteppedLoop {
         return nowNanos;
     }
 
-    /// Whether the caller runs on the control loop, and not as a worker.
+    /// Returns whether the caller is running on the control loop rather than as a worker.
     boolean isInTurn() {
         return isInTurn;
     }
 
-    /// Runs tasks, turns and jobs until all that is left waits for a later time.
+    /// Runs tasks, turns and jobs until all remaining work is scheduled for a later time.
     void runUntilIdle() {
         for (int turns = 0; turns < TURNS_MAX; turns++) {
             restNanos = loop.isRunning ? turn() : REST_NANOS_MAX;
@@ -79,7 +79,7 @@ final class SteppedLoop {
                 return;
             }
         }
-        throw new AssertionError("the loop does not come to rest");
+        throw new AssertionError("the control loop never becomes idle");
     }
 
     private long turn() {
@@ -102,9 +102,9 @@ final class SteppedLoop {
         return isAny;
     }
 
-    /// Moves the clock to the moment at which the idle loop wants its next turn, and runs all that is due then.
+    /// Advances the clock to the time of the idle loop's next turn, and runs everything that is due then.
     ///
-    /// @param nanosMax the clock moves no further
+    /// @param nanosMax the maximum amount by which the clock advances
     void rest(long nanosMax) {
         nowNanos += Math.min(restNanos, nanosMax);
         runUntilIdle();

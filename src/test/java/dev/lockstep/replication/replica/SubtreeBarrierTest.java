@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A barrier for one path waits for all that concerns the path, and for nothing else.
+/// Tests that a barrier for one path waits for every change that affects the path, and for no other change.
 final class SubtreeBarrierTest {
     private static final RelativePath WORK = RelativePath.of("jobs/work");
 
@@ -45,7 +45,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void uncommittedChangeHoldsOnlyTheBarriersOfItsPath() throws Exception {
+    void uncommittedChangeBlocksOnlyBarriersThatCoverItsPath() throws Exception {
         CompletableFuture<Void> held = solo.holdProposals();
         save("other/out");
         CompletableFuture<Void> other = solo.replica().barrier(RelativePath.of("other"), false);
@@ -63,7 +63,7 @@ final class SubtreeBarrierTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"jobs/work/in other/in", "other/out jobs/work/out", "jobs old", "jobs/work other/work"})
-    void renameThatTouchesThePathIsWaitedFor(String rename) throws Exception {
+    void barrierWaitsForARenameThatAffectsItsPath(String rename) throws Exception {
         String[] paths = rename.split(" ", -1);
         CompletableFuture<Void> held = solo.holdProposals();
         Files.move(solo.folder.resolve(paths[0]), solo.folder.resolve(paths[1]));
@@ -77,9 +77,9 @@ final class SubtreeBarrierTest {
         assertThat(solo.entry(paths[1])).isNotNull();
     }
 
-    /// The file is not a directory, so the scan has it in another list than the directories above.
+    /// The scan queues files separately from directories, so the barrier has to check both queues.
     @Test
-    void scanIsWaitedForUntilItHasReachedTheFile() throws Exception {
+    void barrierWaitsUntilTheScanHasReachedItsFile() throws Exception {
         for (int i = 0; i < 3000; i++) {
             Files.writeString(solo.folder.resolve("other/f" + i), "");
         }
@@ -89,7 +89,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void uploadElsewhereIsNotCommittedHalfWritten() throws Exception {
+    void barrierDoesNotCommitAPartialUploadOutsideItsPath() throws Exception {
         try (OutputStream upload = Files.newOutputStream(solo.folder.resolve("other/upload"))) {
             upload.write('a');
             solo.replica().hint(new Hint.Dirty(RelativePath.of("other/upload"), Hint.Cause.CREATED));
@@ -106,7 +106,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void fileThatCannotBePlacedHoldsOnlyTheArrivalOfItsPath() throws Exception {
+    void unwritableFileBlocksOnlyWaitsThatCoverItsPath() throws Exception {
         CompletableFuture<Void> other;
         try (var _ = Files.newByteChannel(solo.folder.resolve("other/out"), StandardOpenOption.WRITE)) {
             solo.peerEdits("other/out", "two");
@@ -126,7 +126,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void deletedFileHasToLeaveBeforeTheArrival() throws Exception {
+    void waitForRemoteChangesLastsUntilADeletedFileIsRemoved() throws Exception {
         CompletableFuture<Void> arrived;
         try (var _ = Files.newByteChannel(solo.folder.resolve("jobs/work/in"), StandardOpenOption.WRITE)) {
             solo.peerDeletes("jobs/work/in");
@@ -140,7 +140,7 @@ final class SubtreeBarrierTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"jobs/work", "jobs/work/in"})
-    void deletionsInADirectoryThatWasMadeAgainAreWaitedFor(String path) throws Exception {
+    void barrierWaitsForDeletionsInARecreatedDirectory(String path) throws Exception {
         solo.stop();
         Files.move(solo.folder.resolve("jobs"), home.resolve("old"));
         Files.createDirectory(solo.folder.resolve("jobs"));
@@ -158,7 +158,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void fileThatOutlivesItsDeletionIsCommittedAgainBeforeTheArrival() throws Exception {
+    void waitForRemoteChangesLastsUntilAnEditOfADeletedFileIsCommitted() throws Exception {
         CompletableFuture<Void> held = solo.holdProposals();
         save("jobs/work/in");
         solo.peerDeletes("jobs/work/in");
@@ -172,7 +172,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void changeInADirectoryThatIsAboutToBeMovedToThePathIsWaitedFor() throws Exception {
+    void barrierWaitsForAChangeInADirectoryThatIsBeingMovedIntoItsPath() throws Exception {
         solo.holdCommits();
         solo.peerMoves("other", "jobs/work/other");
         CompletableFuture<Void> held = solo.holdProposals();

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/// The paths of entries in the catalog, and the ordered directories above them. Caches both until the next commit.
-/// Owned by the control loop.
+/// Looks up the catalog paths of entries, and the ordered directories that contain them. The results are cached
+/// until the next commit. Only the control loop uses this class.
 public final class AgreedPaths {
     private static final int CACHED_MAX = 8192;
 
@@ -31,7 +31,8 @@ public final class AgreedPaths {
     private final Map<RelativePath, Boolean> existing = new HashMap<>();
     private long logIndex = -1;
 
-    /// The committed list, if its content is at hand: it applies before it is placed.
+    /// The committed version of `.lockstepordered`, if its content is in memory. That version takes effect even
+    /// before it is written to the folder.
     private Optional<OrderedDirectories.Listed> committed = Optional.empty();
 
     private Optional<Content> committedContent = Optional.empty();
@@ -78,7 +79,7 @@ public final class AgreedPaths {
         }
     }
 
-    /// @return empty if its directory was deleted meanwhile
+    /// Returns the path of an entry, or empty if its directory has been deleted in the meantime.
     public Optional<RelativePath> of(Entry entry) {
         update();
         return directories
@@ -86,7 +87,8 @@ public final class AgreedPaths {
                 .map(directory -> directory.child(entry.name()));
     }
 
-    /// A directory that is deleted as a whole has no order to keep.
+    /// Returns the ordered directory that contains the path. The result is empty if that directory has itself
+    /// been deleted, because its files can then be removed in any order.
     public Optional<RelativePath> orderedAbove(RelativePath path) {
         update();
         return ordered.above(path)
@@ -96,8 +98,8 @@ public final class AgreedPaths {
                                 _ -> catalog.read(view -> view.find(directory).isPresent())));
     }
 
-    /// Identifies the ordered directory of an entry among the [DeferredEntries]. Nothing waits for the removal of an
-    /// empty directory.
+    /// Returns the key under which [DeferredEntries] tracks the ordered directory of an entry. A deleted
+    /// directory gets no key, because no change waits for the removal of an empty directory.
     public OptionalInt orderedKey(EntryId id) {
         Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(id));
         IndexRecord record = entry == null ? index.main(id) : null;

@@ -33,9 +33,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The entries and files that may differ between catalog, index and disk: the input of the next plan. Its heap use is
-/// bounded: entries beyond a window are [DeferredEntries], and missing files wait in the [Workspace] until a plan has
-/// room for them. Owned by the control loop.
+/// The entries and files that may differ between the catalog, the folder index and the disk. They are the input
+/// of the next plan. Only the control loop uses this class.
+///
+/// The heap usage is bounded. Only a limited number of entries, called the window, is on the heap, and the rest
+/// are [DeferredEntries]. Missing files are stored in the `Workspace` until a plan has capacity for them.
 public final class Backlog {
     /// The maximum number of committed changes that the control loop admits at a time.
     public static final int ADMITTED_CHANGES_MAX = 8192;
@@ -47,21 +49,24 @@ public final class Backlog {
     private final DirtySet dirty;
     private final int windowMax;
     private final DeferredEntries deferred;
-    /// The first commit of each entry that is not in the folder yet.
+    /// For each entry, the first commit that has not been written to the folder yet.
     private final Map<EntryId, Since> since = new HashMap<>();
-    /// Files that were found missing during a scan. They join the dirty set in parts, after its end.
+    /// The files that a scan has found missing. They are added to the dirty set in batches after the scan has
+    /// ended.
     private final SpillingSet<Inode> missed;
-    /// New files that wait for their turn, outside the dirty set.
+    /// New files that are held behind other changes. They are kept out of the dirty set, so that plans skip them.
     private Set<Inode> resting = Set.of();
 
     private final DeletedEntries deleted = new DeletedEntries();
     private final CommitPositions positions = new CommitPositions();
     private final List<Runnable> whenComplete = new ArrayList<>();
-    /// Entries as they are at [#handledIndex], from the commits since the last plan; empty for a deleted one.
+    /// A cache of the entries that commits have changed since the last plan, in their state at [#handledIndex]. A
+    /// deleted entry has an empty value.
     private Map<EntryId, Optional<Entry>> committed = new HashMap<>();
-    /// Comparisons of index and catalog under way, or due at the start.
+    /// The number of comparisons between folder index and catalog that are in progress or expected. One
+    /// comparison is expected when the node starts.
     private int comparisons = 1;
-    /// Whether the backlog has exceeded the window, and still has entries that a comparison has found.
+    /// Whether the backlog has exceeded the window, and still contains entries that a comparison has found.
     private boolean hasOverflowed;
 
     private boolean isComparisonDue;
@@ -69,10 +74,12 @@ public final class Backlog {
     private long plans;
     private volatile long handledIndex;
 
-    /// @param node that proposed the commit
+    /// The first commit of an entry that is not in the folder yet.
+    ///
+    /// @param node the node that proposed the commit
     public record Since(long logIndex, long nanos, Optional<NodeId> node) {}
 
-    /// @param dirty whose files the observation adds to
+    /// @param dirty the dirty set, to which the observation also adds changed files
     public Backlog(Catalog catalog, FolderIndex index, Observation observation, DirtySet dirty, LongSupplier clock) {
         this.windowMax = observation.bounds().filesMax();
         this.deferred = new DeferredEntries(observation.bounds().workspace(), windowMax);
@@ -100,14 +107,14 @@ public final class Backlog {
         return positions;
     }
 
-    /// The number of entries that one plan should look at.
+    /// Returns the maximum number of entries that one plan should cover.
     public int windowMax() {
         return windowMax;
     }
 
     // --- additions ---
 
-    /// A commit has changed these entries.
+    /// Adds the entries that a commit has changed.
     public void touched(Set<EntryId> entries, long logIndex, Optional<NodeId> node) {
         Since now = new Since(logIndex, clock.getAsLong(), node);
         entries.forEach(id -> {
@@ -119,10 +126,10 @@ public final class Backlog {
         isPlanDue = true;
     }
 
-    /// Takes the files out again that a commit of this node has made equal in all three trees, or has deleted: they
-    /// need no further plan.
+    /// Removes the files that need no further plan after one of this node's commits. These are the files that the
+    /// commit has deleted, or that are now equal in the catalog, the folder index and the folder.
     ///
-    /// @param files of its changes, after their outcomes were recorded
+    /// @param files the files of the commit's changes. Their outcomes must already be recorded
     public void settle(List<IndexRecord> files, Applied commit, ProposedFiles undecided) {
         for (IndexRecord file : files) {
             IndexRecord record = index.record(file.inode());
@@ -157,15 +164,15 @@ public final class Backlog {
                 && record.attributes().equals(entry.attributes());
     }
 
-    /// The deletion of a file is proposed. Unless a commit has changed its entry, no plan needs that before the
-    /// outcome.
+    /// Notes that the deletion of a file is being proposed. Plans can skip the file's entry until the outcome is
+    /// known, unless a commit has changed that entry.
     public void deleting(IndexRecord file) {
         if (!since.containsKey(file.id())) {
             dirty.entries().remove(file.id());
         }
     }
 
-    /// A record was written, or has to be planned again.
+    /// Has a file and its entry planned again, for example because its index record was written.
     public void changed(IndexRecord record) {
         recorded(record.inode());
         if (record.content().isDirectory()) {
@@ -174,14 +181,15 @@ public final class Backlog {
         dirty.entries().add(record.id());
     }
 
-    /// The record of a file was written or removed.
+    /// Notes that the index record of a file was written or removed.
     public void recorded(Inode inode) {
         observation.refresh(inode);
         dirty.files().add(inode);
         isPlanDue = true;
     }
 
-    /// The records below a directory have to be planned again. For a large directory, a comparison finds them.
+    /// Passes the index records of a directory's children to `each`, so that they are planned again. For a large
+    /// directory, passes only the first records, and requests a full comparison to find the rest.
     public void changedBelow(Inode directory, Consumer<IndexRecord> each) {
         Cursor<IndexRecord> children = index.children(directory);
         for (int i = 0; i < windowMax / 8 && children.hasNext(); i++) {
@@ -197,19 +205,21 @@ public final class Backlog {
         return isComparisonDue;
     }
 
-    /// Whether [#changedBelow] has asked for a comparison since the last call. It is expected already.
+    /// Returns whether [#changedBelow] has requested a comparison since the last call. The caller has to start
+    /// that comparison, but must not call [#expectComparison] for it.
     public boolean takeComparisonDue() {
         boolean isDue = isComparisonDue;
         isComparisonDue = false;
         return isDue;
     }
 
-    /// A comparison of all of index and catalog begins. The one at the start is expected already.
+    /// Announces a full comparison of the folder index with the catalog. The first comparison after the node
+    /// starts needs no announcement.
     public void expectComparison() {
         comparisons++;
     }
 
-    /// Takes a part of the result of a comparison.
+    /// Adds one page of the differences that a comparison has found.
     public void found(Differences.Page page) {
         page.entries().stream()
                 .filter(one -> !dirty.entries().contains(one.id()))
@@ -226,7 +236,7 @@ public final class Backlog {
         }
     }
 
-    /// False during a comparison: more entries may differ than are known.
+    /// Returns whether all differing entries are known, which is not the case during a comparison.
     public boolean isComplete() {
         return comparisons == 0;
     }
@@ -241,9 +251,9 @@ public final class Backlog {
 
     // --- the window ---
 
-    /// Brings a deferred entry into the next plan.
+    /// Moves a deferred entry into the window, so that the next plan includes it.
     ///
-    /// @return whether it was deferred
+    /// @return whether the entry was deferred
     public boolean hurry(EntryId id) {
         DeferredEntries.Deferred entry = deferred.remove(id);
         if (entry != null) {
@@ -252,12 +262,14 @@ public final class Backlog {
         return entry != null;
     }
 
-    /// Brings the next deferred entries into the next plan.
+    /// Moves up to `limit` deferred entries into the window, so that the next plan includes them.
     public void load(int limit) {
         deferred.take(limit).forEach(this::resume);
     }
 
-    /// @return whether no entry is deferred any more
+    /// Moves all deferred entries into the window, if they fit.
+    ///
+    /// @return whether no deferred entries remain
     public boolean loadIfAllFit() {
         if (!deferred.isEmpty() && isComplete() && size() <= windowMax) {
             deferred.beginPass();
@@ -273,7 +285,7 @@ public final class Backlog {
         isPlanDue = true;
     }
 
-    /// Takes an entry and its files out of the window.
+    /// Removes an entry and its files from the window.
     public void remove(EntryId id) {
         dirty.entries().remove(id);
         since.remove(id);
@@ -289,13 +301,13 @@ public final class Backlog {
                 id);
     }
 
-    /// Whether the entry is placed in the order of its commit. If a comparison has found more entries than the window
-    /// holds, later commits would otherwise wait for all of them.
+    /// Returns whether the entry has to be placed in commit order. Entries that a comparison has found are exempt
+    /// while they overflow the window, because later commits would otherwise have to wait for all of them.
     public boolean isInOrder(EntryId id) {
         return since.containsKey(id) || !(hasOverflowed || size() > windowMax);
     }
 
-    /// The number of entries, including the deferred ones.
+    /// Returns the number of entries, including deferred entries.
     public long size() {
         return dirty.entries().size() + deferred.size();
     }
@@ -306,7 +318,8 @@ public final class Backlog {
 
     // --- plans ---
 
-    /// Leaves new files out of the next plans; those that were left out so far return.
+    /// Excludes the given new files from the next plans. Previously excluded files that are not in `files` return
+    /// to the dirty set.
     public void rest(Set<Inode> files) {
         resting.stream().filter(file -> !files.contains(file)).forEach(dirty.files()::add);
         dirty.files().removeIf(files::contains);
@@ -317,18 +330,18 @@ public final class Backlog {
         return resting;
     }
 
-    /// Whether missing files are left out that a plan could propose now.
+    /// Returns whether there are postponed missing files whose deletions a plan could propose now.
     public boolean hasMissed() {
         return !missed.isEmpty() && observation.isComplete() && dirty.files().size() < windowMax + observation.items();
     }
 
-    /// Chooses the missing files and deleted entries of the next plan. No plan can do anything for a missing file
-    /// before the scan has ended.
+    /// Chooses the missing files and the deleted entries that the next plan covers. Missing files are postponed
+    /// until the scan has ended, because a plan cannot propose their deletion earlier.
     ///
-    /// @param hasRoom whether more deletions may be proposed
-    public void prepare(boolean hasRoom) {
+    /// @param hasCapacity whether more deletions may be proposed
+    public void prepare(boolean hasCapacity) {
         postponeMissing();
-        if (hasRoom && hasMissed()) {
+        if (hasCapacity && hasMissed()) {
             for (Inode file : missed.after(null, Math.max(1, windowMax / 4))) {
                 missed.remove(file);
                 dirty.files().add(file);
@@ -337,10 +350,10 @@ public final class Backlog {
         deleted.release(clock.getAsLong(), this::directoryOf);
     }
 
-    /// The input of the next plan.
+    /// Returns the input of the next plan.
     ///
-    /// @param held see [Reconciler.Scope]
-    /// @param isPaused the entries to leave out
+    /// @param held the files whose rename or deletion has to wait, see [Reconciler.Scope]
+    /// @param isPaused selects the entries that the plan has to skip
     public Reconciler.Scope next(Set<Inode> held, Predicate<EntryId> isPaused) {
         NavigableSet<EntryId> entries = dirty.entries().stream()
                 .filter(id -> !isLeftOut(id, isPaused))
@@ -357,7 +370,8 @@ public final class Backlog {
         return isPaused.test(id) || deleted.held().contains(id);
     }
 
-    /// Takes missing files out of the dirty set while a scan is under way, or if there are too many for one plan.
+    /// Removes missing files from the dirty set while a scan is in progress, or if there are too many for one
+    /// plan.
     public void postponeMissing() {
         boolean isFull = dirty.files().size() > 2 * windowMax + observation.items();
         if (isFull || !observation.isComplete()) {
@@ -377,7 +391,7 @@ public final class Backlog {
         }
     }
 
-    /// The directory of a file; a directory itself.
+    /// Returns the parent directory of a file. If the entry is a directory, returns the entry itself.
     private EntryId directoryOf(EntryId entry) {
         IndexRecord record = index.main(entry);
         IndexRecord directory = record == null || record.content().isDirectory()
@@ -394,12 +408,12 @@ public final class Backlog {
         return isPlanDue;
     }
 
-    /// The number of plans so far.
+    /// Returns the number of plans that have been made so far.
     public long plans() {
         return plans;
     }
 
-    /// Replaces the dirty set by the part of it that still differs.
+    /// Reduces the dirty set to the entries and files that still differ after a plan.
     public void planned(DirtySet left, Predicate<EntryId> isPaused) {
         plans++;
         isPlanDue = false;
@@ -410,7 +424,7 @@ public final class Backlog {
         dirty.files().addAll(left.files());
     }
 
-    /// The steps of the plan have run.
+    /// Drops the bookkeeping of entries that have left the window. Call this after the steps of a plan have run.
     public void endPlan() {
         since.keySet().retainAll(dirty.entries());
         positions.retain(dirty.entries());
@@ -419,7 +433,7 @@ public final class Backlog {
 
     // --- progress ---
 
-    /// The backlog covers every commit up to this log index. Any thread.
+    /// Returns the log index up to which every commit has been added to the backlog. Thread-safe.
     public long handledIndex() {
         return handledIndex;
     }
@@ -429,7 +443,8 @@ public final class Backlog {
         handledIndex = Math.max(handledIndex, logIndex);
     }
 
-    /// Keeps the entries of the commit, so that the next plan need not read them. A witness has another catalog.
+    /// Advances [#handledIndex] to a commit, and caches the commit's entries so that the next plan does not have
+    /// to read them. Nothing is cached on a witness, whose replica uses a separate, empty catalog.
     public void handled(Applied commit) {
         boolean isNext = commit.logIndex() > handledIndex && commit.logIndex() <= catalog.appliedIndex();
         if (!isNext || committed.size() > ADMITTED_CHANGES_MAX) {
@@ -442,14 +457,14 @@ public final class Backlog {
         handledIndex = commit.logIndex();
     }
 
-    /// For a plan that has all commits of the catalog.
+    /// Returns and clears the cached entries. They are valid only for a plan that has all commits of the catalog.
     public Map<EntryId, Optional<Entry>> takeCommitted() {
         Map<EntryId, Optional<Entry>> taken = committed;
         committed = new HashMap<>();
         return taken;
     }
 
-    /// The folder has every commit up to this log index.
+    /// Returns the log index up to which every commit is in the folder.
     public long placedIndex() {
         long lowest = isComplete() ? Math.min(handledIndex, deferred.placedIndex()) : 0;
         for (EntryId id : dirty.entries()) {
@@ -458,10 +473,10 @@ public final class Backlog {
         return lowest;
     }
 
-    /// The last log index at which the folder had the entry.
+    /// Returns the last log index at which the folder had the current state of the entry; 0 if that is unknown.
     public long indexBefore(EntryId id) {
         Since first = since.get(id);
-        // Files without an entry have the root instead.
+        // The root id is a placeholder for files that have no entry.
         return id.equals(EntryId.ROOT) ? Long.MAX_VALUE : first == null ? 0 : first.logIndex() - 1;
     }
 
@@ -469,7 +484,7 @@ public final class Backlog {
         return since.get(id);
     }
 
-    /// Those of the entries whose revision at `logIndex` is not in the folder yet.
+    /// Returns the subset of `entries` whose revision at `logIndex` is not in the folder yet.
     public Set<EntryId> lacking(Set<EntryId> entries, long logIndex) {
         Set<EntryId> left = new HashSet<>(entries);
         if (handledIndex >= logIndex && isComplete()) {
@@ -478,7 +493,7 @@ public final class Backlog {
         return left;
     }
 
-    /// Those of the contents that an entry of the dirty set has.
+    /// Returns the subset of `contents` that entries in the dirty set refer to.
     public Set<Digest> awaited(Set<Digest> contents) {
         Set<Digest> awaited = new HashSet<>();
         if (contents.isEmpty()) {
@@ -495,7 +510,7 @@ public final class Backlog {
         });
     }
 
-    /// The number of files with a local change.
+    /// Returns the number of files that have a local change.
     public int toPropose() {
         return (int) missed.size()
                 + (int) Stream.of(dirty.files(), resting)
@@ -505,7 +520,8 @@ public final class Backlog {
                         .count();
     }
 
-    /// The number of entries that wait for a step on the folder, and of files without a local change that do.
+    /// Returns the number of entries that wait to be written to the folder, plus the number of other files that
+    /// wait for a step although they have no local change.
     public int toPlace() {
         return (int) size()
                 + (int) dirty.files().stream()

@@ -7,11 +7,12 @@ import dev.lockstep.replication.propose.Proposer;
 import dev.lockstep.replication.transfer.PeerContents;
 import java.util.function.Function;
 
-/// How a replica reaches the cluster.
+/// The identity and the connections through which a replica reaches the cluster.
 ///
-/// @param name        of the cluster, without spaces
-/// @param incarnation counts the starts of this node; it repeats if a disk is restored
-/// @param encoder     makes the command of a proposal
+/// @param name the name of the cluster, without spaces
+/// @param incarnation the number of times that this node has started. A number can repeat after a disk is
+///     restored
+/// @param encoder encodes a proposal as a log command
 public record ClusterLink(
         String name,
         NodeId node,

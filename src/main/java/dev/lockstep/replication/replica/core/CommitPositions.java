@@ -15,35 +15,41 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The positions in the log of the changes that the folder lacks, for the entries in the window of the [Backlog]. The
-/// catalog has only the last state of an entry, and nothing of a deleted one. Owned by the control loop.
+/// Remembers the log positions of committed changes that are not in the folder yet, for the entries in the window
+/// of the [Backlog]. The catalog cannot provide these positions, because it has only the latest state of an entry
+/// and no state of a deleted entry. Only the control loop uses this class.
 public final class CommitPositions {
-    /// Beyond so many, the latest ones are merged.
+    /// The maximum number of ranges in `skipped`. Beyond this number, the latest ranges are merged.
     private static final int SKIPPED_MAX = 64;
 
     private final Map<EntryId, Range> ranges = new HashMap<>();
 
-    /// The times in which entries existed that were deleted before they were placed. Ascending, without overlaps.
+    /// The lifetimes of entries that were deleted before they were placed. The ranges are sorted and do not
+    /// overlap.
     private final Deque<Range> skipped = new ArrayDeque<>();
 
-    /// @param first the first change that the folder lacks; [Revision#NONE] if that is unknown
-    /// @param last  the last change of its content, name or existence
-    /// @param name  a hash of its name and directory at `last`; 0 if that is unknown
+    /// The range of log positions in which an entry has changes that are not in the folder yet.
+    ///
+    /// @param first the first change that is not in the folder; [Revision#NONE] if it is unknown
+    /// @param last the last change of the entry's content, name or existence
+    /// @param name a hash of the entry's name and directory at `last`; 0 if they are unknown
     public record Range(Revision first, Revision last, int name) {}
 
-    /// The position of a deletion of which only a log index from after it is known.
+    /// Returns a position for a deletion that is only known to have happened at or before a log index.
     static Revision deletedBy(long logIndex) {
         return new Revision(logIndex, Integer.MAX_VALUE);
     }
 
-    /// The position of an entry whose commits are unknown. A directory exists before its files.
+    /// Estimates the position of an entry whose commits are unknown. For a directory, this is the position of its
+    /// revision rather than of its last change, so that the directory comes before its files.
     static Revision estimate(Entry entry) {
         return entry.content().isDirectory() ? entry.revision() : entry.changed();
     }
 
-    /// Call this before the entries of the commit join the backlog.
+    /// Records the positions of a commit's changes. Call this before the commit's entries are added to the
+    /// backlog.
     ///
-    /// @param wasPlaced whether the folder had all earlier changes of an entry
+    /// @param wasPlaced tells whether the folder had all earlier changes of an entry
     public void take(Applied commit, Predicate<EntryId> wasPlaced) {
         Map<EntryId, Revision> deletions =
                 commit.touched().size() > commit.entries().size() ? accepted(commit) : Map.of();
@@ -100,14 +106,16 @@ public final class CommitPositions {
         skipped.addLast(new Range(first, range.last(), 0));
     }
 
-    /// An entry returns to the window.
+    /// Restores the range of a deferred entry that returns to the window.
     void resume(DeferredEntries.Deferred entry) {
         Revision first =
                 entry.since().map(since -> new Revision(since.logIndex(), 0)).orElse(Revision.NONE);
         ranges.putIfAbsent(entry.id(), new Range(first, entry.position().revision(), 0));
     }
 
-    /// @param entry is asked only if no commit of it is known; gives null if it was deleted
+    /// Returns the range of an entry, and estimates it if none of the entry's commits is known.
+    ///
+    /// @param entry supplies the entry for the estimate, or null if the entry was deleted
     public Range of(EntryId id, Supplier<@Nullable Entry> entry, long handledIndex) {
         return ranges.computeIfAbsent(id, _ -> {
             Entry now = entry.get();
@@ -115,7 +123,9 @@ public final class CommitPositions {
         });
     }
 
-    /// @param first no earlier change is pending in an ordered directory
+    /// Returns the lifetimes of skipped entries that end at or after `first`, and forgets the earlier lifetimes.
+    ///
+    /// @param first the position of the earliest change that is pending in an ordered directory
     public List<Range> skippedSince(Revision first) {
         skipped.removeIf(range -> range.last().compareTo(first) < 0);
         return List.copyOf(skipped);

@@ -4,18 +4,21 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Runs the tasks of one folder, never two at once. [#execute] does not block.
+/// Runs the tasks of one folder, one at a time. [#execute] does not block.
 public interface ControlLoop extends Executor, AutoCloseable {
     void start();
 
-    /// No task runs after the return.
+    /// Stops the loop. No task runs after this method has returned.
     @Override
     void close();
 
     @FunctionalInterface
     interface Factory {
-        /// @param work   runs between the tasks; returns nanoseconds until it must run again without one
-        /// @param failed receives a defect, which ends the loop
+        /// Creates a control loop.
+        ///
+        /// @param work runs between the tasks, and returns the nanoseconds until it must run again if no task
+        ///     arrives
+        /// @param failed receives an unexpected exception, which stops the loop
         ControlLoop make(LongSupplier work, Consumer<Throwable> failed);
     }
 }

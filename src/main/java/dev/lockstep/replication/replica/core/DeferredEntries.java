@@ -26,9 +26,11 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The part of the [Backlog] that no plan looks at for now: entries that are still to be placed, in the order of their
-/// revisions. They are kept in the [Workspace], so their number is unlimited. A cursor passes
-/// over them; `BacklogWindow` decides when. Owned by the control loop.
+/// The entries of the [Backlog] that do not fit into its window, sorted by their revisions. They still have to be
+/// placed, but plans ignore them for now. They are stored in the [Workspace], so their number is unlimited.
+///
+/// A pass moves a cursor over the entries and returns them to the window in batches. `BacklogWindow` decides when
+/// the cursor moves. Only the control loop uses this class.
 
 public final class DeferredEntries {
     private static final Codec<Revision> REVISION = new Codec<>(
@@ -51,22 +53,24 @@ public final class DeferredEntries {
 
     private final SpillingMap<Position, Deferred> inOrder;
     private final SpillingMap<EntryId, Revision> revisions;
-    /// The directories of the entries that this pass has yet to reach, by the node that proposed them.
+    /// The directories of the entries that the current pass has not reached yet, grouped by the proposing node.
     private final Map<Optional<NodeId>, DirectoriesAbove<RelativePath>> predecessors = new HashMap<>();
 
-    /// The entries in ordered directories.
+    /// The deferred entries that are in ordered directories.
     private final SpillingSet<InDirectory> ordered;
-    /// This pass continues after it; null once it has ended.
+    /// The position after which the current pass continues; null once the pass has ended.
     private @Nullable Position cursor;
     private final LowestIndex placeable = new LowestIndex();
     private final LowestIndex refused = new LowestIndex();
 
-    /// The entries that deletions wait for.
+    /// The log indexes of the deferred entries that deletions have to wait for.
     private final LowestIndex arriving = new LowestIndex();
 
     private long awaited;
 
-    /// @param revision see [CommitPositions]
+    /// The sort key of a deferred entry.
+    ///
+    /// @param revision the log position of the entry's last change, see [CommitPositions]
     public record Position(Revision revision, EntryId id) implements Comparable<Position> {
         static final Position START = new Position(Revision.NONE, EntryId.ROOT);
 
@@ -89,17 +93,17 @@ public final class DeferredEntries {
         }
     }
 
-    /// The changes that wait for an entry.
+    /// The kinds of later changes that have to wait until an entry is placed.
     public enum Followers {
         NONE,
-        /// The entry is a symlink.
+        /// Only deletions wait for the entry, because it is a symlink.
         DELETIONS,
-        /// See [Arrivals#isLacking].
+        /// Deletions and symlinks wait for the entry, see [Arrivals#isLacking].
         DELETIONS_AND_SYMLINKS;
 
         private static final List<Followers> ALL = List.of(values());
 
-        /// @param entry null if it was deleted
+        /// @param entry the catalog entry, or null if it was deleted
         public static Followers of(@Nullable Entry entry, @Nullable IndexRecord record) {
             return Arrivals.isLacking(entry, record)
                     ? DELETIONS_AND_SYMLINKS
@@ -107,9 +111,12 @@ public final class DeferredEntries {
         }
     }
 
-    /// @param since     empty if a comparison with the catalog has found the entry
-    /// @param ordered   see [AgreedPaths#orderedKey]
-    /// @param refusal   why this node cannot place it
+    /// One deferred entry.
+    ///
+    /// @param since the first commit that the folder lacks; empty if a comparison with the catalog found the
+    ///     entry
+    /// @param ordered the key of the entry's ordered directory, see [AgreedPaths#orderedKey]
+    /// @param refusal the reason why this node cannot write the entry to the folder, if there is one
     public record Deferred(
             Position position,
             Optional<Backlog.Since> since,
@@ -124,13 +131,13 @@ public final class DeferredEntries {
             return position.id();
         }
 
-        /// The first commit of the entry that the folder lacks; 0 if that is unknown.
+        /// Returns the log index of the entry's first commit that is not in the folder; 0 if it is unknown.
         private long logIndex() {
             return since.map(Backlog.Since::logIndex).orElse(0L);
         }
     }
 
-    /// A lower bound of many log indexes. It counts them in ranges, to save memory.
+    /// Tracks a lower bound of a multiset of log indexes. To save memory, it counts the indexes in ranges.
     private static final class LowestIndex {
         private static final int RANGE = 256;
 
@@ -147,7 +154,7 @@ public final class DeferredEntries {
                             : new Counted(Math.min(before.lowest(), logIndex), before.count() + by));
         }
 
-        /// The log index before all of them.
+        /// Returns a log index that precedes all counted indexes; [Long#MAX_VALUE] if there are none.
         private long before() {
             return ranges.isEmpty()
                     ? Long.MAX_VALUE
@@ -163,9 +170,9 @@ public final class DeferredEntries {
 
     // --- adding and taking ---
 
-    /// Adds an entry that the current pass has to reach.
+    /// Adds an entry, and moves the cursor back if necessary so that the current pass reaches the entry.
     ///
-    /// @param directory of the entry, if later files of the same node have to wait for it
+    /// @param directory the directory of the entry, if later files from the same node have to wait for the entry
     public void addPending(Deferred entry, Optional<RelativePath> directory) {
         add(entry);
         Position before = entry.position().before();
@@ -175,7 +182,7 @@ public final class DeferredEntries {
                 .add(path, path));
     }
 
-    /// Adds an entry that cannot be placed now. A later pass tries it again.
+    /// Adds an entry that cannot be placed now. A later pass tries the entry again.
     public void addBlocked(Deferred entry) {
         add(entry);
     }
@@ -190,7 +197,7 @@ public final class DeferredEntries {
         count(merged, 1);
     }
 
-    /// @return null if the entry is not deferred
+    /// Removes and returns a deferred entry, or returns null if the entry is not deferred.
     @Nullable
     Deferred remove(EntryId id) {
         Revision revision = revisions.remove(id);
@@ -220,12 +227,12 @@ public final class DeferredEntries {
         (entry.refusal().isPresent() ? refused : placeable).count(entry.logIndex(), by);
     }
 
-    /// Moves the cursor to the first entry.
+    /// Begins a new pass by moving the cursor to the first entry.
     public void beginPass() {
         cursor = isEmpty() ? null : Position.START;
     }
 
-    /// Removes the next entries of the current pass.
+    /// Removes and returns the next entries of the current pass.
     List<Deferred> take(int limit) {
         List<Deferred> taken = cursor == null
                 ? List.of()
@@ -244,7 +251,7 @@ public final class DeferredEntries {
         predecessors.clear();
     }
 
-    // --- questions ---
+    // --- queries ---
 
     long size() {
         return inOrder.size();
@@ -262,12 +269,12 @@ public final class DeferredEntries {
         return cursor == null;
     }
 
-    /// Whether the current pass has yet to reach a position.
+    /// Returns whether the current pass has not reached a position yet.
     public boolean isAhead(Position position) {
         return cursor != null && position.compareTo(cursor) > 0;
     }
 
-    /// The directories of the deferred files that a file at a position may have to wait for.
+    /// Returns the directories of the deferred files from `node` that a file at `position` may have to wait for.
     public Optional<DirectoriesAbove<RelativePath>> before(Position position, Optional<NodeId> node) {
         return isAhead(position) ? Optional.ofNullable(predecessors.get(node)) : Optional.empty();
     }
@@ -279,7 +286,7 @@ public final class DeferredEntries {
                 .map(first -> inOrder.get(first.position()));
     }
 
-    /// Whether a file or symlink of a commit up to the log index may still be placed.
+    /// Returns whether a deferred file or symlink that was committed up to `logIndex` may still be placed.
     public boolean isAnyArriving(long logIndex) {
         return arriving.before() < logIndex;
     }
@@ -298,17 +305,17 @@ public final class DeferredEntries {
         return entry == null ? Optional.empty() : entry.refusal();
     }
 
-    /// No commit up to this log index is deferred.
+    /// Returns a log index up to which no commit is deferred.
     public long placedIndex() {
         return Math.min(placeable.before(), refused.before());
     }
 
-    /// Like [#placedIndex], without the entries that this node cannot place.
+    /// Like [#placedIndex], but ignores the entries that this node cannot write to the folder.
     public long passableIndex() {
         return placeable.before();
     }
 
-    // --- bytes ---
+    // --- encoding ---
 
     private static void write(ByteBuffer out, Deferred entry) {
         POSITION.writer().accept(out, entry.position());

@@ -6,17 +6,19 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/// Entries of a directory that another node is deleting, in many commits. They stay in the folder until the directory
-/// itself is deleted, so that it can leave as a whole. Owned by the control loop.
+/// Delays the removal of files while another node is deleting their directory in a series of commits. The files
+/// stay in the folder until the directory itself is deleted, so that the whole directory can be removed at once.
+/// Only the control loop uses this class.
 public final class DeletedEntries {
-    /// After the last of these commits. The deletion of the directory may be overruled, or never come.
+    /// How long the files are held after the latest commit of the series. The wait is limited because the
+    /// deletion of the directory may be overruled, or may never be proposed.
     private static final long PATIENCE_NANOS = 1_000_000_000;
 
     private final Set<EntryId> held = new HashSet<>();
     private final Set<EntryId> directories = new HashSet<>();
     private long untilNanos;
 
-    /// Takes each commit of another node.
+    /// Processes a commit. Call this for every commit from another node.
     public void take(Applied commit, long nowNanos) {
         boolean isOver = directories.removeIf(
                 id -> commit.touched().contains(id) && !commit.entries().containsKey(id));
@@ -36,7 +38,7 @@ public final class DeletedEntries {
         return held;
     }
 
-    /// Nanoseconds until [#release] has entries, [Long#MAX_VALUE] if none is held.
+    /// Returns the nanoseconds until [#release] will release entries; [Long#MAX_VALUE] if no entry is held.
     public long restNanos(long nowNanos) {
         return held.isEmpty() ? Long.MAX_VALUE : isFull() ? 0 : Math.max(0, untilNanos - nowNanos);
     }
@@ -45,9 +47,10 @@ public final class DeletedEntries {
         return held.size() >= Backlog.ADMITTED_CHANGES_MAX;
     }
 
-    /// Ends the wait if it is time. Of a tree that is too large for one plan, the deleted subdirectories leave first.
+    /// Releases the held entries if the wait has ended. If a tree is too large for one plan, the entries in
+    /// subdirectories that are already deleted are released first.
     ///
-    /// @param directory of a file; a directory itself
+    /// @param directory maps a file to its parent directory, and a directory to itself
     void release(long nowNanos, UnaryOperator<EntryId> directory) {
         if (restNanos(nowNanos) > 0) {
             return;

@@ -19,28 +19,34 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One comparison of the folder index with the whole catalog, which finds commits from before this run or from a
-/// snapshot. It returns its result in pages, so that its heap use is bounded. Concurrent changes can cause superfluous
-/// results. Any thread, one at a time.
+/// One comparison of the folder index with the whole catalog. It finds the commits that the folder lacks and that
+/// the control loop did not receive, because they are from before this run or were part of a snapshot.
+///
+/// The result is returned in pages, so the heap usage is bounded. Concurrent changes can cause false positives.
+/// Any thread may call this class, but only one at a time.
 public final class Differences {
     private static final int AT_ONCE = 1024;
 
     private final Catalog catalog;
     private final FolderIndex index;
     private final boolean isAfterPowerLoss;
-    /// Later commits reach the backlog by themselves.
+    /// The applied index when the comparison began. Later commits are added to the backlog when they are applied.
     private final long logIndex;
-    /// If each entry has its record, and their numbers are equal, no record is surplus.
+    /// Whether the index may have records without an entry. That is impossible if every entry has its record, and
+    /// the numbers of entries and records are equal.
     private boolean mayHaveSurplus;
 
     private EntryId lastEntry = EntryId.ROOT;
-    /// Null until all entries are compared.
+    /// The cursor over the index records; null until all catalog entries have been compared.
     private @Nullable Cursor<IndexRecord> records;
 
-    /// @param files    that differ, and that their entry does not lead to
-    /// @param shadowed after a power loss, the records whose name another record has taken
+    /// One batch of differences.
+    ///
+    /// @param files the differing files that a plan would not find through their entries
+    /// @param shadowed after a power loss, the records whose name now belongs to another record
     public record Page(List<Deferred> entries, List<Inode> files, List<IndexRecord> shadowed, boolean isLast) {
-        /// Adds the ordered directories of its entries, which only the control loop knows.
+        /// Returns this page with the ordered directory of each entry filled in. Only the control loop knows
+        /// these.
         public Page in(Function<EntryId, OptionalInt> ordered) {
             return new Page(
                     entries.stream()
@@ -64,7 +70,7 @@ public final class Differences {
         this.mayHaveSurplus = isAfterPowerLoss;
     }
 
-    /// Compares until it has found a page of differences, or has ended.
+    /// Continues the comparison until it has found a full page of differences, or has reached the end.
     public Page next() {
         Page page = new Page(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), false);
         while (page.size() < AT_ONCE) {
@@ -97,7 +103,7 @@ public final class Differences {
             }
         }
         if (some.size() < AT_ONCE) {
-            // Counted last, because entries may have been placed during the comparison.
+            // The records are counted last, because entries may have been placed during the comparison.
             long recorded = index.entries();
             mayHaveSurplus |= catalog.read(view -> view.appliedIndex() != logIndex || view.entries() != recorded);
             records = index.all();

@@ -9,11 +9,11 @@ import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.index.FolderIndex;
 
-/// The folder, and all that this node stores about it.
+/// The folder, and everything that this node stores about it.
 ///
-/// @param staged     the directory for revisions about to be placed
-/// @param undone     keeps the files whose changes are undone
-/// @param durability of folder and state directory
+/// @param staged the directory for revisions that are about to be written to the folder
+/// @param undone keeps copies of the files whose local changes are reverted
+/// @param durability syncs the folder and the state directory to disk
 public record FolderStores(
         Catalog catalog,
         FolderIndex index,
@@ -23,7 +23,8 @@ public record FolderStores(
         UndoneFiles undone,
         Durability durability) {
 
-    /// With an empty catalog nothing is placed, and sync points keep the contents of the log as history.
+    /// Returns the stores for a witness, whose replica gets an empty catalog. The replica therefore places no
+    /// files, and its sync points save the contents from the log to the history.
     public FolderStores ofWitness() {
         return new FolderStores(new Catalog(new MemoryStore()), index, root, staged, contents, undone, durability);
     }

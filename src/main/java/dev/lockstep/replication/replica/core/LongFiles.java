@@ -9,37 +9,40 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Finds the files that their line alone needs more than [OrderRules#PATIENCE_NANOS] for. Where its speed leaves a
-/// doubt, the time decides that a file has taken: files that are under way together share it by their sizes. Owned by
-/// the control loop.
+/// Finds the files that take longer than [OrderRules#PATIENCE_NANOS] to transfer, even on an idle link.
+///
+/// The speed of the link is known only as a range. If that range does not settle the question, the time that the
+/// file has taken so far decides. Concurrent transfers are charged for the elapsed time in proportion to their
+/// sizes. Only the control loop uses this class.
 public final class LongFiles<K> {
     private static final long SECONDS = OrderRules.PATIENCE_NANOS / 1_000_000_000L;
 
-    private final Supplier<LineSpeed> line;
+    private final Supplier<LineSpeed> link;
     private Map<K, Long> takenNanos = Map.of();
-    private long judgedNanos;
+    private long checkedNanos;
     private LineSpeed speed = LineSpeed.NEAR;
 
-    public LongFiles(Supplier<LineSpeed> line) {
-        this.line = line;
+    public LongFiles(Supplier<LineSpeed> link) {
+        this.link = link;
     }
 
-    /// Whether a file of this size is long however fast the line is.
+    /// Returns whether a file of this size is slow to transfer even at the highest estimate of the link's speed.
     public boolean isCertainlyLong(long sizeBytes) {
         return sizeBytes > Limits.INLINE_BYTES_MAX && sizeBytes > SECONDS * speed.mostBytesPerSecond();
     }
 
-    /// A small file that has made no progress for a minute counts as long, too.
+    /// Returns the slow files among those that are being transferred. A small file also counts as slow once it
+    /// has been charged more than a minute.
     ///
-    /// @param sizes of all files that are under way now
+    /// @param sizes the sizes of all files that are being transferred now
     public Set<K> among(Map<K, Long> sizes, long nowNanos) {
         Map<K, Long> before = takenNanos;
         double bytes = sizes.values().stream().mapToLong(size -> size).sum();
-        double nanosPerByte = (nowNanos - judgedNanos) / Math.max(1, bytes);
+        double nanosPerByte = (nowNanos - checkedNanos) / Math.max(1, bytes);
         takenNanos = HashMap.newHashMap(sizes.size());
-        judgedNanos = nowNanos;
+        checkedNanos = nowNanos;
         Set<K> found = new HashSet<>();
-        speed = line.get();
+        speed = link.get();
         sizes.forEach((file, size) -> {
             Long known = before.get(file);
             long taken = known == null ? 0 : known + (long) (size * nanosPerByte);

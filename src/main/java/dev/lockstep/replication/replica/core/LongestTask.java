@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// The duration of the longest task or turn of a control loop within the last five to ten minutes. While one runs, the
-/// node proposes and places nothing else. Thread-safe.
+/// Measures the longest task or turn of a control loop within the last five to ten minutes. This matters because
+/// the node cannot propose or place anything else while a task is running. Thread-safe.
 
 public final class LongestTask {
     private static final long PERIOD_NANOS = Duration.ofMinutes(5).toNanos();
@@ -20,7 +20,7 @@ public final class LongestTask {
         this.periodBeganNanos = clock.getAsLong();
     }
 
-    /// The same loop, with measured tasks and turns.
+    /// Creates a control loop whose tasks and turns are measured by this object.
     public ControlLoop measured(ControlLoop.Factory loops, LongSupplier work, Consumer<Throwable> failed) {
         ControlLoop loop = loops.make(
                 () -> {

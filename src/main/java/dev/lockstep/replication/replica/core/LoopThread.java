@@ -6,11 +6,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The thread that owns a folder: runs its tasks, and `work` between them. The queue has no bound: callers with
-/// many tasks (commits, hints) limit them.
+/// The thread of a folder's control loop. It runs the queued tasks, and calls `work` between batches of tasks.
+/// The queue is unbounded, so callers that submit many tasks (commits, hints) have to limit their number.
 public final class LoopThread implements ControlLoop {
     private static final int TASKS_AT_ONCE = 256;
-    /// Long work queues its next step as a task, and must not keep `work` from running.
+    /// The time limit for one batch of tasks. A long job queues its next step as a task, and must not starve
+    /// `work`.
     private static final long TASKS_NANOS_MAX = 200_000_000;
     private static final long REST_NANOS_MAX = 1_000_000_000;
 

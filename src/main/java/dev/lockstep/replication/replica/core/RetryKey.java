@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 
 /// Identifies a step across plans, so that [StepRetries] can count its failed attempts.
 public sealed interface RetryKey {
-    /// The key of a step that writes a revision of this catalog entry to the folder.
+    /// The key of a step that writes a revision of this catalog entry to the folder. A step that waits for other
+    /// steps is also tracked under the key of its entry.
     record OfEntry(EntryId id) implements RetryKey {}
 
     /// The key of a step that moves, changes or removes this existing file.
@@ -24,7 +25,9 @@ public sealed interface RetryKey {
         return new OfFile(inode);
     }
 
-    /// @throws IllegalArgumentException if the step does not change the folder, and so cannot fail
+    /// Returns the key of a step that changes the folder.
+    ///
+    /// @throws IllegalArgumentException if the step only updates the folder index or proposes a change
     static RetryKey of(Step step) {
         return switch (step) {
             case Step.Create(Entry entry, var _) -> of(entry.id());

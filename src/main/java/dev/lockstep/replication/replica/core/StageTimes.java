@@ -17,43 +17,44 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Durations of the stages of edits on this node since its start. Thread-safe, except [Stage#ended] and [#of],
-/// which belong to the control loop.
+/// Measures how long edits have spent in each stage of replication on this node since it started. Thread-safe,
+/// except that only the control loop may call [Stage#ended] and [#of].
 public final class StageTimes {
-    /// Upper bounds of the buckets.
+    /// The upper bounds of the histogram buckets, in seconds.
     private static final List<Double> SECONDS = List.of(
             0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 60.0, Double.POSITIVE_INFINITY);
 
     private static final double NANOS = 1e9;
     private static final int RECENT_MAX = 6144;
 
-    /// From the closing of a file by a program until it is read.
+    /// The time from when a program closes a file until this node has read the file.
     public final Stage read = new Stage("read");
-    /// From then until it is proposed: a large file is read and copied to a majority, and any file waits for its turn.
+    /// The time from the end of `read` until the change is proposed. It includes reading a large file and copying
+    /// it to a majority, and the wait behind earlier changes.
     private final Stage queued = new Stage("queued");
 
-    /// From the proposal of a change until its outcome is known.
+    /// The time from the proposal of a change until its outcome is known.
     public final Stage agreed = new Stage("agreed");
-    /// From the commit of another node's change until it is in the folder.
+    /// The time from the commit of another node's change until the change is in this folder.
     public final Stage placed = new Stage("placed");
 
     private final LongSupplier clock;
     private final LongestTask longestTask;
     private final Deque<Recent> recent = new ArrayDeque<>();
 
-    /// When the undecided changes were proposed.
+    /// The time at which each undecided change was proposed.
     private final Map<Inode, Long> proposedNanos = new HashMap<>();
 
-    /// @param path evaluated only on request; null if the file is gone
+    /// @param path supplies the file's path, or null if the file was deleted. It is called only for a trace
     private record Recent(Supplier<@Nullable RelativePath> path, String stage, long endedNanos, long tookNanos) {}
 
-    /// A stage of a recent edit.
+    /// A stage that a recent edit has completed.
     public record Passed(String stage, long agoNanos, long tookNanos) {}
 
-    /// Histogram of one stage.
+    /// The histogram of one stage.
     ///
-    /// @param upToSeconds upper bound of each bucket, infinity last
-    /// @param counts      edits in each bucket
+    /// @param upToSeconds the upper bound of each bucket. The last bound is infinity
+    /// @param counts the number of edits in each bucket
     public record Times(String stage, List<Double> upToSeconds, List<Long> counts, double sumSeconds) {}
 
     public StageTimes(LongSupplier clock) {
@@ -73,18 +74,19 @@ public final class StageTimes {
         return Arrays.asList(read.times(), queued.times(), agreed.times(), placed.times());
     }
 
-    /// A closed file is proposed.
+    /// Records that the change of a closed file is being proposed, which ends its stage `queued`.
     public void proposed(Inode file, RelativePath path, long queuedNanos) {
         queued.ended(() -> path, queuedNanos);
         proposedNanos.put(file, clock.getAsLong());
     }
 
-    /// When the change of a file was proposed, which may be long before it is sent.
+    /// Returns and forgets the time at which the change of a file was proposed, which may be long before it was
+    /// sent. Returns `sentNanos` if that time is unknown.
     public long takeProposed(Inode file, long sentNanos) {
         return Objects.requireNonNullElse(proposedNanos.remove(file), sentNanos);
     }
 
-    /// The stages of the last edits of a file, oldest first.
+    /// Returns the stages of the recent edits of a file, oldest first.
     public List<Passed> of(RelativePath path) {
         List<Passed> passed = new ArrayList<>();
         for (Recent one : recent) {
@@ -104,6 +106,8 @@ public final class StageTimes {
             this.name = name;
         }
 
+        /// Records that an edit has completed this stage.
+        ///
         /// @param path supplies the current path of the edited file
         public void ended(Supplier<@Nullable RelativePath> path, long begunNanos) {
             long now = clock.getAsLong();

@@ -14,23 +14,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/// Retries failed steps with backoff: each after a growing delay, or as soon as the cause is gone. A step is
-/// identified by its entry or inode. Owned by the control loop.
+/// Schedules the retries of failed steps. A step is retried with exponential backoff, or as soon as the cause of
+/// its failure has disappeared. A [RetryKey] identifies the step. Only the control loop uses this class.
 public final class StepRetries {
     private static final long FIRST_NANOS = 2_000_000;
     private static final int DOUBLINGS_MAX = 10;
-    /// Many causes end sooner by themselves: a program closes the file that it has saved.
+    /// How long a problem must last before it counts as a refusal. Many problems end sooner without help, for
+    /// example when a program closes the file that it has saved.
     private static final long REFUSED_AFTER_NANOS = 500_000_000;
 
-    /// @param problem for people, if they can solve it
+    /// @param problem the explanation for the user, if the user can fix the cause
     private record Attempt(int count, long dueNanos, Optional<Problem> problem) {}
 
     private final Map<RetryKey, Attempt> failed = new HashMap<>();
-    /// The time of the first problem of each step. Newer revisions of the entry do not change it.
+    /// The time at which each step first had a problem. A newer revision of the entry does not reset this time.
     private final Map<RetryKey, Long> explainedNanos = new HashMap<>();
-    /// Since when the content of a step could not be fetched.
+    /// For each step, the time at which a fetch of its content first failed.
     private final Map<RetryKey, Long> unfetchedNanos = new HashMap<>();
-    /// In this plan; and in this one or the last.
+    /// The steps that are held in the current plan. `wereHeld` also includes those of the previous plan.
     private final Set<RetryKey> held = new HashSet<>();
 
     private final Set<RetryKey> wereHeld = new HashSet<>();
@@ -44,7 +45,7 @@ public final class StepRetries {
         this.clock = clock;
     }
 
-    /// Starts a plan, which may try every step that is due now.
+    /// Marks the start of a plan. The plan may try every step whose retry is due at this time.
     public void beginPlan() {
         planNanos = clock.getAsLong();
     }
@@ -73,7 +74,8 @@ public final class StepRetries {
                 && attempt.problem().filter(one -> one.reason().equals(reason)).isPresent();
     }
 
-    /// The problem of a step that nobody needs to wait for: it has failed for a while, and may fail for ever.
+    /// Returns the problem of a step that has kept failing for a while and may fail indefinitely. Callers that
+    /// wait for commits to be placed can skip such a step.
     public Optional<Problem> refusal(RetryKey key) {
         Long sinceNanos = explainedNanos.get(key);
         Attempt attempt = failed.get(key);
@@ -86,7 +88,7 @@ public final class StepRetries {
         return explainedNanos.containsKey(key);
     }
 
-    /// Why a step that has failed is not done yet, as far as its problem says.
+    /// Returns the reason why a failed step is still pending, derived from its recorded problem.
     public HoldReason obstacle(RetryKey key) {
         Attempt attempt = failed.get(key);
         if (attempt != null
@@ -98,7 +100,7 @@ public final class StepRetries {
         return isHopeless(key) ? HoldReason.UNWRITABLE : HoldReason.FETCHING;
     }
 
-    /// A step that has failed is due only when its fetch ends.
+    /// Suspends the retries of a failed step until the fetch of its content has ended.
     public void pause(RetryKey key) {
         paused.add(key);
     }
@@ -114,7 +116,7 @@ public final class StepRetries {
         unfetchedNanos.putIfAbsent(key, clock.getAsLong());
     }
 
-    /// Whether the step may fail for ever, so that later files do not wait for it.
+    /// Returns whether the step may fail indefinitely, in which case later files do not wait for it.
     public boolean isHopeless(RetryKey key) {
         Long sinceNanos = unfetchedNanos.get(key);
         return isExplained(key) || (sinceNanos != null && clock.getAsLong() - sinceNanos >= OrderRules.SLOW_NANOS_MAX);
@@ -132,7 +134,7 @@ public final class StepRetries {
                 .toList();
     }
 
-    /// Forgets the steps that were due but not tried: they are not planned any more.
+    /// Forgets the steps that were due but were not tried, because the plan no longer contains them.
     public void dropUntried() {
         wereHeld.retainAll(held);
         held.clear();
@@ -141,7 +143,8 @@ public final class StepRetries {
         unfetchedNanos.keySet().retainAll(failed.keySet());
     }
 
-    /// The step waits for another one. It is not forgotten after this plan, and asks for no plan.
+    /// Notes that a step is waiting for another step. The step still counts as waiting after this plan, but it
+    /// does not request a new plan.
     public void hold(RetryKey key) {
         held.add(key);
         wereHeld.add(key);
@@ -160,7 +163,7 @@ public final class StepRetries {
                 key, (_, attempt) -> new Attempt(attempt.count(), clock.getAsLong(), attempt.problem()));
     }
 
-    /// The next attempt is made at once, because the step may be another one now.
+    /// Resets the backoff, so that the next attempt is made immediately. A new commit may have changed the step.
     public void renew(RetryKey key) {
         paused.remove(key);
         failed.remove(key);
@@ -174,7 +177,7 @@ public final class StepRetries {
         unfetchedNanos.remove(key);
     }
 
-    /// Nanoseconds until the next attempt, [Long#MAX_VALUE] if there is none.
+    /// Returns the nanoseconds until the next retry is due; [Long#MAX_VALUE] if no retry is scheduled.
     public long restNanos() {
         long nowNanos = clock.getAsLong();
         long rest = Long.MAX_VALUE;

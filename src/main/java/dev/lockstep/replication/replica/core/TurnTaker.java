@@ -1,17 +1,19 @@
 package dev.lockstep.replication.replica.core;
 
-/// Owns a part of a folder's state, and works on it once in each turn of the control loop.
+/// A part of the control loop. It owns some of the folder's state, and works on that state once in each turn.
 public interface TurnTaker {
-    /// No turn is needed until a task arrives.
+    /// The result of [#restNanos] for a part that needs no turn until a task arrives.
     long NEVER = Long.MAX_VALUE;
 
-    /// @param nowNanos the beginning of the turn
+    /// Does this part's work for one turn.
+    ///
+    /// @param nowNanos the time at which the turn began
     void step(long nowNanos);
 
-    /// Asked after all have taken their turn, because later ones leave work for earlier ones.
+    /// Returns the nanoseconds until this part needs another turn. The loop asks only after all parts have run,
+    /// because a later part may create work for an earlier part.
     ///
-    /// @param nowNanos the beginning of the turn
-    /// @return nanoseconds until it needs the next turn
+    /// @param nowNanos the time at which the turn began
     default long restNanos(long nowNanos) {
         return NEVER;
     }

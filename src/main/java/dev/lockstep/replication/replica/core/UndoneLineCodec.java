@@ -12,16 +12,18 @@ import dev.lockstep.disk.content.UndoneFiles;
 import java.util.List;
 import java.util.Optional;
 
-/// Encodes and decodes the history records that wait in [UnsentLines].
+/// Encodes and decodes the history records of reverted files, which wait in `UnsentLines` until they are
+/// committed.
 public final class UndoneLineCodec {
     private static final OperationId NO_OPERATION = new OperationId(new NodeId("undone"), 1, 1);
 
     private UndoneLineCodec() {}
 
-    /// The stored form of a line is a command of the log, which every later version reads.
+    /// Encodes the history record of a reverted file. The record is stored as a log command, because every later
+    /// release can read that format.
     ///
-    /// An erasure finds the copy by the path of its line. The line therefore keeps that path, even if a directory
-    /// is renamed before the line is committed.
+    /// An erasure finds the copy of the file by the path in this record. The record therefore keeps that path,
+    /// even if a directory is renamed before the record is committed.
     public static Bytes encode(UndoneFiles.Written file) {
         Change.Undone change = new Change.Undone(
                 EntryPath.byNames(file.historyPath()),

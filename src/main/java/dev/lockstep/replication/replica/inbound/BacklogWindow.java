@@ -30,22 +30,23 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Bounds the number of entries that plans look at. The [Backlog] keeps a window of them on the heap, and the rest are
-/// [DeferredEntries]. A backlog that fits into the window is never deferred. For a larger one:
+/// Limits the number of entries that one plan covers. The [Backlog] keeps a window of entries on the heap, and
+/// stores the rest as [DeferredEntries]. If the whole backlog fits into the window, nothing is deferred.
+/// Otherwise these rules apply:
 ///
-/// - A full window keeps its earliest entries, so that files are still placed in the order of their commits.
-/// - When most entries of the window are placed, the next deferred ones follow.
-/// - Blocked entries make way for them. They are tried again in the next pass, which begins at once if the last one
-///   has placed anything, and otherwise after a pause.
+/// - A full window keeps its earliest entries, so that files are still placed in commit order.
+/// - When most entries in the window have been placed, the next deferred entries are loaded.
+/// - Blocked entries are deferred to make space. They are tried again in the next pass over the deferred entries.
+///   That pass begins immediately if the previous pass placed anything, and after a pause otherwise.
 ///
-/// Owned by the control loop.
+/// Only the control loop uses this class.
 
 public final class BacklogWindow implements TurnTaker {
-    /// An entry that has no step for so long counts as blocked, even if plans are busy with other entries.
+    /// An entry that has had no step for this long counts as blocked, even if plans are busy with other entries.
     private static final long CHECK_EVERY_NANOS = 1_000_000_000L;
-    /// If nothing is placed or fetched for so long, all entries count as blocked.
+    /// If nothing is placed or fetched for this long, all entries in the window count as blocked.
     private static final long STALLED_NANOS = 30_000_000_000L;
-    /// The pause after a pass that has placed nothing, as a multiple of its duration.
+    /// The pause after a pass that has placed nothing, as a multiple of the duration of that pass.
     private static final int PAUSE = 10;
 
     private static final long PAUSE_NANOS_MAX = 300_000_000_000L;
@@ -64,7 +65,7 @@ public final class BacklogWindow implements TurnTaker {
 
     private long checkedPlans;
     private long checkedNanos;
-    /// The entries that had no step when they were last reviewed, and the time of that.
+    /// The entries that had no step at the last review. `reviewedNanos` is the time of that review.
     private Set<Position> idle = Set.of();
 
     private long reviewedNanos;
@@ -72,11 +73,14 @@ public final class BacklogWindow implements TurnTaker {
     private long stepsDone;
     private Pass pass = new Pass(Long.MAX_VALUE, 0, OptionalLong.empty());
 
-    /// @param entries    in the backlog when the pass began
-    /// @param endedNanos empty while it is under way
+    /// One pass over the deferred entries.
+    ///
+    /// @param entries the size of the backlog when the pass began
+    /// @param endedNanos the time at which the pass ended; empty while it is in progress
     private record Pass(long entries, long begunNanos, OptionalLong endedNanos) {}
 
-    /// @param isFirstScanDone nothing is loaded before: the folder may have the files already
+    /// @param isFirstScanDone tells whether the first scan has ended. The window does not advance before that,
+    ///     because the folder may already have the files
     public BacklogWindow(FolderTrees trees, Steps steps, PlacementProblems problems, BooleanSupplier isFirstScanDone) {
         this.catalog = trees.catalog();
         this.index = trees.index();
@@ -117,8 +121,8 @@ public final class BacklogWindow implements TurnTaker {
         return deferred.isEmpty() ? NEVER : Math.max(0, checkedNanos + CHECK_EVERY_NANOS - nowNanos);
     }
 
-    /// Bounds the window while commits arrive and nothing is planned. Entries should have one plan before they are
-    /// deferred, so this limit is higher.
+    /// Limits the size of the window while commits arrive but no plan is made. The limit is twice the usual size,
+    /// so that entries normally get one plan before they are deferred.
     public void limit() {
         if (size() > 2 * entriesMax) {
             deferLatest();
@@ -149,7 +153,8 @@ public final class BacklogWindow implements TurnTaker {
         }
     }
 
-    /// The entries of the window, the earliest first. Those with a local change stay, because their files do.
+    /// Returns the entries in the window that may be deferred, earliest first. An entry with a local change is
+    /// not deferrable, because its file has to stay in the plans.
     private List<Position> deferrable() {
         return backlog.dirty().entries().stream()
                 .filter(id ->
@@ -176,7 +181,7 @@ public final class BacklogWindow implements TurnTaker {
         return new DeferredEntries.Deferred(position, since, followers, ordered, refusal);
     }
 
-    /// Loads the next entries if the window has too few that are being placed.
+    /// Loads the next deferred entries if too few entries in the window are making progress.
     private void advance(long nowNanos) {
         if (steps.done() != stepsDone || steps.isFetching()) {
             stepsDone = steps.done();
@@ -188,10 +193,10 @@ public final class BacklogWindow implements TurnTaker {
         boolean isStalled = nowNanos - progressNanos >= STALLED_NANOS;
         List<Position> entries = deferrable();
         Predicate<Position> isBlocked = (isStalled ? Set.copyOf(entries) : blocked(entries, nowNanos))::contains;
-        long underWay = entries.stream()
+        long inProgress = entries.stream()
                 .filter(entry -> !deferred.isAhead(entry) && !isBlocked.test(entry))
                 .count();
-        if (underWay > entriesMax / 4) {
+        if (inProgress > entriesMax / 4) {
             return;
         }
         deferBlocked(entries.stream().filter(isBlocked).toList());
@@ -204,7 +209,9 @@ public final class BacklogWindow implements TurnTaker {
         progressNanos = nowNanos;
     }
 
-    /// An entry without a step may get one in the next plan, for example because its directory was just created.
+    /// Returns the entries that count as blocked because they have no step in progress. While another plan is
+    /// due, an entry has to be idle in two reviews. That plan may give it a step, for example because its
+    /// directory was just created.
     private Set<Position> blocked(List<Position> entries, long nowNanos) {
         boolean isReviewDue = nowNanos - reviewedNanos >= CHECK_EVERY_NANOS;
         if (backlog.isPlanDue() && !isReviewDue) {
@@ -225,8 +232,8 @@ public final class BacklogWindow implements TurnTaker {
         return backlog.size() < pass.entries() || nowNanos - endedNanos >= pauseNanos;
     }
 
-    /// Some entries that cannot be placed stay, so that the status lists them. So do symlinks, for which deletions
-    /// wait.
+    /// Defers the blocked entries, with two limited exceptions. Some entries that cannot be written stay in the
+    /// window, so that the status lists them. Some symlinks stay too, because deletions wait for them.
     private void deferBlocked(List<Position> blocked) {
         int listed = 0;
         int links = 0;

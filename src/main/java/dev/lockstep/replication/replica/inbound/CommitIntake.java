@@ -30,10 +30,11 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Hands applied commits to the control loop, with backpressure: the catalog must not get so far ahead of the folder
-/// that their contents fill the memory. [#applied] and [#close] are for other threads, the rest for the loop.
+/// Passes applied commits to the control loop, with backpressure. The catalog must not get so far ahead of the
+/// folder that the contents of the commits fill the memory. Other threads call [#applied] and [#close], and only
+/// the control loop calls the remaining methods.
 public final class CommitIntake {
-    /// Memory that one change takes until its step is run, without its content.
+    /// The estimated memory usage of one change until its step runs, excluding its content.
     private static final int BYTES_EACH = 1024;
 
     private static final int BYTES_MAX = Backlog.ADMITTED_CHANGES_MAX * BYTES_EACH;
@@ -49,7 +50,7 @@ public final class CommitIntake {
     private final Backlog backlog;
     private final Executor loop;
     private final LongSupplier clock;
-    private final Semaphore room = new Semaphore(BYTES_MAX);
+    private final Semaphore memoryPermits = new Semaphore(BYTES_MAX);
     private int takenBytes;
     private volatile boolean isClosed;
 
@@ -72,7 +73,7 @@ public final class CommitIntake {
         this.loop = loop;
     }
 
-    /// Takes one commit, in log order. Blocks while commits are far ahead of the folder.
+    /// Receives one commit, in log order. Blocks while the catalog is too far ahead of the folder.
     public void applied(Applied applied) throws InterruptedException {
         if (isClosed) {
             return;
@@ -85,19 +86,21 @@ public final class CommitIntake {
             take(applied);
             takenBytes += permits;
         });
-        // Block only now: nothing is planned before the loop has every commit of the catalog.
-        room.acquire(permits);
+        // Block only after queuing the commit. The loop makes no plan, and so frees no permits, until it has
+        // every commit of the catalog.
+        memoryPermits.acquire(permits);
     }
 
-    /// Admits more commits: those before are planned, or nothing is planned for now.
+    /// Releases the backpressure for the commits received so far. Call this after they have been planned, or
+    /// while no plans can be made.
     public void admitAll() {
-        room.release(takenBytes);
+        memoryPermits.release(takenBytes);
         takenBytes = 0;
     }
 
     public void close() {
         isClosed = true;
-        room.release(BYTES_MAX);
+        memoryPermits.release(BYTES_MAX);
     }
 
     private void take(Applied applied) {
@@ -106,7 +109,7 @@ public final class CommitIntake {
         if (!proposals.files().isEmpty()) {
             keepMovedAlong(applied);
         }
-        // Failed steps may succeed now.
+        // The commit has changed these entries, so their failed steps may succeed now.
         applied.touched().forEach(id -> retries.renew(RetryKey.of(id)));
         backlog.positions().take(applied, id -> backlog.isComplete() && !backlog.contains(id));
         backlog.touched(
@@ -122,8 +125,9 @@ public final class CommitIntake {
         backlog.settle(decided, applied, proposals.files());
     }
 
-    /// A file that another node deletes while its directory is being moved here becomes a new file. To be called
-    /// before the move is decided: afterwards the order of the two changes is unknown.
+    /// Keeps the files that another node has deleted while a local move of their directory is still uncommitted.
+    /// Each such file is proposed again as a new file. Call this before the move is decided, because the order of
+    /// the two changes is unknown afterwards.
     private void keepMovedAlong(Applied applied) {
         List<EntryId> deleted = applied.touched().stream()
                 .filter(id -> !applied.entries().containsKey(id))
@@ -141,10 +145,10 @@ public final class CommitIntake {
         }
     }
 
-    /// A revision that was superseded before it was placed here is in no file of this node: its content is copied
-    /// from the log to the history.
+    /// Saves revisions to the history that were superseded before this node placed them. No file in the folder
+    /// holds such a revision, so its content is taken from the log or from the staging directory.
     ///
-    /// @param own the files of the commit, if this node has proposed it
+    /// @param own the files of the commit, if this node proposed it
     private void keepSuperseded(Applied applied, List<IndexRecord> own) {
         Set<Content> deleted = applied.superseded().isEmpty()
                 ? Set.of()
@@ -161,14 +165,16 @@ public final class CommitIntake {
                     contents.keepHistory(digest, bytes);
                 }
             } catch (IOException failure) {
-                // Not lost: the log keeps it until a sync point has found it on disk.
-                log.atWarn().addKeyValue("cause", failure.toString()).log("superseded content not yet in history");
+                // The content is not lost: the log keeps it until a sync point has confirmed that it is on disk.
+                log.atWarn()
+                        .addKeyValue("cause", failure.toString())
+                        .log("could not save a superseded version to the history yet");
             }
         }
     }
 
-    /// Drops or writes to the history the small contents that exceed their memory: those from the log, and fetched
-    /// ones.
+    /// Evicts small contents from memory while they exceed their memory limit. This covers contents from the log
+    /// and fetched contents. An evicted content that is not on disk yet is written to the history.
     static void spill(ContentStore contents) {
         try {
             for (var one = contents.inline().takeSurplus();
@@ -179,8 +185,8 @@ public final class CommitIntake {
                 }
             }
         } catch (IOException failure) {
-            // Not lost: peers have it, and it is fetched when a step needs it.
-            log.atWarn().addKeyValue("cause", failure.toString()).log("content from the log not saved to history");
+            // The content is not lost: other nodes have it, and it is fetched when a step needs it.
+            log.atWarn().addKeyValue("cause", failure.toString()).log("could not save a file's content to the history");
         }
     }
 }

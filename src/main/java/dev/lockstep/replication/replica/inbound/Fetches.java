@@ -29,15 +29,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings the contents that steps lack to the disk of their target, from other nodes or from another disk. Small ones
-/// are fetched in groups, and kept in memory like contents from the log. Owned by the control loop.
+/// Gets the contents that steps need onto the disk of their target, either from other nodes or from another local
+/// disk. Small contents are fetched in batches and kept in memory, like contents from the log. Only the control
+/// loop uses this class.
 final class Fetches {
     private static final int ALONE_MAX = 64;
     private static final int WAITING_MAX = 8192;
-    /// Of small contents that are requested, or have arrived since the last plan.
+    /// The maximum total size of the small contents that are being fetched or have arrived since the last plan.
     private static final int SMALL_BYTES_MAX = 4 << 20;
     private static final String NOBODY =
-            "no server has its bytes; save it again, restore an older version, or delete it";
+            "no server has the content of this file; save it again, restore an older version, or delete it";
     private static final Logger log = LoggerFactory.getLogger(Fetches.class);
 
     private final ContentStore contents;
@@ -48,14 +49,14 @@ final class Fetches {
     private final Map<Content.File, Wanted> waiting = new HashMap<>();
     private final Deque<Content.File> small = new ArrayDeque<>();
     private final Deque<Content.File> alone = new ArrayDeque<>();
-    /// Subjects whose contents are being copied to another disk.
+    /// The steps whose contents are being copied to another local disk.
     private final Set<RetryKey> copying = new HashSet<>();
-    private int aloneUnderWay;
+    private int aloneInFlight;
     private long requestedBytes;
     private long arrivedBytes;
     private long handledIndex;
 
-    /// @param keys of [StepRetries]
+    /// @param keys the [StepRetries] keys of the steps that are waiting for the content
     private record Wanted(RelativePath path, Set<RetryKey> keys) {}
 
     Fetches(ContentStore contents, PeerContents peers, StepRetries retries, Background background) {
@@ -65,7 +66,7 @@ final class Fetches {
         this.background = background;
     }
 
-    /// Whether the content is being fetched. If it is, the subject is tried again afterwards.
+    /// Returns whether the content is already being fetched. If it is, the step is retried when that fetch ends.
     boolean joinFetch(Content.File content, RetryKey key) {
         Wanted wanted = waiting.get(content);
         if (wanted != null) {
@@ -74,7 +75,7 @@ final class Fetches {
         return wanted != null;
     }
 
-    /// Whether further requests wait until a plan has placed the contents that have arrived.
+    /// Returns whether further fetches are waiting for a plan to place the contents that have already arrived.
     boolean isWaitingForPlan() {
         return arrivedBytes > 0 && !small.isEmpty();
     }
@@ -83,7 +84,7 @@ final class Fetches {
         return waiting.isEmpty();
     }
 
-    /// Whether so much is being fetched that planning more steps makes no sense.
+    /// Returns whether so many contents are waiting to be fetched that no more steps should be tried.
     boolean isFull() {
         return waiting.size() >= WAITING_MAX;
     }
@@ -118,7 +119,7 @@ final class Fetches {
         });
     }
 
-    /// Does nothing if it [#isFull].
+    /// Queues a content for fetching. A new content is ignored while the queue [is full][#isFull].
     void fetch(Content.File content, RelativePath path, RetryKey key) {
         boolean isSmall = content.sizeBytes() <= SmallContents.EACH_BYTES_MAX;
         if (!joinFetch(content, key) && !isFull()) {
@@ -127,9 +128,9 @@ final class Fetches {
         }
     }
 
-    /// Requests the added contents. Call this after each plan.
+    /// Sends the requests for the queued contents. Call this after each plan.
     ///
-    /// @param handled the control loop has every commit up to this log index
+    /// @param handled the log index up to which the control loop has received every commit
     void start(long handled) {
         handledIndex = handled;
         arrivedBytes = 0;
@@ -151,17 +152,17 @@ final class Fetches {
                     .whenComplete((found, _) ->
                             background.loop().execute(() -> take(group, found == null ? Map.of() : found)));
         }
-        while (aloneUnderWay < ALONE_MAX && !alone.isEmpty()) {
+        while (aloneInFlight < ALONE_MAX && !alone.isEmpty()) {
             Content.File content = alone.removeFirst();
             Wanted wanted = Objects.requireNonNull(waiting.get(content));
             if (wanted.keys().stream().noneMatch(retries::isWaiting)) {
                 waiting.remove(content);
                 continue;
             }
-            aloneUnderWay++;
+            aloneInFlight++;
             var _ = peers.fetch(content, Optional.of(wanted.path()))
                     .whenComplete((_, failure) -> background.loop().execute(() -> {
-                        aloneUnderWay--;
+                        aloneInFlight--;
                         reason(content, failure)
                                 .ifPresent(
                                         why -> wanted.keys().forEach(one -> retries.explain(one, wanted.path(), why)));
@@ -171,7 +172,7 @@ final class Fetches {
         }
     }
 
-    /// Why a fetch has failed, if it will not succeed without a person.
+    /// Returns the reason why a fetch has failed, if a person has to act before it can succeed.
     private Optional<String> reason(Content.File content, @Nullable Throwable failure) {
         return failure != null && contents.lost().contains(content)
                 ? Optional.of(NOBODY)
@@ -183,10 +184,11 @@ final class Fetches {
             requestedBytes -= content.sizeBytes();
             Bytes bytes = found.get(content.digest());
             if (bytes == null) {
-                // Another peer may have it.
+                // The batch did not include this content. A separate fetch may find it on another peer.
                 alone.add(content);
             } else {
-                // Counts as newer than a sync point under way, which does not include it.
+                // The higher log index keeps the content in memory past a running sync point, which does not
+                // cover it.
                 contents.inline().add(content.digest(), bytes, handledIndex + 1);
                 arrivedBytes += content.sizeBytes();
                 ended(content, true);
@@ -207,7 +209,9 @@ final class Fetches {
             try {
                 contents.staged().moveToHistory(content.digest());
             } catch (IOException staysStaged) {
-                log.atDebug().addKeyValue("cause", staysStaged.toString()).log("unneeded content stays staged");
+                log.atDebug()
+                        .addKeyValue("cause", staysStaged.toString())
+                        .log("could not move an unneeded staged content to the history");
             }
         }
     }

@@ -16,23 +16,26 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the entries that stay in the backlog because of an edit in this folder. The commit of a large file can take
-/// indefinitely long, so a wait for placed commits must not depend on it. For the control loop.
+/// Finds the entries that remain in the backlog only because of a local edit. Committing a large file can take
+/// indefinitely long, so a caller that waits for commits to be placed must not wait for these entries. Only the
+/// control loop uses this class.
 public record LocalEdits(Catalog catalog, FolderIndex index, Observation observation, ChangingFiles changing) {
-    /// Whether a wait for placed commits skips the entry.
+    /// Returns whether a caller that waits for commits to be placed may skip the entry.
     boolean isPassable(EntryId id) {
         return isOnlyEditedHere(id)
                 || changing.all().stream().flatMap(this::entries).anyMatch(id::equals);
     }
 
-    /// The files that change faster than they can be read, and that keep a revision of these entries from being placed.
+    /// Returns the files that change faster than they can be read, and that therefore prevent a revision of one
+    /// of the `waiting` entries from being placed.
     public List<Problem> obstacles(Set<EntryId> waiting) {
         return changing.all().stream()
                 .filter(file -> entries(file).anyMatch(id -> waiting.contains(id) && !isOnlyEditedHere(id)))
                 .toList();
     }
 
-    /// Whether the current revision of a large file was placed, and then edited in this folder.
+    /// Returns whether the entry is a large file whose current revision was placed and has since been edited
+    /// locally.
     private boolean isOnlyEditedHere(EntryId id) {
         IndexRecord record = index.main(id);
         Item item = record == null ? null : observation.item(record.inode());
@@ -46,7 +49,7 @@ public record LocalEdits(Catalog catalog, FolderIndex index, Observation observa
         return entry != null && entry.revision().equals(record.revision());
     }
 
-    /// The entries at the file's path in the folder index and in the catalog.
+    /// Returns the entries that the folder index and the catalog have at the file's path.
     private Stream<EntryId> entries(Problem file) {
         return Stream.concat(
                 Optional.ofNullable(index.at(file.path())).map(IndexRecord::id).stream(),

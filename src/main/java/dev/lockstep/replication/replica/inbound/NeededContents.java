@@ -60,9 +60,9 @@ public final class NeededContents {
         return fetches;
     }
 
-    /// Fetches the content of a file in an ordered directory before any step is tried.
+    /// Starts fetching the content of a file in an ordered directory, before any step of the plan is tried.
     ///
-    /// @return empty if the content is at hand
+    /// @return the reason why the file has to wait; empty if its content is available or is not needed
     Optional<HoldReason> lackOfContent(PendingChange<RemoteChanges.Lacking> change) {
         RemoteChanges.Lacking lacking = change.subject();
         Entry entry = lacking.entry();
@@ -70,7 +70,7 @@ public final class NeededContents {
                 || !(entry.content() instanceof Content.File file)
                 || (lacking.record() != null && lacking.record().content().equals(file))
                 || (lacking.step() instanceof Step.Replace replace && replace.isGrown())
-                || (!fetches.joinFetch(file, RetryKey.of(entry.id())) && isAtHand(file))) {
+                || (!fetches.joinFetch(file, RetryKey.of(entry.id())) && isAvailable(file))) {
             return Optional.empty();
         }
         if (retries.mayTry(RetryKey.of(entry.id()))) {
@@ -80,16 +80,17 @@ public final class NeededContents {
         return Optional.of(retries.obstacle(RetryKey.of(entry.id())));
     }
 
-    private boolean isAtHand(Content.File file) {
+    private boolean isAvailable(Content.File file) {
         try {
             return contents.locate(file.digest()).isPresent();
         } catch (IOException unreadable) {
-            // The step reports it.
+            // The step will run into the same error and report it.
             return true;
         }
     }
 
-    /// Whether the entry was held in the last plan, too, so that its content has been requested.
+    /// Returns whether the previous plan also held a step for this content, and so has already requested the
+    /// content.
     boolean wasRequested(Entry entry) {
         return order.held(entry.id())
                 .map(one -> one.change().subject())
@@ -99,8 +100,11 @@ public final class NeededContents {
                 .isPresent();
     }
 
-    /// A node with a large backlog rarely has the content of a small new file, and looking for it costs more than
-    /// fetching it. If the fetch fails, the next attempt looks.
+    /// Fetches a small new file without first searching for its content locally, if the backlog is large. A node
+    /// in that state rarely has the content, and the search costs more than the fetch. If the fetch fails, the
+    /// next attempt does search.
+    ///
+    /// @return whether the fetch was requested, in which case the step has to wait
     boolean fetchAtOnce(Step step, Entry entry) {
         if (!(step instanceof Step.Create create)
                 || !(entry.content() instanceof Content.File file)
@@ -117,7 +121,8 @@ public final class NeededContents {
         return true;
     }
 
-    /// Contents travel side by side, although their files are placed one after the other.
+    /// Fetches the content of a held step in advance. Contents are thus transferred in parallel, although their
+    /// files are placed one after another.
     void prefetch(Entry entry, DiskName diskName) {
         RelativePath path = locations.path(diskName);
         if (entry.content() instanceof Content.File file
@@ -127,7 +132,8 @@ public final class NeededContents {
         }
     }
 
-    /// Whether the step lacks a content that is being fetched, or has to wait until others are.
+    /// Returns whether the step has to wait, because its content is being fetched or because the fetch queue is
+    /// full.
     boolean holdForContent(Step step, RetryKey key) {
         Entry entry = placedEntry(step);
         if (entry == null
@@ -143,7 +149,8 @@ public final class NeededContents {
         return isAwaited || fetches.isFull();
     }
 
-    /// Plans leave out an entry while its content is fetched, unless other files have to wait for it.
+    /// Excludes an entry from plans while its content is being fetched, unless other files have to wait for the
+    /// entry.
     void pauseIfFetched(Content.File content, RetryKey key) {
         if (key instanceof RetryKey.OfEntry(EntryId id)
                 && !backlog.isInOrder(id)

@@ -40,7 +40,7 @@ public final class PlacementProblems {
         this.edits = new LocalEdits(catalog, index, trees.observation(), changing);
     }
 
-    /// Whether the entry waits for a program to close its file.
+    /// Returns whether the entry is waiting for a program to close its file.
     ///
     /// @param refusal the result of [#refusal] for the entry
     public boolean isOpen(EntryId id, Optional<Problem> refusal) {
@@ -48,7 +48,8 @@ public final class PlacementProblems {
                 || refusal.filter(problem -> problem.reason().equals(OPEN)).isPresent();
     }
 
-    /// Whether the entry has a step that will probably succeed, or will soon be known to be refused.
+    /// Returns whether the entry has a step that will probably succeed, or whose problem is too recent to count
+    /// as a refusal.
     boolean isUnderWay(EntryId id) {
         return (!order.isBlocked(id) || retries.isExplained(RetryKey.of(id)))
                 && RetryKey.all(id, index)
@@ -58,13 +59,14 @@ public final class PlacementProblems {
                                         : !retries.isHopeless(key)));
     }
 
-    /// See [StepRetries#isHopeless].
+    /// Returns whether the entry's step may fail indefinitely, see [StepRetries#isHopeless].
     boolean isHopeless(EntryId id) {
         return retries.isHopeless(RetryKey.of(id));
     }
 
-    /// Like [Backlog#placedIndex], without the entries that this node cannot place for a reason of its own disk. They
-    /// are not in the folder: nothing that must be durable may depend on this index.
+    /// Like [Backlog#placedIndex], but ignores the entries that this node cannot write, and those that
+    /// [LocalEdits] allows a caller to skip. These entries are not in the folder, so no durability decision may
+    /// rely on this index.
     public long passableIndex(long handledIndex, Set<EntryId> waiting) {
         long lowest = handledIndex;
         for (EntryId id : waiting) {
@@ -76,7 +78,8 @@ public final class PlacementProblems {
         return lowest;
     }
 
-    /// Some reasons why entries that were committed up to `logIndex` cannot be placed, in the order of their paths.
+    /// Returns some of the reasons why entries that were committed up to `logIndex` cannot be placed, sorted by
+    /// path.
     public List<Problem> refusals(long logIndex, Set<EntryId> waiting) {
         return !isAnyRefused()
                 ? List.of()
@@ -89,7 +92,8 @@ public final class PlacementProblems {
                         .toList();
     }
 
-    /// Why neither the entry, nor the missing directory that it belongs into, can be placed.
+    /// Returns the reason why an entry cannot be placed. The cause may be the entry itself, an entry that it
+    /// waits for, or a missing ancestor directory that cannot be created.
     public Optional<Problem> refusal(EntryId id) {
         if (!isAnyRefused()) {
             return Optional.empty();
@@ -112,7 +116,7 @@ public final class PlacementProblems {
                 });
     }
 
-    /// An entry that waits for one that cannot be placed cannot be placed either.
+    /// Returns a problem for an entry that is blocked because it waits for another entry that cannot be placed.
     private Optional<Problem> behindRefusal(EntryId id) {
         return order.blocker(id)
                 .flatMap(this::ownRefusal)
@@ -135,7 +139,7 @@ public final class PlacementProblems {
         return retries.isAnyExplained() || backlog.deferred().isAnyRefused();
     }
 
-    /// First the entries that cannot be placed, and then those that wait for them.
+    /// Returns the entries that cannot be placed, followed by the entries that are waiting for them.
     public List<Problem> unplaceable(int limit) {
         List<Problem> own = retries.problems(limit);
         Stream<Problem> behind = isAnyRefused()

@@ -37,10 +37,10 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Lets [OrderRules] decide which steps of a plan may change the folder, and in which order. Remembers the verdicts
-/// until the next plan. Owned by the control loop.
+/// Asks [OrderRules] which steps of a plan may change the folder now, and in which order. One such evaluation is
+/// called a pass, and its verdicts are kept until the next plan. Only the control loop uses this class.
 public final class PlacingOrder implements RemoteChanges.Conditions {
-    /// The pause between two passes that no event has caused, as a multiple of their duration.
+    /// The pause before a pass that is triggered by a timer, as a multiple of the duration of the previous pass.
     private static final int PAUSE = 10;
 
     private final FolderTrees trees;
@@ -51,18 +51,19 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
     private final LongFiles<EntryId> longFiles;
     private final UnplannedChanges<EntryId> unplanned = new UnplannedChanges<>();
 
-    /// The entries that the last pass has left pending.
+    /// The entries that the last pass has held.
     private Map<EntryId, HeldEntry> held = new LinkedHashMap<>();
 
-    /// The entries that are the root causes of those holds, by their paths.
+    /// The entries that are the root causes of the holds in `held`, by path.
     private Map<RelativePath, EntryId> causes = new HashMap<>();
 
-    /// The entries that the last pass has looked at.
+    /// The entries that the last pass has evaluated.
     private Set<EntryId> seen = Set.of();
 
     private OptionalLong nextNanos = OptionalLong.empty();
 
-    /// Since when index and catalog are compared: that may find earlier entries.
+    /// The start time of the running comparison between folder index and catalog; empty if none is running. The
+    /// comparison may still find entries that were committed earlier.
     private OptionalLong comparingSinceNanos = OptionalLong.empty();
 
     public record HeldEntry(PendingChange<Lacking> change, OrderVerdict.Hold hold) {}
@@ -76,7 +77,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
         this.longFiles = new LongFiles<>(peers::fetchingSpeed);
     }
 
-    /// Nanoseconds until a plan is due, [Long#MAX_VALUE] if no hold ends by itself.
+    /// Returns the nanoseconds until a plan is due; [Long#MAX_VALUE] if every hold needs an event to end.
     long restNanos() {
         return nextNanos.isEmpty() ? Long.MAX_VALUE : Math.max(0, nextNanos.getAsLong() - clock.getAsLong());
     }
@@ -118,7 +119,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
         return held.values();
     }
 
-    /// The other entry that this one waits for, if that cannot be written.
+    /// Returns the entry that `id` is waiting for, if that entry cannot be written to the folder.
     Optional<EntryId> blocker(EntryId id) {
         return held(id).map(one -> one.hold().cause())
                 .filter(cause -> cause.reason() == HoldReason.UNWRITABLE || cause.reason() == HoldReason.NO_SPACE)
@@ -126,14 +127,15 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
                 .filter(cause -> !cause.equals(id));
     }
 
-    /// Whether the entry waits for something that no step in the window will bring.
+    /// Returns whether the entry is waiting for something that no step in the backlog window can provide.
     boolean isBlocked(EntryId id) {
         return held(id).map(one -> one.hold().cause().reason())
                 .filter(cause -> !cause.isTemporary() || cause == HoldReason.BACKLOG)
                 .isPresent();
     }
 
-    /// Whether later changes of its ordered directory have not waited for the entry.
+    /// Returns whether the last pass evaluated the entry, and did not make later changes in its ordered directory
+    /// wait for it.
     boolean isPassedOver(EntryId id) {
         return seen.contains(id)
                 && held(id).map(one -> one.hold().cause().reason())
@@ -143,12 +145,12 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
 
     // --- one pass ---
 
-    /// Begins with the steps of a plan.
+    /// Begins a pass over the steps of a plan.
     Pass pass(Reconciler.Plan plan) {
         return new Pass(plan);
     }
 
-    /// The steps of one plan.
+    /// Orders the steps of one plan, and decides which of them may run.
     final class Pass {
         private final long begunNanos = clock.getAsLong();
         private final RemoteChanges changes;
@@ -165,9 +167,9 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             this.changes = new RemoteChanges(trees, plan, PlacingOrder.this, begunNanos);
         }
 
-        /// Adds a step on the folder.
+        /// Adds a step that changes the folder.
         ///
-        /// @return false if it has no order, and is to be run at once
+        /// @return false if the step is not subject to ordering, in which case the caller runs it immediately
         boolean add(Step step) {
             IndexRecord record =
                     step instanceof Step.OnItem one ? index.record(one.item().inode()) : null;
@@ -196,11 +198,14 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             };
         }
 
-        /// Adds the entries without a step, and sorts all. Call this after the steps without an order have run.
+        /// Adds the pending entries that have no step, and returns all changes in the order in which they are to
+        /// be tried. Call this after the unordered steps have run.
         ///
-        /// @param lacksContent asked about the files in ordered directories, whose batches wait for them
+        /// @param lacksContent checks whether a file in an ordered directory is waiting for its content. The
+        ///     other changes in the file's batch then wait, too
         List<OrderPass.Turn<Lacking>> sort(Function<PendingChange<Lacking>, Optional<HoldReason>> lacksContent) {
-            // The entries of a directory that is being deleted can only hold back the changes of an ordered directory.
+            // Files in a directory that is being deleted can delay only changes in ordered directories, so they
+            // are added only if there is such a change.
             Set<EntryId> deleting = backlog.deleted().held();
             backlog.dirty().entries().stream()
                     .filter(id -> !deleting.contains(id))
@@ -216,7 +221,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
                                 .isEmpty();
                 PendingChange<Lacking> known =
                         mayLack ? lacksContent.apply(change).map(change::heldBy).orElse(change) : change;
-                // A rename waits for the end of a scan, which may take long.
+                // A rename has to wait for the end of the scan. That may take long, so the rename counts as slow.
                 boolean isSlow = slow.contains(change.subject().id())
                         || (known.has(HoldReason.NOT_PLANNED)
                                 && OrderRules.isOverdue(known, begunNanos)
@@ -238,7 +243,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
         }
 
         private Set<EntryId> slowFiles() {
-            Map<EntryId, Long> underWay = new HashMap<>();
+            Map<EntryId, Long> inProgress = new HashMap<>();
             Map<EntryId, Long> sizes = new HashMap<>();
             for (PendingChange<Lacking> change : pending) {
                 Lacking lacking = change.subject();
@@ -248,20 +253,20 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
                         && (lacking.record() == null
                                 || !lacking.record().content().equals(file))) {
                     if (before != null && (before.hold().reason() == HoldReason.FETCHING || file.inlineBytes() == 0)) {
-                        underWay.put(lacking.id(), file.sizeBytes());
+                        inProgress.put(lacking.id(), file.sizeBytes());
                     } else if (file.inlineBytes() == 0) {
                         sizes.put(lacking.id(), file.sizeBytes());
                     }
                 }
             }
-            Set<EntryId> slow = new HashSet<>(longFiles.among(underWay, begunNanos));
+            Set<EntryId> slow = new HashSet<>(longFiles.among(inProgress, begunNanos));
             sizes.entrySet().stream()
                     .filter(file -> longFiles.isCertainlyLong(file.getValue()))
                     .forEach(file -> slow.add(file.getKey()));
             return slow;
         }
 
-        /// @return whether the step may run
+        /// Returns whether the step may run now. If it may not, the hold is recorded.
         boolean admit(OrderPass.Turn<Lacking> turn) {
             if (Objects.requireNonNull(order).decide(turn) instanceof OrderVerdict.Hold hold) {
                 hold(turn, hold);
@@ -270,7 +275,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             return true;
         }
 
-        /// The step has failed, or the entry needs another one.
+        /// Records that an entry is still pending, because its step has failed or because it needs another step.
         void failed(OrderPass.Turn<Lacking> turn, HoldReason reason) {
             hold(turn, Objects.requireNonNull(order).failed(turn, reason));
         }
@@ -281,7 +286,8 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             }
         }
 
-        /// Whether a step that has succeeded leaves the entry under another name than its own.
+        /// Returns whether the entry's name or content still differs from the catalog after its step has
+        /// succeeded.
         boolean needsAnotherStep(Lacking lacking) {
             IndexRecord record = lacking.step() instanceof Step.OnItem ? index.main(lacking.id()) : null;
             return lacking.entry() != null
@@ -290,8 +296,10 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
                             || !record.content().equals(lacking.entry().content()));
         }
 
-        /// @param isQuiet whether no directory was made, and no name was freed
-        /// @return whether another plan may run more steps
+        /// Ends the pass, and stores its verdicts.
+        ///
+        /// @param isQuiet true if the pass has created no directory and freed no name
+        /// @return whether another plan may be able to run more steps
         boolean end(boolean isQuiet) {
             held = nowHeld;
             seen = described;

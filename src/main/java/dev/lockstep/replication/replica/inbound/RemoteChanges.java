@@ -41,7 +41,8 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the facts about the committed changes that this folder lacks, for one plan. Decides nothing.
+/// Describes the committed changes that are not in this folder yet, as input for the ordering rules. One instance
+/// serves one plan. This class only collects facts and makes no decisions.
 final class RemoteChanges {
     private final FolderTrees trees;
     private final Backlog backlog;
@@ -56,26 +57,27 @@ final class RemoteChanges {
     private final Map<RelativePath, EntryId> deferredHeads = new HashMap<>();
     private final long nowNanos;
 
-    /// The facts about an entry that its plan does not have.
+    /// Provides the facts about an entry that are not part of the plan.
     interface Conditions {
-        /// The obstacle of an entry that the plan has no step for, and that no local change is in the way of.
+        /// Returns why an entry is waiting, if the plan has no step for it and no local change is blocking it.
         HoldReason withoutStep(EntryId id);
 
-        /// Whether it has failed for so long that it is tried regardless of the order.
+        /// Returns whether the entry's step may fail indefinitely. Such a step is exempt from the order of files.
         boolean isHopeless(EntryId id);
 
-        /// When an entry began to wait whose commit is unknown.
+        /// Returns the time at which an entry began to wait. Used for entries whose commit is unknown.
         long sinceNanos(EntryId id);
 
-        /// Whether the comparison of index and catalog has begun only a moment ago.
+        /// Returns whether a comparison of the folder index with the catalog is running and began less than 2 s
+        /// ago.
         boolean isComparing();
     }
 
-    /// An entry as the catalog and the folder have it.
+    /// The state of one entry in the catalog and in the folder.
     ///
-    /// @param entry  null if it was deleted
-    /// @param record null if the folder lacks it
-    /// @param step   null if the plan has none
+    /// @param entry the catalog entry; null if it was deleted
+    /// @param record the index record; null if the folder does not have the entry
+    /// @param step the planned step; null if the plan has no step for the entry
     record Lacking(
             EntryId id,
             @Nullable Entry entry,
@@ -99,12 +101,15 @@ final class RemoteChanges {
                 .orElse(null);
     }
 
-    /// The first deferred entries of ordered directories, by the paths that their obstacles have.
+    /// Returns the deferred entries that cannot be written and are blocking an ordered directory, by the path
+    /// that appears in the obstacle.
     Map<RelativePath, EntryId> deferredHeads() {
         return deferredHeads;
     }
 
-    /// @return empty if the folder has the entry's changes, or if they have no order
+    /// Describes the pending change of an entry.
+    ///
+    /// @return empty if the folder already has the entry's changes, or if the changes are not subject to ordering
     Optional<PendingChange<Lacking>> describe(Lacking lacking) {
         Entry entry = lacking.entry();
         IndexRecord record = lacking.record();
@@ -123,13 +128,13 @@ final class RemoteChanges {
                 .or(() -> here.filter(one -> !one.equals(path.get())).flatMap(trees.agreed()::orderedAbove));
         boolean isRemovedLater = lacking.step() == null && isRemoval;
         if (isRemovedLater && ordered.isEmpty()) {
-            // Nothing waits for it.
+            // Outside ordered directories, no change waits for a removal.
             return Optional.empty();
         }
         ChangeKind kind =
                 entry == null || isRemoval ? ofRemoval(entry, Objects.requireNonNull(record)) : kind(lacking, entry);
         if (isRemovedLater && kind == ChangeKind.OTHER) {
-            // Another entry's step frees its name.
+            // The step of another entry will free this name.
             return Optional.empty();
         }
         PendingChange<Lacking> change = new PendingChange<>(
@@ -137,7 +142,8 @@ final class RemoteChanges {
         return Optional.of(obstacle(change).map(change::heldBy).orElse(change));
     }
 
-    /// Nothing waits for the removal of an empty directory.
+    /// Returns whether the folder lacks a change of the entry that other changes may wait for. The removal of a
+    /// directory does not count.
     private boolean isPending(@Nullable Entry entry, @Nullable IndexRecord record) {
         if (entry == null || record == null) {
             return entry != null
@@ -161,7 +167,7 @@ final class RemoteChanges {
         if (entry.content() instanceof Content.Symlink) {
             return LockFiles.isOne(entry.name(), entry.content()) ? ChangeKind.OTHER : ChangeKind.SYMLINK;
         }
-        // The new files in this folder wait for the ignore rules.
+        // New local files wait for the ignore rules, so the rules file must not wait for other files.
         boolean isRules = entry.parent().equals(EntryId.ROOT) && entry.name().equals(IgnoreRules.FILE);
         if (isRules || !backlog.isInOrder(lacking.id()) || conditions.isHopeless(lacking.id())) {
             return ChangeKind.OTHER;
@@ -183,7 +189,8 @@ final class RemoteChanges {
                 : ChangeKind.DELETION;
     }
 
-    /// Whether another entry has the name of a deleted one now, or that of a deleted directory above it.
+    /// Returns whether another entry now has the name of a deleted entry, or the name of one of its deleted
+    /// ancestors.
     private boolean isWanted(IndexRecord gone) {
         Inode inode = gone.diskName().directory();
         Boolean isAbove = wanted.get(inode);
@@ -203,7 +210,9 @@ final class RemoteChanges {
         return trees.catalog().read(view -> view.child(parent, gone.diskName().name()) != null);
     }
 
-    /// The plan lets a symlink wait for the files of its target. Here the target only explains why it has no step.
+    /// Returns the location of a change, including the old and new target of a symlink. The plan itself makes a
+    /// symlink wait for the files below its target. The new target is used here only to explain why the symlink
+    /// has no step.
     private Place place(Lacking lacking, RelativePath path, Optional<RelativePath> ordered) {
         Entry entry = lacking.entry();
         IndexRecord record = lacking.record();
@@ -223,7 +232,7 @@ final class RemoteChanges {
         Entry entry = lacking.entry();
         Backlog.Since since = backlog.since(id);
         CommitPositions.Range range = backlog.positions().of(id, lacking::entry, backlog.handledIndex());
-        // A directory is made before its files, also if it was renamed later.
+        // A directory has to be created before its files, even if it was renamed after they were committed.
         Revision last = entry != null && kind == ChangeKind.NEW_DIRECTORY ? entry.revision() : range.last();
         Optional<NodeId> origin = since == null ? Optional.empty() : since.node();
         return new Span(
@@ -253,7 +262,8 @@ final class RemoteChanges {
                                 plan.awaitingLater().contains(id)
                                         ? HoldReason.LATER_FILES
                                         : conditions.withoutStep(id)))
-                        // A symlink that waits keeps its old target, whatever it waits for.
+                        // A waiting symlink keeps its old target, so deletions must wait for it even if it is
+                        // stuck.
                         .map(own -> own.reason() == HoldReason.STUCK && change.kind() == ChangeKind.SYMLINK
                                 ? new Obstacle(own.path(), HoldReason.LATER_FILES)
                                 : own));
@@ -278,7 +288,7 @@ final class RemoteChanges {
         return undecided.contains(name) || (occupant != null && observation.isDiffering(occupant.inode()));
     }
 
-    /// The change may have to wait for entries that are not in the window.
+    /// Returns an obstacle if the change may have to wait for entries that are not in the backlog window.
     private Optional<Obstacle> inBacklog(PendingChange<Lacking> change) {
         DeferredEntries deferred = backlog.deferred();
         if (backlog.isComplete() && deferred.isEmpty()) {
@@ -319,8 +329,10 @@ final class RemoteChanges {
 
     // --- skipped versions ---
 
-    /// The times in which entries of the ordered directories had other names, or existed without being placed. The
-    /// paths of deleted entries are unknown, so each counts for every directory.
+    /// Returns placeholder changes for versions that this folder never had, so that ordered directories keep
+    /// their batches together. A placeholder covers the time in which an entry had another name, or existed
+    /// without being placed. The paths of deleted entries are unknown, so their placeholders apply to every
+    /// ordered directory.
     List<PendingChange<Lacking>> skipped(List<PendingChange<Lacking>> changes) {
         List<PendingChange<Lacking>> skipped = new ArrayList<>();
         Map<RelativePath, PendingChange<Lacking>> earliest = new LinkedHashMap<>();

@@ -67,6 +67,8 @@ public final class StepOutcomes {
         scans.made(directory);
     }
 
+    /// Handles the result of one attempt to run a step.
+    ///
     /// @return whether the step has changed the folder in a way that may enable other steps
     boolean ended(Step step, StepResult result, DirtySet dirty) {
         RetryKey key = RetryKey.of(step);
@@ -77,7 +79,7 @@ public final class StepOutcomes {
                 placed(step);
                 if (step instanceof Step.Create(Entry entry, var _)
                         && !entry.content().isDirectory()) {
-                    // No other step depends on it.
+                    // No other step depends on a new file or symlink, so no further plan is needed.
                     dirty.entries().remove(entry.id());
                     return false;
                 }
@@ -99,7 +101,7 @@ public final class StepOutcomes {
             }
             case StepResult.Changed(RelativePath path) -> {
                 if (scans.isLeftOut(path)) {
-                    failed(key, path, "an ignored file has this name");
+                    failed(key, path, "an ignored file already exists at this path");
                 } else {
                     retries.failed(key);
                 }
@@ -116,7 +118,8 @@ public final class StepOutcomes {
         return false;
     }
 
-    /// Plans the removal of a directory that was placed again on another disk, and of the files in it.
+    /// Schedules the removal of the original directory and its files, after a move has recreated the directory on
+    /// another disk.
     private void follow(Inode moved, Set<Inode> dirty) {
         IndexRecord record = index.record(moved);
         if (record != null && record.isSpare()) {
@@ -140,7 +143,8 @@ public final class StepOutcomes {
         }
     }
 
-    /// Whether the step has placed, moved or removed a file with rules.
+    /// Returns whether the step has written, moved or removed one of the folder's rule files, such as
+    /// `.lockstepignore`.
     private static boolean touchesRules(Step step) {
         Stream<DiskName> names = switch (step) {
             case Step.Create one -> Stream.of(one.to());
@@ -160,7 +164,8 @@ public final class StepOutcomes {
         };
     }
 
-    /// A file that still has its record after a new revision was continued in place.
+    /// Informs the scan if a new revision was written by appending to the existing file. In that case the old
+    /// inode still has its index record.
     private void noteAppend(Inode file) {
         IndexRecord record = index.record(file);
         RelativePath path = record == null ? null : index.path(record);
@@ -169,7 +174,8 @@ public final class StepOutcomes {
         }
     }
 
-    /// Scans the other hard links of a file: the last one has another [Inode].
+    /// Scans the other hard links of a file that was replaced or removed. If only one link remains, that link is
+    /// identified by a different [Inode] from now on.
     private void compareOtherNames(Inode inode) {
         if (inode.name() != 0) {
             for (IndexRecord other : index.names(inode)) {
@@ -186,8 +192,8 @@ public final class StepOutcomes {
         retries.explain(key, path, reason);
     }
 
-    /// The kernel reports the same error when bytes and when inodes run out. This names the inodes if they are the
-    /// cause.
+    /// Returns a more precise reason if the disk has run out of inodes. The kernel reports the same error for a
+    /// lack of inodes as for a lack of free space.
     private String withMissingInodes(String reason) {
         try {
             boolean lacksInodes =

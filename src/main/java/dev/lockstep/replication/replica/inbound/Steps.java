@@ -31,7 +31,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Runs the steps of a plan, and tries those again that fail. Owned by the control loop.
+/// Runs the steps of a plan that change the folder or its index, and requests a new plan when failed steps are
+/// due for a retry. Only the control loop uses this class.
 public final class Steps implements TurnTaker {
     private final FolderIndex index;
     private final Observation observation;
@@ -47,9 +48,9 @@ public final class Steps implements TurnTaker {
     private long replacedDirectories;
     private long restNanos;
 
-    /// How whole directories are handled without a look at each file.
+    /// The settings for handling a directory as a whole instead of file by file.
     ///
-    /// @param watchEmpty        see `FolderReplica.Watching`
+    /// @param watchEmpty see `FolderReplica.Watching`
     /// @param wholeTreeFilesMin see `FolderReplica.Thresholds`
     public record Shortcuts(Predicate<RelativePath> watchEmpty, int wholeTreeFilesMin) {}
 
@@ -73,7 +74,7 @@ public final class Steps implements TurnTaker {
         this.shortcuts = shortcuts;
     }
 
-    /// Asks for a plan if a step that has failed or waits is due again.
+    /// Requests a plan if a failed or held step is due again.
     @Override
     public void step(long nowNanos) {
         restNanos = Math.min(retries.restNanos(), order.restNanos());
@@ -85,7 +86,10 @@ public final class Steps implements TurnTaker {
         return restNanos == 0 ? NEVER : restNanos;
     }
 
-    /// @param dirty gains files whose records were written, and loses placed entries
+    /// Runs the steps of a plan, except those that propose changes.
+    ///
+    /// @param dirty the dirty set. Files whose records were written are added to it, and placed entries are
+    ///     removed
     /// @return whether another plan may find more steps
     public boolean run(Reconciler.Plan plan, DirtySet dirty) {
         retries.beginPlan();
@@ -102,7 +106,8 @@ public final class Steps implements TurnTaker {
         private final DirtySet dirty;
         private final NewEntries batch = materializer.created();
 
-        /// Outside of ordered directories, files are removed last, and trees as a whole.
+        /// The removals that run after all other steps, so that a tree can be removed as a whole. Removals in
+        /// ordered directories run earlier, in their order.
         private final List<Step> removals = new ArrayList<>();
 
         private final Set<Inode> kept = new HashSet<>();
@@ -165,7 +170,10 @@ public final class Steps implements TurnTaker {
             }
         }
 
-        /// @return why the entry is still pending; empty if it is not, or if nothing is to wait for it
+        /// Tries to run a step.
+        ///
+        /// @return the reason why the entry is still pending; empty if it is done, or if no change has to wait
+        ///     for it
         private Optional<HoldReason> attempt(Step step, PendingChange<RemoteChanges.Lacking> change) {
             RetryKey key = RetryKey.of(step);
             Entry entry = NeededContents.placedEntry(step);
@@ -190,14 +198,16 @@ public final class Steps implements TurnTaker {
             };
         }
 
-        /// Nothing waits for the removal of an empty directory.
+        /// Returns `reason`, or empty if the step removes a directory, because no change waits for such a
+        /// removal.
         private static Optional<HoldReason> pendingFor(Step step, HoldReason reason) {
             return step instanceof Step.Remove(Item item) && item.content().isDirectory()
                     ? Optional.empty()
                     : Optional.of(reason);
         }
 
-        /// New files get their names in batches. In an ordered directory each gets it before the next one is tried.
+        /// Runs a step. New files are staged first, and are renamed into the folder in batches. In an ordered
+        /// directory, each file is renamed before the next step is tried.
         private StepResult execute(Step step, boolean isOrdered) {
             if (step instanceof Step.Create create
                     && !isOrdered
@@ -222,7 +232,7 @@ public final class Steps implements TurnTaker {
             batch.reveal((one, result) -> outcomes.ended(one, result, dirty));
         }
 
-        /// A directory stays as long as one of its files does.
+        /// Runs a removal, but skips the files that are held and the directories that contain them.
         private void remove(Step step) {
             List<Step.Remove> all = step instanceof Step.RemoveTree tree ? tree.steps() : List.of((Step.Remove) step);
             if (all.stream()
@@ -290,12 +300,12 @@ public final class Steps implements TurnTaker {
     private boolean rebase(IndexRecord record, Inode instead, Set<Inode> dirty) {
         Item now = observation.item(record.inode());
         if (instead.equals(record.inode()) && now != null && !now.diskName().equals(record.diskName())) {
-            // Its new name is not committed yet, and another file may have the old one.
+            // The file's new name is not committed yet, and another file may already have its old name.
             index.putMissing(record);
         } else if (instead.equals(record.inode())) {
             index.put(record);
         } else {
-            // The new directory gets the records of the old one, but need not contain the files.
+            // The new directory inherits the records below the old one, but it may not contain those files.
             if (record.content().isDirectory()) {
                 missBelow(instead);
                 replacedDirectories++;
@@ -333,7 +343,7 @@ public final class Steps implements TurnTaker {
         return retries.mayTry(key) && !needed.holdForContent(step, key);
     }
 
-    /// Whether the entry waits for a program to close its file.
+    /// Returns whether the entry is waiting for a program to close its file.
     public boolean isOpen(EntryId id) {
         return retries.isExplained(RetryKey.of(id), PlacementProblems.OPEN);
     }
@@ -342,10 +352,10 @@ public final class Steps implements TurnTaker {
         return retries.isPaused(RetryKey.of(id));
     }
 
-    /// Fetches the contents that the steps of the last plan lacked.
+    /// Starts fetching the contents that the steps of the last plan were missing, and cleans up after that plan.
     public void endPlan() {
         fetches.start(backlog.handledIndex());
-        // While too many contents are being fetched, steps are not tried although they are still planned.
+        // While the fetch queue is full, planned steps are skipped, so their retry state must not be dropped.
         if (!fetches.isFull()) {
             retries.dropUntried();
         }
@@ -353,7 +363,8 @@ public final class Steps implements TurnTaker {
         observation.dropCommittedSurvivors();
     }
 
-    /// Rises when a new directory gets the record of a deleted one. Only then are the files of the old one missing.
+    /// Returns a counter that increases whenever a new directory takes over the record of a deleted directory.
+    /// The files of the deleted directory count as missing only from that point on.
     public long replacedDirectories() {
         return replacedDirectories;
     }
@@ -370,7 +381,7 @@ public final class Steps implements TurnTaker {
         return order;
     }
 
-    /// The entry leaves the plans.
+    /// Forgets the retry state of an entry that is being removed from the backlog window.
     void forget(EntryId id) {
         RetryKey.all(id, index).forEach(retries::forget);
     }

@@ -26,26 +26,30 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Copies the contents of large files to a majority. Only then are their changes proposed.
+/// Copies the contents of large files to a majority of the voters. The change of a large file is proposed only
+/// after its copy has succeeded. Only the control loop uses this class.
 ///
-/// A copy is a lease that is bound to this node's session. Its holder keeps it while this node claims it, and revokes
-/// the session before it gives up the copy of a node that does not answer. So copies are made only while a session is
-/// open, and count only in that session. Owned by the control loop.
+/// Each copy is a lease that is bound to this node's session. The node that holds the copy keeps it as long as
+/// this node claims it. If this node stops responding, the holder revokes the session before it deletes the copy.
+/// Copies are therefore made only while a session is open, and they are valid only in that session.
 public final class ContentCopies {
-    /// Of contents that are being copied. More of them would take the processor from small changes, and wait so long
-    /// for answers that peers count as silent.
+    /// The maximum number of concurrent copies. More copies would take CPU time away from small changes, and
+    /// would delay responses so much that peers would seem unresponsive.
     static final int UNDER_WAY_MAX = 256;
 
-    /// After so long without a proposal, the copies of a content are given up: the file has probably changed again.
+    /// The copies of a content are released if no proposal uses them for this long. The file has probably changed
+    /// again.
     private static final long UNUSED_NANOS = Duration.ofSeconds(20).toNanos();
 
-    /// A file that still exists is tried again within this time.
+    /// How long a refusal is remembered. The copy of a file that still exists is retried within this time.
     private static final long RETRIED_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /// The same for a change that was not made in the folder; its caller may copy many contents before it proposes one.
+    /// The lifetime of an unused lease for a change that was not made in the folder. It is longer than
+    /// [#UNUSED_NANOS] because the caller may copy many contents before it proposes the first change.
     private static final long REQUESTED_UNUSED_NANOS = Duration.ofMinutes(2).toNanos();
 
-    /// After such a change is decided, its lease lasts so long for others with the same content.
+    /// How long a lease remains valid after its change was accepted, so that other changes can use the same
+    /// content.
     private static final long SPENT_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final PeerContents peers;
@@ -55,20 +59,20 @@ public final class ContentCopies {
     private final Ended ended;
 
     private final Map<Digest, Copy> copying = new HashMap<>();
-    /// With the time of the copy, the oldest first.
+    /// The contents that a majority has, each with the time of its copy, oldest first.
     private final Map<Digest, Long> copied = new LinkedHashMap<>();
-    /// Contents that the disks of a majority do not take.
+    /// The contents that a majority of the voters could not store on disk.
     private final Map<Digest, Refusal> refused = new HashMap<>();
 
     private final SequencedMap<Digest, Copy> waiting = new LinkedHashMap<>();
-    /// Like [#copied], for changes that were not made in the folder.
+    /// The leased contents of changes that were not made in the folder, each with its start time, oldest first.
     private final Map<Digest, Long> leased = new LinkedHashMap<>();
-    /// Leases whose change is decided, with the time of the decision.
+    /// The leases whose change was accepted, each with the time of that outcome.
     private final Map<Digest, Long> spent = new LinkedHashMap<>();
 
     private final List<Awaited> whenOpen = new ArrayList<>();
-    private int underWay;
-    /// Counts the sessions that were lost.
+    private int inFlight;
+    /// The number of sessions that were lost so far. It identifies the session in which a copy began.
     private long session;
     private boolean hasSession;
     private boolean hasLastFailed;
@@ -81,11 +85,11 @@ public final class ContentCopies {
 
     @FunctionalInterface
     public interface Ended {
-        /// @param failure null if a majority has the content
+        /// @param failure the reason why the copy failed; null if a majority has the content
         void accept(IndexRecord file, RelativePath path, @Nullable Throwable failure);
     }
 
-    /// @param ended called on the control loop after each copy
+    /// @param ended is called on the control loop whenever a copy has succeeded or failed
     public ContentCopies(PeerContents peers, ContentStore contents, Executor loop, LongSupplier clock, Ended ended) {
         this.clock = clock;
         this.peers = peers;
@@ -94,7 +98,7 @@ public final class ContentCopies {
         this.ended = ended;
     }
 
-    /// Contents that no majority has yet.
+    /// Returns the number of contents that are being copied or are waiting to be copied.
     int size() {
         return copying.size();
     }
@@ -111,7 +115,8 @@ public final class ContentCopies {
         return copying.containsKey(content.digest());
     }
 
-    /// Why a change with the content cannot be proposed; empty also if its copy has not begun.
+    /// Returns the reason why a change with this content cannot be proposed yet. The result is empty if the
+    /// content is copied, and also if no copy has been requested.
     Optional<HoldReason> obstacle(Content.File content) {
         if (refused.containsKey(content.digest())) {
             return Optional.of(HoldReason.NO_SPACE);
@@ -119,7 +124,7 @@ public final class ContentCopies {
         return isCopying(content) && !isCopied(content) ? Optional.of(HoldReason.COPYING) : Optional.empty();
     }
 
-    /// Lets a copy that has not begun be the next one.
+    /// Moves a copy that has not started yet to the head of the queue.
     void hurry(Content.File content) {
         Copy copy = waiting.get(content.digest());
         if (copy != null) {
@@ -127,15 +132,18 @@ public final class ContentCopies {
         }
     }
 
-    /// Postpones the expiry of a content whose file waits for its turn.
+    /// Postpones the expiry of a copied content whose change is waiting behind other changes.
     void keep(Content.File content) {
         if (copied.remove(content.digest()) != null) {
             copied.put(content.digest(), clock.getAsLong());
         }
     }
 
-    /// If the content is being copied already, only its source changes: the file may have been renamed. The
-    /// copy of a rotated log begins again: if it has missed the file, its retry would come a second later.
+    /// Queues the copy of a content. If the content is already being copied, only the source path is updated,
+    /// because the file may have been renamed.
+    ///
+    /// The exception is a rotated log file, whose copy starts again. The running copy may have failed to find the
+    /// renamed file, and would be retried only a second later.
     void add(Content.File content, IndexRecord file, RelativePath path, Optional<RelativePath> grownAt) {
         contents.inFolder().propose(content.digest(), path, file.stamp(), grownAt);
         Copy before = copying.get(content.digest());
@@ -151,17 +159,17 @@ public final class ContentCopies {
     }
 
     private void copyNext() {
-        while (hasSession && underWay < UNDER_WAY_MAX && !waiting.isEmpty()) {
+        while (hasSession && inFlight < UNDER_WAY_MAX && !waiting.isEmpty()) {
             Copy next = waiting.pollFirstEntry().getValue();
             long begunIn = session;
-            underWay++;
+            inFlight++;
             var _ = peers.makeDurable(next.content())
                     .whenComplete((_, failure) -> loop.execute(() -> ended(next, begunIn, failure)));
         }
     }
 
     private void ended(Copy copy, long begunIn, @Nullable Throwable failure) {
-        underWay--;
+        inFlight--;
         if (begunIn != session && copy.equals(copying.get(copy.content().digest()))) {
             waiting.putFirst(copy.content().digest(), copy);
         } else if (copying.remove(copy.content().digest(), copy)) {
@@ -187,6 +195,8 @@ public final class ContentCopies {
 
     // --- changes that were not made in the folder ---
 
+    /// Obtains or renews the lease on a content.
+    ///
     /// @param copy makes the content durable on a majority; must not block
     /// @param done completes once a change with the content may be proposed
     public void lease(Digest content, Supplier<CompletableFuture<Void>> copy, CompletableFuture<Void> done) {
@@ -224,7 +234,8 @@ public final class ContentCopies {
         return leased.containsKey(content.digest()) || spent.containsKey(content.digest());
     }
 
-    /// A change with the content is decided. An erasure of that version waits until its lease has ended.
+    /// Shortens the lease on a content to 10 s, because a change with that content was accepted. An erasure of
+    /// that version has to wait until the lease has ended.
     void spend(Content.File content) {
         if (leased.remove(content.digest()) != null) {
             spent.put(content.digest(), clock.getAsLong());
@@ -256,9 +267,9 @@ public final class ContentCopies {
         spent.clear();
     }
 
-    /// Gives up the copies that no proposal has used in time, so that the nodes can remove them.
+    /// Releases the copies that no proposal has used in time, so that the other nodes can delete them.
     ///
-    /// @param proposed the contents of all undecided changes
+    /// @param proposed supplies the contents of all undecided changes
     void expire(Supplier<Set<Digest>> proposed) {
         long nowNanos = clock.getAsLong();
         refused.entrySet().removeIf(one -> !isRecent(one.getKey(), one.getValue(), nowNanos));
@@ -289,14 +300,14 @@ public final class ContentCopies {
         return copying.containsKey(content) || nowNanos - one.atNanos() < RETRIED_NANOS;
     }
 
-    /// Some files that do not fit on a majority, in the order of their paths.
+    /// Returns up to `limit` files for which a majority does not have enough free space, sorted by path.
     public List<Problem> lackingRoom(int limit) {
         Map<RelativePath, Problem> files = new TreeMap<>();
         refused.values().forEach(one -> files.put(one.path(), new Problem(one.path(), one.reason())));
         return files.values().stream().limit(limit).toList();
     }
 
-    /// The change is decided.
+    /// Forgets the copy of a content after its change is decided.
     void forget(Content.File content) {
         copied.remove(content.digest());
         contents.inFolder().withdraw(content.digest());

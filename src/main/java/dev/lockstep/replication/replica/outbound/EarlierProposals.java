@@ -18,9 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The proposals of earlier runs that have no outcome so far. Such a proposal may still reach the leader, so it counts
-/// as under way: if it was committed unnoticed, the next edit of the same file would conflict with it. Its fate is
-/// known once the session of this run is open. Owned by the control loop.
+/// The proposals from previous runs of this node that have no outcome yet. Only the control loop uses this class.
+///
+/// Such a proposal may still reach the leader, so it counts as pending. If it were committed unnoticed, the next
+/// edit of the same file would conflict with it. Its fate is certain once the session of the current run is open.
 final class EarlierProposals {
     private final NodeId node;
     private final Catalog catalog;
@@ -31,7 +32,7 @@ final class EarlierProposals {
     private final Consumer<IndexRecord> changed;
     private final Map<OperationId, ProposalRecord> undecided = new LinkedHashMap<>();
 
-    /// @param changed receives each file of a proposal that is decided
+    /// @param changed receives each file of a proposal when that proposal is decided
     EarlierProposals(NodeId node, FolderTrees trees, Outcomes records, Consumer<IndexRecord> changed) {
         this.node = node;
         this.catalog = trees.catalog();
@@ -46,14 +47,15 @@ final class EarlierProposals {
         return undecided.size();
     }
 
-    /// The highest session number that the catalog or one of these proposals has for this node.
+    /// Returns the highest session number of this node that appears in the catalog or in one of these proposals.
     long usedSession() {
         return undecided.keySet().stream()
                 .mapToLong(OperationId::incarnation)
                 .reduce(catalog.read(view -> view.session(node)).incarnation(), Math::max);
     }
 
-    /// Records the outcomes of proposals that were decided after the last run had ended, and waits for the others.
+    /// Records the outcomes of the proposals that were decided after the previous run ended, and starts tracking
+    /// the proposals that are still undecided.
     void resume(List<ProposalRecord> before) {
         for (ProposalRecord proposal : before) {
             List<Outcome> outcomes = storedOutcomes(proposal);
@@ -66,7 +68,7 @@ final class EarlierProposals {
             }
             for (int i = 0; i < outcomes.size(); i++) {
                 records.record(proposal.changes().get(i), outcomes.get(i));
-                // The folder was not scanned yet: the file may be elsewhere now.
+                // Discard the observation: the folder has not been scanned yet, so the file may have moved.
                 proposal.changes().get(i).agreed().forEach(agreed -> observation.settle(agreed.inode()));
             }
             index.decided(proposal.operation());
@@ -77,7 +79,7 @@ final class EarlierProposals {
         return catalog.read(view -> view.outcomes(proposal.receipt()));
     }
 
-    /// Takes the outcomes of a commit of any node.
+    /// Records the outcomes of a commit if it decides one of these proposals. The commit may be from any node.
     void answered(Receipt answered, List<Outcome> outcomes) {
         ProposalRecord late = undecided.get(answered.operation());
         if (late != null && !outcomes.isEmpty() && late.receipt().matches(answered)) {
@@ -85,19 +87,20 @@ final class EarlierProposals {
         }
     }
 
-    /// Every proposal of an earlier session has taken effect by now, or never will.
+    /// Decides all remaining proposals. Once a new session is open, a proposal from an earlier session has either
+    /// taken effect or never will.
     void sessionOpened() {
         List.copyOf(undecided.values()).forEach(late -> decided(late, storedOutcomes(late)));
     }
 
-    /// @param outcomes none if it never took effect, or if the catalog has forgotten them
+    /// @param outcomes empty if the proposal never took effect, or if the catalog no longer stores its outcomes
     private void decided(ProposalRecord late, List<Outcome> outcomes) {
         undecided.remove(late.operation());
         for (int i = 0; i < late.changes().size(); i++) {
             ProposalRecord.RecordedChange part = late.changes().get(i);
             files.remove(part.agreed());
             Optional<Outcome> outcome = i < outcomes.size() ? Optional.of(outcomes.get(i)) : records.committed(part);
-            // Observed without a record so far, they count as missing only now.
+            // A deleted file can be marked as missing only after it has a record, which the outcome writes below.
             List<Inode> gone = part.agreed().stream()
                     .map(IndexRecord::inode)
                     .filter(one -> observation.item(one) == null)

@@ -21,21 +21,28 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Puts the planned changes that may be proposed into the order of their pass, and into groups that are committed
-/// together. The catalog needs three things: a name is freed before it is used again, a directory is deleted after its
-/// entries, and the files of a new directory are in its proposal or wait until it has an entry.
+/// Arranges the planned changes that may be proposed. It sorts them into the order that the ordering rules have
+/// chosen, and combines them into groups that are committed together. The catalog requires three things:
+///
+/// - A name is freed before it is used again.
+/// - A directory is deleted after its entries.
+/// - A file in a new directory is in the same proposal as the directory, or waits until the directory is
+///   committed.
 final class Lineup {
     private final List<List<Step.ProposedChange>> planned;
     private final FolderIndex index;
     private final Map<Inode, Integer> groupOf = new HashMap<>();
 
-    /// The groups that take an entry away from a name, and out of a directory.
+    /// For each name, the group that moves or deletes the entry with that name. `emptiedBy` lists the groups that
+    /// remove entries from each directory.
     private final Map<DiskName, Integer> freedBy = new HashMap<>();
 
     private final Map<Inode, List<Integer>> emptiedBy = new HashMap<>();
 
-    /// @param groups  in their order
-    /// @param blocked the files that may be proposed, but need a change that may not
+    /// The result of [#arrange].
+    ///
+    /// @param groups the groups to propose, in order
+    /// @param blocked the files that the ordering rules allow, but that depend on a change that is held
     record Arranged(List<List<Step.ProposedChange>> groups, Set<Inode> blocked) {}
 
     Lineup(List<List<Step.ProposedChange>> planned, FolderIndex index) {
@@ -66,7 +73,7 @@ final class Lineup {
         return hasAny(group, Lineup::isDeletion);
     }
 
-    /// Without a stream, because most groups have one change, and each plan asks about each group.
+    /// Uses a loop instead of a stream for speed: every plan tests every group, and most groups have one change.
     private static boolean hasAny(List<Step.ProposedChange> group, Predicate<Step.ProposedChange> test) {
         for (Step.ProposedChange change : group) {
             if (test.test(change)) {
@@ -98,7 +105,7 @@ final class Lineup {
         return files;
     }
 
-    /// @param sent the changes that may be proposed, in their order
+    /// @param sent the changes that the ordering rules allow to be proposed, in order
     Arranged arrange(List<OrderPass.Turn<Inode>> sent) {
         Arranging arranging = new Arranging(sent);
         sent.forEach(arranging::take);
@@ -106,14 +113,14 @@ final class Lineup {
         return new Arranged(arranging.units, arranging.blocked);
     }
 
-    /// One attempt.
+    /// The state of one call to [#arrange]. The groups of the result are called units here.
     private final class Arranging {
         private final Map<Inode, PendingChange<Inode>> allowed = new HashMap<>();
         private final Map<OrderPass.Batch, Integer> remaining = new HashMap<>();
         private final Set<OrderPass.Batch> open = new HashSet<>();
         private final List<List<Step.ProposedChange>> units = new ArrayList<>();
 
-        /// For each planned group, the unit that has its first changes.
+        /// For each planned group, the index of the unit that contains its first changes.
         private final Map<Integer, Integer> unitOf = new HashMap<>();
 
         private final Set<Inode> taken = new HashSet<>();
@@ -156,15 +163,16 @@ final class Lineup {
                             && append(group, changes));
         }
 
-        /// Takes a new directory without the moves into it. These may be waiting for an earlier new file in the
-        /// directory, which is planned only when the directory has an entry.
+        /// Adds a new directory without the moves into it. Those moves may be waiting for an earlier new file in
+        /// the directory, and that file is planned only after the directory is committed.
         private boolean takeAhead(Inode directory, int group) {
             return planned.get(group).stream()
                     .filter(change -> mayGoAhead(change) && inode(change).equals(directory))
                     .anyMatch(change -> append(planned.size() + taken.size(), List.of(change)));
         }
 
-        /// Whether the change makes a directory under a free name in a known one.
+        /// Returns whether the change creates a directory under a free name, in a parent that is already
+        /// committed.
         private boolean mayGoAhead(Step.ProposedChange change) {
             if (!(change.change() instanceof Change.Put put && put.content().isDirectory())) {
                 return false;
@@ -174,8 +182,9 @@ final class Lineup {
                     && (name.directory().equals(Inode.ROOT) || index.record(name.directory()) != null);
         }
 
-        /// The moves into new directories are one change. In an ordered directory each needs a position of its own,
-        /// which it gets once its directory has an entry.
+        /// Returns whether a new directory has to be committed before the moves into it. All moves into new
+        /// directories form one change. In an ordered directory, each move needs its own position in the order,
+        /// which is possible only after its target directory is committed.
         private boolean mustGoAhead(Step.ProposedChange change) {
             return mayGoAhead(change)
                     && Objects.requireNonNull(allowed.get(inode(change)))
@@ -183,7 +192,8 @@ final class Lineup {
                             .isPresent();
         }
 
-        /// A file takes the new directories above it along, and those that have no order.
+        /// Adds a new file together with its new ancestors, and with the group's new directories that are not
+        /// ordered.
         private boolean takeNew(Inode file, int group) {
             List<Step.ProposedChange> members = planned.get(group);
             if (isUnorderedDirectory(file)
@@ -217,7 +227,8 @@ final class Lineup {
             return allowed.containsKey(file) && !isUnorderedDirectory(file);
         }
 
-        /// Takes the groups first that free the names of these changes, or empty the directories that they delete.
+        /// First adds the groups that these changes depend on: those that free their names, and those that empty
+        /// the directories that they delete.
         private boolean takeNeeded(int group, List<Step.ProposedChange> changes) {
             for (Step.ProposedChange change : freedBy.isEmpty() ? List.<Step.ProposedChange>of() : changes) {
                 for (IndexRecord agreed : change.agreed()) {
@@ -233,9 +244,10 @@ final class Lineup {
             return true;
         }
 
-        /// The changes of an open batch go into one unit, as long as one proposal holds that.
+        /// Appends changes to the last unit or to a new unit. The changes of an unfinished batch share one unit,
+        /// as long as they fit into one proposal.
         ///
-        /// @return false if the changes need a new directory that is in an earlier unit
+        /// @return false if the changes depend on a new directory whose unit they can no longer join
         private boolean append(int group, List<Step.ProposedChange> changes) {
             int bytes = 0;
             for (Step.ProposedChange change : changes) {

@@ -33,19 +33,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies a [Precedence] other than the log's to changes in the folder: while a node joins with `--ours` or
-/// `--theirs`, and always on a reader. A reader is a Raft learner that places every commit and never votes; a cluster
-/// has at most 25. Its files stay writable, but changes are undone unless it joined with `--writes`.
+/// Handles local changes when the [Precedence] is not the usual order of the log. That is the case while a node
+/// joins with `--ours` or `--theirs`, and always on a reader. Only the control loop uses this class.
 ///
-/// To undo a change, it is decided here instead of in the log: the index takes the file as it is for an outdated
-/// revision, or for one of a deleted entry. The next plan then makes the folder match the catalog. Before that, a
-/// written file gets a copy in [UndoneFiles], and a line that [UndoneLines] sends to the history. While no copy can
-/// be kept, the change stays. `ReaderGate` refuses a reader's other proposals. Owned by the control loop.
+/// A reader is a Raft learner that places every commit and never votes. A cluster has at most 25 readers. The
+/// files of a reader stay writable, but local changes are reverted unless the reader joined with `--writes`.
+/// `ReaderGate` refuses a reader's other proposals.
+///
+/// A change is reverted by deciding it here instead of in the log. The folder index records the changed file as
+/// an outdated revision, or as a revision of a deleted entry. The next plan then makes the folder match the
+/// catalog. Before that, a written file is copied to [UndoneFiles], and [UndoneLines] gets a history record to
+/// send. The change stays in the folder as long as that copy cannot be made.
 public final class LocalChangePolicy implements TurnTaker {
-    /// No catalog has entries from here on.
+    /// The start of a range of entry ids that no catalog uses. Reverted new files get their ids from this range.
     private static final long NO_ENTRY = 1L << 62;
 
-    /// Not [Revision#NONE]: a lock file with that would be proposed again.
+    /// The revision of a reverted new file. [Revision#NONE] cannot be used, because a lock file with that
+    /// revision would be proposed again.
     private static final Revision NEVER_COMMITTED = new Revision(0, 1);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -58,7 +62,8 @@ public final class LocalChangePolicy implements TurnTaker {
     private final UnheldContents lost;
     private final Background background;
     private final LongSupplier clock;
-    /// Groups whose copies could not be kept, oldest first. They count as pending, which bounds their number.
+    /// The groups whose files could not be copied, oldest first. They count as pending changes, so backpressure
+    /// on the scan limits their number.
     private final Deque<Failed> failed = new ArrayDeque<>();
 
     private volatile Precedence precedence = Precedence.LOG;
@@ -67,13 +72,13 @@ public final class LocalChangePolicy implements TurnTaker {
 
     /// Receives the result of [#undo].
     interface Undone {
-        /// @param outcome empty if the change has to be observed again
+        /// @param outcome empty if the change was not reverted and has to be scanned again
         void decided(Step.ProposedChange proposed, Optional<Outcome> outcome);
     }
 
     private enum Keeping {
         DONE,
-        /// A file is no longer as it was observed.
+        /// A file has changed since it was scanned.
         CHANGED,
         FAILED
     }
@@ -91,7 +96,7 @@ public final class LocalChangePolicy implements TurnTaker {
         this.clock = clock;
     }
 
-    /// Any thread.
+    /// Sets the precedence for all following changes. Thread-safe.
     public void prefer(Precedence now) {
         precedence = now;
     }
@@ -104,8 +109,9 @@ public final class LocalChangePolicy implements TurnTaker {
         return precedence == Precedence.THEIRS;
     }
 
-    /// With [Precedence#OURS], turns a new file into an edit of the entry that has its name. So does any file
-    /// that is saved where no server has the bytes of the entry.
+    /// Rewrites a change so that it overwrites the catalog's version instead of conflicting with it, in two
+    /// cases. With [Precedence#OURS], a new file becomes an edit of the entry with the same name. With any other
+    /// precedence, a saved file overwrites an entry whose content no server has.
     Step.ProposedChange overTheirs(Step.ProposedChange proposed) {
         Entry theirs = precedence == Precedence.OURS ? namesake(proposed) : lostAt(proposed);
         return theirs != null && proposed.change().first() instanceof Change.Put put
@@ -132,7 +138,8 @@ public final class LocalChangePolicy implements TurnTaker {
         return entry != null && lost.contains(entry.content()) ? entry : null;
     }
 
-    /// The file that the catalog has under the name of a new one, and the folder lacks.
+    /// Returns the catalog entry that has the same path as a new file and is not in the folder. Returns null if
+    /// there is no such entry, or if either side is a directory.
     private @Nullable Entry namesake(Step.ProposedChange proposed) {
         if (!(proposed.change().first() instanceof Change.Put put)
                 || put.entry().isPresent()
@@ -144,26 +151,28 @@ public final class LocalChangePolicy implements TurnTaker {
                 .orElse(null);
     }
 
-    /// Keeps the written files in the background, and then decides all changes, in order.
+    /// Reverts a group of changes. A worker first copies the written files, and then the changes are decided in
+    /// order.
     void undo(List<Step.ProposedChange> group, Undone then) {
         List<UndoneFiles.Written> written =
                 group.stream().flatMap(proposed -> version(proposed).stream()).toList();
         if (written.isEmpty()) {
-            // Names are freed before the files that have taken them are decided.
+            // Nothing has to be copied, so decide these changes next. That frees names before their reuse is
+            // decided.
             background.loop().execute(() -> decide(group, Keeping.DONE, then));
         } else {
             background.run(() -> keep(written), keeping -> decide(group, keeping, then));
         }
     }
 
-    /// Like [#undo], for files that need no copy because the cluster has had them.
+    /// Like [#undo], but makes no copies. Use it for files whose content the cluster already had.
     void drop(List<Step.ProposedChange> group, Undone then) {
         background
                 .loop()
                 .execute(() -> group.forEach(proposed -> then.decided(proposed, Optional.of(outcome(proposed)))));
     }
 
-    /// The file or symlink that a change has written.
+    /// Describes the file or symlink that a change has written, or returns empty for any other change.
     private Optional<UndoneFiles.Written> version(Step.ProposedChange proposed) {
         if (!(proposed.change().first() instanceof Change.Put put)
                 || put.content().isDirectory()) {
@@ -184,7 +193,8 @@ public final class LocalChangePolicy implements TurnTaker {
                 new UndoneFiles.Written(path, historyPath, file, isCommitted ? held : live, isCommitted ? null : held));
     }
 
-    /// A program may have renamed a directory above the file. That is undone too, so the catalog's names count.
+    /// Returns the file's path with the directory names from the catalog. A program may have renamed an ancestor
+    /// of the file, but that rename is reverted, too.
     private static RelativePath pathInCatalog(Catalog.View view, EntryPath observed) {
         RelativePath path = RelativePath.ROOT;
         for (EntryPath.Ancestor directory : observed.ancestors()) {
@@ -194,7 +204,7 @@ public final class LocalChangePolicy implements TurnTaker {
         return path.child(observed.name());
     }
 
-    /// On a worker.
+    /// Copies the written files to the state directory. Runs on a worker.
     private Keeping keep(List<UndoneFiles.Written> versions) {
         try {
             for (UndoneFiles.Written version : versions) {
@@ -243,7 +253,7 @@ public final class LocalChangePolicy implements TurnTaker {
         if (!hasWarned.getAndSet(true)) {
             log.atWarn()
                     .addKeyValue("cause", cause.getMessage())
-                    .log("a change stays in the folder until a copy can be kept");
+                    .log("cannot save a copy of a local change; the change is not reverted until the copy succeeds");
         }
     }
 

@@ -45,10 +45,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the facts about the changes in this folder that are still to be proposed, as far as no plan is needed for
-/// them. Decides nothing. Owned by the control loop.
+/// Describes the local changes that still have to be proposed, as input for the ordering rules. This class
+/// collects only the facts that are known without a plan, and makes no decisions. Only the control loop uses it.
 public final class LocalChanges {
-    /// The subject of a change that has no file.
+    /// The placeholder subject of a change that has no file.
     static final Inode NO_FILE = Inode.ASIDE;
 
     private final FolderIndex index;
@@ -60,15 +60,19 @@ public final class LocalChanges {
     private final LinkTargets targets;
     private final LongFiles<Inode> longFiles;
 
-    /// The changes without a [ClosedFile] that the last pass had.
+    /// The changes in the last survey that had no [ClosedFile].
     private Map<Inode, Noticed> noticed = new HashMap<>();
 
-    /// A change that the last complete pass did not have was made after this hint.
+    /// The sequence number of the last hint at the time of the last survey of a completely scanned folder. Any
+    /// change that was not in that survey was made after this hint.
     private long completeSequence;
 
-    /// @param after    the sequence number of a hint from before the change
-    /// @param drain    after it the events of the change are taken; 0 if nothing depends on that
-    /// @param position empty until then
+    /// A change that was noticed without a close event.
+    ///
+    /// @param after the sequence number of a hint that precedes the change
+    /// @param drain the number of the drain after which the change's events have been received; 0 if none is
+    ///     needed
+    /// @param position the position of the change in the order; empty until that drain has ended
     private record Noticed(long sinceNanos, long after, long drain, Optional<Completion> position) {}
 
     public LocalChanges(FolderTrees trees, Scans scans, PeerContents peers, CloseOrder order, OpenProposals proposals) {
@@ -86,12 +90,12 @@ public final class LocalChanges {
         return order;
     }
 
-    /// Looks at all changes. The result is valid until the next comparison.
+    /// Collects all pending local changes. The result is valid until the scan compares another path.
     Survey survey(long nowNanos) {
         return new Survey(nowNanos);
     }
 
-    /// The changes at one moment.
+    /// A snapshot of the pending local changes.
     final class Survey {
         private final long nowNanos;
         private final UnscannedFiles unscanned = order.unscanned();
@@ -100,7 +104,7 @@ public final class LocalChanges {
         private final Map<Inode, Optional<RelativePath>> directories = new HashMap<>();
         private final Map<Inode, Boolean> retaken = new HashMap<>();
         private final SequencedMap<Inode, PendingChange<Inode>> changes = new LinkedHashMap<>();
-        private final Map<Inode, Long> underWay = new HashMap<>();
+        private final Map<Inode, Long> inProgress = new HashMap<>();
         private final Set<Inode> withoutContent = new HashSet<>();
         private final OrderedEvents events;
         private long drain;
@@ -118,12 +122,12 @@ public final class LocalChanges {
                             backlog.dirty().files())
                     .forEach(files -> files.forEach(file -> add(file, false)));
             longFiles
-                    .among(underWay, nowNanos)
+                    .among(inProgress, nowNanos)
                     .forEach(file -> changes.computeIfPresent(file, (_, change) -> change.with(Pace.SLOW)));
             completeSequence = observation.isComplete() ? scans.lastSequence() : completeSequence;
         }
 
-        /// The changes of files, and after them the skipped versions.
+        /// Returns the changes of files, followed by the placeholders for versions that were skipped.
         List<PendingChange<Inode>> changes() {
             List<PendingChange<Inode>> all = new ArrayList<>(changes.values());
             all.addAll(events.skipped());
@@ -138,12 +142,16 @@ public final class LocalChanges {
             return Optional.ofNullable(closed.get(file));
         }
 
-        /// Whether the change of the file is proposed even if a majority lacks its content.
+        /// Returns whether the file's change, such as a rename, may be proposed before a majority has the file's
+        /// content.
         boolean goesWithoutContent(Inode file) {
             return withoutContent.contains(file);
         }
 
-        /// @param isPlanned whether a plan has a change for the file, even if it seems to have none
+        /// Adds the pending change of a file to the survey, if it has one.
+        ///
+        /// @param isPlanned true if the plan has a change for the file, which is then added even if the file
+        ///     seems unchanged
         void add(Inode file, boolean isPlanned) {
             if (changes.containsKey(file)) {
                 return;
@@ -161,7 +169,8 @@ public final class LocalChanges {
             }
         }
 
-        /// A shortcut for the files of a directory whose path is known in this pass.
+        /// Returns whether the item is still at `path`. This fast check uses only cached directory paths, and
+        /// returns false if the path of the item's directory is not cached.
         private boolean isAt(Item item, RelativePath path) {
             Optional<RelativePath> directory =
                     directories.getOrDefault(item.diskName().directory(), Optional.empty());
@@ -184,7 +193,7 @@ public final class LocalChanges {
 
         private PendingChange<Inode> describe(Item item, @Nullable IndexRecord record, RelativePath path) {
             Optional<OrderedEvents.Seen> seen = events.of(item.inode());
-            // New files wait for the ignore rules, so those must not wait for any file.
+            // New files wait for the ignore rules, so the rules file must not wait for any other file.
             boolean isRules = path.equals(FolderRules.PATH);
             Optional<RelativePath> ordered =
                     isRules ? Optional.empty() : order.names().orderedAbove(path);
@@ -239,8 +248,12 @@ public final class LocalChanges {
             return isNew ? ChangeKind.NEW_FILE : ChangeKind.EDIT;
         }
 
-        /// A file that changed before its rename gets the new name together with that content. A rotated log does not
-        /// wait for that here, and a file that stays open waits for a minute at most.
+        /// Returns the reason why a change has to wait for an earlier proposal or for its own content, if there
+        /// is one.
+        ///
+        /// A file that was edited and then renamed is normally proposed with both its new name and its new
+        /// content. The rename of a rotated log does not wait for the content here. The rename of a file that
+        /// stays open waits for at most a minute.
         private Optional<HoldReason> ofContent(PendingChange<Inode> change, Item item, @Nullable IndexRecord record) {
             if (proposals.isAnyEarlier()) {
                 return Optional.of(HoldReason.EARLIER_RUN);
@@ -261,7 +274,7 @@ public final class LocalChanges {
             Optional<HoldReason> reason =
                     item.isRead() ? proposals.copies().obstacle(content) : Optional.of(HoldReason.UNREAD);
             if (reason.isPresent() && change.kind() != ChangeKind.OPEN_FILE) {
-                underWay.put(item.inode(), item.stamp().sizeBytes());
+                inProgress.put(item.inode(), item.stamp().sizeBytes());
             }
             return reason;
         }
@@ -275,8 +288,8 @@ public final class LocalChanges {
 
         // --- deletions ---
 
-        /// No deletion is planned before the scan is complete, and outside of ordered directories nothing waits for
-        /// one.
+        /// Adds the deletion of a missing file. Outside ordered directories, it is left out until the scan is
+        /// complete: no deletion is planned before then, and no other change waits for a deletion there.
         private void addDeletion(IndexRecord record) {
             Optional<OrderedEvents.Seen> seen = events.of(record.inode());
             RelativePath path = path(record.diskName());
@@ -306,7 +319,8 @@ public final class LocalChanges {
             changes.put(record.inode(), reason.map(change::heldBy).orElse(change));
         }
 
-        /// Whether something else has the name of a missing file now, or that of a missing directory above it.
+        /// Returns whether another file now has the name of a missing file, or the name of one of its missing
+        /// ancestors.
         private boolean isRetaken(IndexRecord gone) {
             Inode directory = gone.diskName().directory();
             Boolean isAbove = retaken.get(directory);
@@ -336,7 +350,10 @@ public final class LocalChanges {
                             timeNanos, place.path().depth(), item.stamp().inode()));
         }
 
-        /// @param isInOrder false for a change that waits for no other: it counts as early as it may be
+        /// Returns the timing of a change that has no close event, and remembers it for the next survey.
+        ///
+        /// @param isInOrder false if the change waits for no other change. It then gets the earliest possible
+        ///     position
         private Timing notice(Inode file, boolean isInOrder, Supplier<Completion> position) {
             Noticed one = before.getOrDefault(file, new Noticed(nowNanos, completeSequence, 0, Optional.empty()));
             if (isInOrder && one.drain() == 0) {
@@ -371,7 +388,8 @@ public final class LocalChanges {
             return new Span(Optional.empty(), timing.first(), timing.last(), timing.sinceNanos(), isAfterUnlisted);
         }
 
-        /// Whether changes may be unknown so far that this one would wait for without a limit.
+        /// Returns a reason to hold the change while earlier changes that it must not overtake may still be
+        /// undetected.
         private Optional<HoldReason> ofPosition(PendingChange<Inode> change, Timing timing) {
             if (change.kind() == ChangeKind.OPEN_FILE
                     || (change.kind() == ChangeKind.OTHER && change.ordered().isEmpty())) {
@@ -398,9 +416,9 @@ public final class LocalChanges {
             return isBehind ? Optional.of(HoldReason.UNSCANNED) : Optional.empty();
         }
 
-        /// Missing directories have the paths of their records.
+        /// Returns the path of a name in a directory. A missing directory is resolved through its index record.
         ///
-        /// @return null if directories seem to contain each other, or one is unknown
+        /// @return null if an ancestor is unknown, or if the directories seem to form a cycle
         private @Nullable RelativePath path(DiskName diskName) {
             Deque<Item> unknown = new ArrayDeque<>();
             Inode at = diskName.directory();
@@ -425,7 +443,8 @@ public final class LocalChanges {
         }
     }
 
-    /// Whether a file has got the next name of a rotation, and has not been rewritten.
+    /// Returns whether a file was renamed to the next name of a log rotation, and is unchanged or only appended
+    /// to.
     static boolean isRotated(Item item, IndexRecord record) {
         return Rotation.is(record.diskName().name(), item.diskName().name())
                 && (item.hasContentOf(record)
@@ -434,9 +453,12 @@ public final class LocalChanges {
                                 : item.stamp().isLongerThan(record.stamp())));
     }
 
+    /// The position of a change in the order of local changes.
+    ///
     /// @param horizon see [ClosedFile#horizon]
     private record Timing(Completion first, Completion last, long sinceNanos, OptionalLong horizon) {
-        /// A new directory does not wait for its own listing, which has the number of its event.
+        /// Returns the timing of a file's events. The horizon is just before the last event, so that a new
+        /// directory does not wait for its own listing, which has the same sequence number.
         private static Timing of(OrderedEvents.Seen seen) {
             return new Timing(
                     seen.first(),

@@ -15,10 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Decides the fate of the local changes while [FolderAge] finds a disk older than the index. Nothing is proposed
-/// until an administrator has chosen: to restore the disk, which drops its [OutdatedFiles] and proposes the edits; or
-/// to roll the cluster back, which proposes everything. A disk that the index has never known is restored without
-/// asking. If a scan finds no difference, there is nothing to decide. Owned by the control loop.
+/// Decides what happens to local changes while [FolderAge] reports that a disk is older than the folder index.
+/// Nothing is proposed until an administrator chooses one of two actions:
+///
+/// - A restore brings the disk up to date. It discards the [OutdatedFiles] and proposes only the real edits.
+/// - A rollback proposes every difference, which reverts the cluster to the state of the disk.
+///
+/// A disk that the index has never known is restored without asking. If a scan finds no difference, no decision
+/// is needed. Only the control loop uses this class.
 public final class OlderDisks implements TurnTaker {
     private final FolderTrees trees;
     private final FolderAge age;
@@ -28,14 +32,14 @@ public final class OlderDisks implements TurnTaker {
     private final LocalChangePolicy localChanges;
     private final FirstTurn first;
     private final Supplier<CompletableFuture<Void>> barrier;
-    /// The disks for which a scan was begun.
+    /// The device numbers of the older disks for which a scan has been started.
     private Set<Long> known = Set.of();
     private boolean isRestoreOrdered;
-    /// Null unless disks are being restored.
+    /// Identifies the outdated files during a restore; null at all other times.
     private @Nullable OutdatedFiles outdated;
     private boolean isJournalRead;
 
-    /// @param barrier scans the folder, and completes once the changes in it are decided
+    /// @param barrier scans the folder, and returns a future that completes once all changes in it are decided
     public OlderDisks(
             FolderTrees trees,
             Scans scans,
@@ -54,7 +58,7 @@ public final class OlderDisks implements TurnTaker {
         this.barrier = barrier;
     }
 
-    /// @return those of the planned changes that may be proposed now
+    /// Returns the planned changes that may be proposed now. During a restore, outdated changes are discarded.
     List<List<Step.ProposedChange>> admit(List<List<Step.ProposedChange>> groups) {
         if (!groups.isEmpty()) {
             age.check();
@@ -73,7 +77,7 @@ public final class OlderDisks implements TurnTaker {
             if (dropped.isEmpty()) {
                 edits.add(group.stream().map(files::withTrueBase).toList());
             } else {
-                // The rest of the group is planned again afterwards.
+                // The rest of the group is planned again after these changes have been discarded.
                 dropped.forEach(files::dropped);
                 proposals.drop(dropped);
             }
@@ -144,7 +148,7 @@ public final class OlderDisks implements TurnTaker {
         }
     }
 
-    /// Brings the older disks up to date, and keeps the edits on them.
+    /// Brings the older disks up to date, and keeps the edits that were made on them.
     public void restore() {
         if (guard.isHaltedForAge()) {
             known = Set.copyOf(age.older().keySet());
@@ -153,7 +157,7 @@ public final class OlderDisks implements TurnTaker {
         }
     }
 
-    /// The differences of the older disks are proposed like any other change.
+    /// Accepts the older disks as current, so that their differences are proposed like any other change.
     public void accept() {
         age.accept();
         known = Set.of();

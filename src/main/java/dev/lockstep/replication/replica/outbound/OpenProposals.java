@@ -32,15 +32,17 @@ import java.util.stream.Stream;
 
 /// Proposes this node's changes, and passes their outcomes on. Only the control loop uses this class.
 ///
-/// An undecided change is in one of three states, each with its own class:
+/// A change that is waiting for its outcome from the log is in one of three states, each with its own class:
 ///
 /// - [QueuedChanges] wait until the [Proposer] has capacity.
 /// - [SentProposals] are in flight.
 /// - [EarlierProposals] were sent before the node restarted.
 ///
-/// [ProposedContents] provides the file contents, and [UndecidedChanges] updates the folder index.
+/// A change that is being reverted is in none of these states, because [LocalChangePolicy] decides it locally.
+/// [ProposedContents] provides the file contents. [UndecidedChanges] tracks all changes of the current run, and
+/// writes their outcomes to the folder index.
 public final class OpenProposals implements TurnTaker {
-    /// The scan slows down while this many changes are undecided.
+    /// Soft backpressure limit: with this many undecided changes, the scan reads only files outside a burst.
     static final int PENDING_MAX = 1024;
 
     private final FolderTrees trees;
@@ -95,20 +97,23 @@ public final class OpenProposals implements TurnTaker {
         return undecided.size() + copies.size() + earlier.size();
     }
 
-    /// Whether changes wait because the cluster does not take them.
+    /// Returns whether changes are waiting because the cluster does not accept proposals or copies.
     public boolean isStalled() {
         return proposer.isStalled() || copies.isFailing();
     }
 
-    /// Whether a proposal of an earlier run may still take effect.
+    /// Returns whether a proposal from a previous run of this node may still take effect.
     public boolean isAnyEarlier() {
         return earlier.size() > 0;
     }
 
     // --- proposing ---
 
-    /// Adds changes that [ProposalGate] has let through, for one proposal or for several if there are too many. A
-    /// rotated log may be renamed without its last lines: those are planned again once a majority has them.
+    /// Queues a group of changes that [ProposalGate] has allowed. A group that is too large for one proposal is
+    /// split. On a node that reverts local changes, the group is reverted instead.
+    ///
+    /// A change whose content is not on a majority yet is left out, and is planned again after the copy. A
+    /// rotated log may therefore be renamed before its last lines are committed.
     void add(List<Step.ProposedChange> group) {
         if (localChanges.isUndoing()) {
             undecided.open(group);
@@ -127,17 +132,21 @@ public final class OpenProposals implements TurnTaker {
         }
     }
 
-    /// Decides changes here instead of in the log: their files count as outdated, and the next plan replaces them.
+    /// Discards changes without proposing them. Their files are recorded as outdated, and the next plan replaces
+    /// them.
     void drop(List<Step.ProposedChange> group) {
         undecided.open(group);
         localChanges.drop(group, undecided::undone);
     }
 
-    /// Proposes a change that was not made in the folder, unless one of its paths has an undecided local change.
+    /// Proposes a change that was not made in the folder. The request completes with an empty result if one of
+    /// its paths has an undecided local change, if too many changes are pending, or if its lease has expired.
     public void request(List<RelativePath> paths, Change change, Requested requested) {
         if (paths.stream()
                 .anyMatch(path -> FolderRoot.RESERVED.contains(path.names().getFirst()))) {
-            requested.decided().complete(Optional.of(new Outcome.Refused("a name that is never replicated")));
+            requested
+                    .decided()
+                    .complete(Optional.of(new Outcome.Refused("this name is reserved and is never replicated")));
         } else if (isFull()
                 || contents.lacksLease(change)
                 || paths.stream().anyMatch(path -> !scans.compareWithRecord(path))) {
@@ -154,7 +163,8 @@ public final class OpenProposals implements TurnTaker {
         queued.add(List.of(proposed));
     }
 
-    /// Whether not even a file beside a flood should be read.
+    /// Returns whether the hard backpressure limit is reached: the scan stops reading files, even those outside a
+    /// burst.
     public boolean isOverfull() {
         return undecided.size() >= 4 * PENDING_MAX;
     }
@@ -201,15 +211,16 @@ public final class OpenProposals implements TurnTaker {
 
     // --- outcomes ---
 
-    /// Continues the work of the last run.
+    /// Resumes the proposals and the deletions of conflict copies that the previous run left unfinished.
     public void resume(List<ProposalRecord> before) {
         earlier.resume(before);
         conflicts.resume();
     }
 
-    /// Takes a commit of any node.
+    /// Processes a commit from any node.
     ///
-    /// @return the records of its changes, if it decides a proposal of this run
+    /// @return the index records of the commit's changes, if it decides a proposal of this run; otherwise an
+    ///     empty list
     public List<IndexRecord> take(Applied commit) {
         OperationId operation = commit.operation().orElse(null);
         if (operation == null || commit.result() == Result.REPEATED) {
@@ -233,14 +244,16 @@ public final class OpenProposals implements TurnTaker {
         return List.of();
     }
 
-    /// The holders of the copies are no longer bound to keep them, so all changes are planned and copied again.
+    /// Withdraws all queued changes, so that they are planned and copied again. Without the session, the other
+    /// nodes no longer have to keep the copies.
     private void sessionLost() {
         copies.sessionLost();
         queued.withdrawAll();
         backlog.planIf(true);
     }
 
-    /// Every proposal of an earlier session has taken effect by now, or never will.
+    /// Decides all proposals from earlier sessions. Once a new session is open, each of them has either taken
+    /// effect or never will.
     private void sessionOpened() {
         earlier.sessionOpened();
         for (OperationId operation : sent.operations()) {
@@ -250,8 +263,11 @@ public final class OpenProposals implements TurnTaker {
         copies.sessionOpened();
     }
 
-    /// @param outcomes one for each change; none if it never took effect, or if the catalog has forgotten them
-    /// @return the records of the changes
+    /// Records the outcomes of a proposal, and withdraws the changes that have no outcome.
+    ///
+    /// @param outcomes one outcome for each change. The list is empty if the proposal never took effect, or if
+    ///     the catalog no longer stores its outcomes
+    /// @return the index records of the changes
     private List<IndexRecord> decided(SentProposals.Sent proposal, List<Outcome> outcomes) {
         List<Step.ProposedChange> changes = proposal.changes();
         for (int i = 0; i < changes.size(); i++) {

@@ -27,10 +27,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The events in ordered directories at one moment, matched with the files that they are about. Each event is also a
-/// skipped change of its own, which keeps its span in one batch, and holds later changes until its path is compared.
+/// A snapshot of the events in ordered directories, matched with the files that they refer to.
+///
+/// Each event is also represented by a placeholder change of the kind `SKIPPED`. The placeholder keeps the
+/// changes that overlap the event in one batch, and holds later changes until the event's path has been scanned.
 final class OrderedEvents {
-    /// For each directory. The later ones wait.
+    /// The maximum number of events that are matched for each directory. Later events wait for the next snapshot.
     private static final int AT_ONCE = 2048;
 
     private final NameEvents names;
@@ -42,10 +44,10 @@ final class OrderedEvents {
     private final Map<Inode, Seen> files = new LinkedHashMap<>();
     private final List<PendingChange<Inode>> skipped = new ArrayList<>();
 
-    /// The events whose paths have no change left, by their ordered directory.
+    /// The events that wait for neither a scan nor a proposal, grouped by their ordered directory.
     private final Map<RelativePath, List<Event>> finished = new HashMap<>();
 
-    /// The events about one file.
+    /// A summary of the events that refer to one file.
     ///
     /// @param isOfVersion see [Event#isOfVersion]
     record Seen(RelativePath directory, Completion first, Completion last, long sinceNanos, boolean isOfVersion) {
@@ -89,13 +91,13 @@ final class OrderedEvents {
         }
         if (diskName.filter(undecided::contains).isPresent()
                 && diskName.map(observation::at).isEmpty()) {
-            // A file that is gone cannot be deleted before its own proposal is decided.
+            // The file is gone, but its deletion cannot be proposed until its pending proposal is decided.
             skipped.add(change.heldBy(HoldReason.UNDECIDED));
             return;
         }
         skipped.add(change);
-        boolean isUnderWay = Stream.concat(now.stream(), before.stream()).anyMatch(undecided::contains);
-        if (!isUnderWay) {
+        boolean isProposed = Stream.concat(now.stream(), before.stream()).anyMatch(undecided::contains);
+        if (!isProposed) {
             finished.computeIfAbsent(directory, _ -> new ArrayList<>()).add(event);
         }
     }
@@ -110,7 +112,7 @@ final class OrderedEvents {
                 Optional.empty());
     }
 
-    /// A directory that is missing is found by its record.
+    /// Returns the inode of the directory at a path. A missing directory is resolved through its index record.
     private Optional<Inode> directory(RelativePath path) {
         Optional<Inode> known = path.isRoot() ? Optional.of(Inode.ROOT) : directories.get(path);
         if (known != null) {
@@ -139,9 +141,9 @@ final class OrderedEvents {
         return skipped;
     }
 
-    /// Forgets the events from before the first change of their directory that is still pending.
+    /// Forgets the finished events that precede the first pending change of their ordered directory.
     ///
-    /// @param pending the changes that were held in the last pass, or have been proposed by it
+    /// @param pending the changes that the last pass has held or proposed
     void forgetBefore(List<PendingChange<Inode>> pending) {
         Map<RelativePath, Completion> firsts = new HashMap<>();
         pending.forEach(change -> change.ordered()

@@ -18,9 +18,10 @@ import dev.lockstep.replication.scan.observed.Observation;
 import java.util.List;
 import java.util.Optional;
 
-/// Writes the outcomes of this node's proposals to the folder index. For the control loop.
+/// Writes the outcomes of this node's proposals to the folder index. Only the control loop uses this class.
 record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Backlog backlog) {
-    /// The outcome of a saved file, if the catalog has its content now: the base of the next edit.
+    /// Reconstructs the outcome of a saved file when the real outcome is unknown. If the catalog now has the
+    /// file's content, the change counts as accepted, and that revision becomes the base of the next edit.
     Optional<Outcome> committed(ProposalRecord.RecordedChange part) {
         if (part.kind() != ProposalRecord.Effect.PUT || part.agreed().isEmpty()) {
             return Optional.empty();
@@ -32,7 +33,7 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
         Entry entry = catalog.read(view -> !agreed.id().equals(EntryId.ROOT)
                 ? view.entry(agreed.id())
                 : isReachable ? view.child(parent, agreed.diskName().name()) : null);
-        // The name may still be that of another file, whose rename was in the same proposal.
+        // The name may still belong to another file, whose rename was part of the same proposal.
         IndexRecord held = entry == null || !agreed.id().equals(EntryId.ROOT) ? null : index.main(entry.id());
         return entry != null
                         && entry.content().equals(agreed.content())
@@ -54,23 +55,23 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
         if (now == null || !now.diskName().equals(record.diskName())) {
             index.putMissing(record);
         } else {
-            // Reaches the disk together with the end of the proposal.
+            // The record is written to disk together with the removal of the decided proposal.
             index.putLater(record);
         }
         if (now != null) {
-            // A user may have undone the change meanwhile.
+            // Compare the file with its new record, because a user may have reverted the change in the meantime.
             observation.see(now);
         }
     }
 
-    /// Writes the index records that hold once a change is decided.
+    /// Writes the index records that result from a decided change.
     ///
-    /// @param entry the entry that the file has now
+    /// @param entry the entry that the file belongs to after the change
     private void record(ProposalRecord.RecordedChange part, EntryId entry, Revision revision) {
         if (part.agreed().size() > 1) {
-            // A file may have taken the name of the next one: free all names first.
+            // Free all names first, because one file of the change may have taken the name of another.
             for (IndexRecord agreed : part.agreed()) {
-                // A file that is back under its old name is observed by its record alone.
+                // A file that is back at its old name is known only through its record, so observe it again.
                 Item now = observation.item(agreed.inode());
                 index.remove(agreed.inode());
                 if (now != null) {
@@ -84,7 +85,7 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
             boolean isEntry = part.kind() == ProposalRecord.Effect.ATTRIBUTES
                     || (part.kind() == ProposalRecord.Effect.MOVE
                             && catalog.read(view -> view.entry(agreed.id())) != null);
-            // A lock file that was refused has no entry.
+            // The root id means that the change produced no entry, as for a lock file that was refused.
             if (part.kind() == ProposalRecord.Effect.PUT && !entry.equals(EntryId.ROOT)) {
                 put(agreed.being(entry, revision, isSpare));
                 recordDirectories(agreed.diskName(), entry);
@@ -96,8 +97,9 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
         }
     }
 
-    /// For a new file whose directories were deleted meanwhile, the catalog has created them again. If a user has
-    /// deleted them here, too, their records get the new entries, so that these are deleted as well.
+    /// Updates the records of a new file's directories if the catalog has recreated them. That happens when they
+    /// were deleted before the file was committed. If a user has deleted them locally too, their records get the
+    /// new entries, so that the next plan also deletes the recreated directories.
     private void recordDirectories(DiskName diskName, EntryId file) {
         IndexRecord directory = index.record(diskName.directory());
         if (directory == null || observation.item(directory.inode()) != null) {

@@ -28,10 +28,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Distinguishes the outdated files on a disk that is older than the cluster from the edits that were made on it. A
-/// file is outdated if the journal shows that the cluster had the same one, and has changed it or moved a directory
-/// above it since the disk was current. If the journal is too short for that, the file counts as an edit of an unknown
-/// base, and becomes a conflict copy. Owned by the control loop.
+/// Distinguishes the outdated files on a disk that is older than the cluster from the edits that were made on
+/// that disk. Only the control loop uses this class.
+///
+/// A file is outdated if the journal shows that the cluster once had the same file, and has since changed it or
+/// moved one of its ancestors. If the journal does not reach back far enough, the file counts as an edit with an
+/// unknown base, and becomes a conflict copy.
 final class OutdatedFiles {
     private static final int LINES_AT_ONCE = 1000;
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -40,24 +42,25 @@ final class OutdatedFiles {
 
     private final NodeId self;
     private final Map<Long, FolderAge.Older> disks;
-    /// Later commits were placed on the older disks as they are now.
+    /// The log index at which the restore began. Later commits were written to the older disks in their current
+    /// state.
     private final long untilIndex;
-    /// Checksums of the files and directories that commits have changed since.
+    /// The checksums of the files and directories that commits have changed since the disks were current.
     private final SpillingSet<Long> superseded;
-    /// Checksums of the files that are below directories which commits have moved since.
+    /// The checksums of the files below directories that commits have moved since the disks were current.
     private final SpillingSet<Long> carried;
-    /// The directories whose files are still to be added to [#carried].
+    /// The directories whose files still have to be added to [#carried].
     private final SpillingSet<EntryId> unlisted;
 
     private @Nullable ListedUpTo listing;
-    /// Entries whose next local change is an ordinary one.
-    private final SpillingSet<EntryId> judged;
+    /// The entries whose outdated content was already discarded. Their next local change is an ordinary edit.
+    private final SpillingSet<EntryId> discarded;
     private long readIndex;
 
-    /// @param after the last name that was read; null for none
+    /// @param after the last name that was read from the directory; null if none was read yet
     private record ListedUpTo(EntryId directory, @Nullable Name after) {}
 
-    /// @param disks by device; not empty
+    /// @param disks the older disks by device number; must not be empty
     OutdatedFiles(NodeId node, FolderTrees trees, Map<Long, FolderAge.Older> disks) {
         HeapBounds bounds = trees.observation().bounds();
         this.catalog = trees.catalog();
@@ -68,23 +71,24 @@ final class OutdatedFiles {
         this.superseded = bounds.workspace().set(Codec.NUMBER, bounds.filesMax());
         this.carried = bounds.workspace().set(Codec.NUMBER, bounds.filesMax());
         this.unlisted = bounds.workspace().set(Codec.ENTRY, bounds.filesMax());
-        this.judged = bounds.workspace().set(Codec.ENTRY, bounds.filesMax());
+        this.discarded = bounds.workspace().set(Codec.ENTRY, bounds.filesMax());
         this.readIndex = disks.values().stream()
                 .mapToLong(FolderAge.Older::logIndex)
                 .min()
                 .orElseThrow();
     }
 
-    /// Reads the next lines of the journal, and then the next files of the moved directories.
+    /// Reads the next batch of journal records. After the end of the journal, lists the next batch of files in
+    /// the moved directories.
     ///
-    /// @return whether all are read
+    /// @return whether everything has been read
     boolean read() {
         List<JournalLine> lines =
                 catalog.read(view -> view.journal(Math.max(readIndex, view.oldestMoment()), LINES_AT_ONCE));
         for (JournalLine line : lines) {
             readIndex = line.logIndex();
             boolean isOfNow = line.logIndex() > untilIndex && line.by().node().equals(self);
-            // A file that became ignored stays in the folder.
+            // A file that became ignored (`FORGOTTEN`) has to stay in the folder, so it is not outdated.
             if (!isOfNow && !line.what().isLoser() && line.what() != JournalLine.What.FORGOTTEN) {
                 line.before()
                         .ifPresent(old -> superseded.add(
@@ -98,7 +102,9 @@ final class OutdatedFiles {
         return !JournalLine.isFull(lines, LINES_AT_ONCE) && listMovedDirectories();
     }
 
-    /// @return whether all are listed
+    /// Adds the next batch of files below moved directories to [#carried].
+    ///
+    /// @return whether all moved directories have been listed
     private boolean listMovedDirectories() {
         for (int read = 0; read < LINES_AT_ONCE && (listing != null || !unlisted.isEmpty()); read++) {
             ListedUpTo next = listing != null
@@ -121,8 +127,9 @@ final class OutdatedFiles {
         return listing == null && unlisted.isEmpty();
     }
 
-    /// A file is known by its name, because directories above it may have been moved. Its time counts in whole seconds,
-    /// which backups keep.
+    /// Returns the checksum that identifies a version of a file or directory. A file is identified by its name
+    /// rather than its path, because its ancestors may have been moved. Its mtime is rounded down to whole
+    /// seconds, because backups may not preserve more.
     private static long checksum(RelativePath path, Content content, Attributes attributes) {
         Checksum checksum = new Checksum().add(content);
         return content.isDirectory()
@@ -136,7 +143,8 @@ final class OutdatedFiles {
         return new Checksum().add(directory.toBytes()).value();
     }
 
-    /// The entries in a moved directory have no lines in the journal.
+    /// Returns whether a commit has moved an ancestor of the path. The journal has no records for the entries
+    /// inside a moved directory.
     private boolean isInMovedDirectory(RelativePath path) {
         for (RelativePath above = path.parent(); !above.isRoot(); above = above.parent()) {
             if (superseded.contains(movedAway(above))) {
@@ -146,8 +154,11 @@ final class OutdatedFiles {
         return false;
     }
 
-    /// The outdated changes of one proposal, and the new directories above them. A file below a directory without a
-    /// record would count as moved there, and be new again. A directory with other files returns with these.
+    /// Returns the outdated changes in a group, together with the new directories that contain them.
+    ///
+    /// Those directories must be included. Otherwise the outdated file would be in a directory without a record,
+    /// would count as moved there, and would be proposed as new again. If such a directory also has other files,
+    /// it is proposed again with those files.
     List<Step.ProposedChange> among(List<Step.ProposedChange> group) {
         Set<Inode> above = new HashSet<>();
         List<Step.ProposedChange> outdated = new ArrayList<>();
@@ -165,8 +176,9 @@ final class OutdatedFiles {
         return outdated.reversed();
     }
 
-    /// Whether the change would only revert a commit that the disk lacks. Deletions all count so: nothing
-    /// distinguishes them from files that the restore has taken.
+    /// Returns whether the change would only revert a commit that the disk lacks. Every deletion counts as
+    /// outdated, because a file that a user deleted cannot be distinguished from a file that was not in the
+    /// backup.
     private boolean isOutdated(Step.ProposedChange proposed) {
         if (proposed.change().first() instanceof Change.Put put) {
             RelativePath path = put.entryPath().path();
@@ -187,7 +199,7 @@ final class OutdatedFiles {
         return disk != null
                 && disk.isRecorded()
                 && record.revision().logIndex() <= untilIndex
-                && !judged.contains(record.id());
+                && !discarded.contains(record.id());
     }
 
     private Revision lastChange(EntryId id) {
@@ -195,7 +207,8 @@ final class OutdatedFiles {
         return entry == null ? Revision.NONE : entry.changed();
     }
 
-    /// If a directory above was moved away, the entry at the path is another one than the disk has had there.
+    /// Returns whether the base revision of an edit is newer than the version that the disk really had. This
+    /// includes the case that an ancestor was moved away, so that the path now belongs to a different entry.
     private boolean hasNewerBase(Step.ProposedChange proposed, Change.Put put) {
         IndexRecord record = proposed.agreed().getFirst();
         return isNewer(record, put.base())
@@ -203,7 +216,7 @@ final class OutdatedFiles {
                         && isInMovedDirectory(put.entryPath().path()));
     }
 
-    /// Whether the index may have recorded a commit for the file that its disk lacks.
+    /// Returns whether the folder index may have recorded a commit of the file that the older disk lacks.
     private boolean isNewer(IndexRecord record, Revision commit) {
         FolderAge.Older disk = disk(record);
         return disk != null && isRecordedBefore(record) && commit.logIndex() > disk.logIndex();
@@ -213,7 +226,8 @@ final class OutdatedFiles {
         return disks.get(record.inode().device());
     }
 
-    /// An edit of a file that the cluster has changed since does not overwrite that change.
+    /// Clears the base revision of an edit if the cluster has changed the file since the disk was current. The
+    /// edit then becomes a conflict copy instead of overwriting that change.
     Step.ProposedChange withTrueBase(Step.ProposedChange proposed) {
         return proposed.change().first() instanceof Change.Put put
                         && put.entry().isPresent()
@@ -224,18 +238,19 @@ final class OutdatedFiles {
                 : proposed;
     }
 
-    /// The change is dropped. A file may be outdated in its name first, and then in its content.
+    /// Notes that an outdated change was discarded. Only a change of content finishes the entry, because a file
+    /// may first turn out to have an outdated name and then an outdated content.
     void dropped(Step.ProposedChange proposed) {
         if (proposed.change().first() instanceof Change.Put put) {
-            put.entry().ifPresent(judged::add);
+            put.entry().ifPresent(discarded::add);
         }
     }
 
-    /// Frees the space in the index.
+    /// Frees the temporary space that the sets occupy in the folder index.
     void close() {
         superseded.clear();
         carried.clear();
         unlisted.clear();
-        judged.clear();
+        discarded.clear();
     }
 }

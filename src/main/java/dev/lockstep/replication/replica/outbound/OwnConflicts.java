@@ -13,16 +13,18 @@ import java.util.SequencedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes the [OutdatedCopies] that this node's changes have made. Their causes are noted in the folder index, for two
-/// reasons: the node may be killed before the deletion is committed, and a program may save its file again meanwhile,
-/// which revives the copy. Owned by the control loop.
+/// Deletes the redundant conflict copies (see [OutdatedCopies]) that this node's changes have created. Only the
+/// control loop uses this class.
+///
+/// The cause of each conflict is stored in the folder index, for two reasons. The node may be killed before the
+/// deletion is committed. A program may also save the file again in the meantime, which brings the copy back.
 final class OwnConflicts {
     private static final int CAUSES_MAX = 1024;
 
     private final Catalog catalog;
     private final ConflictNotes notes;
     private final Consumer<Change> propose;
-    /// By copy, oldest first.
+    /// The cause of each conflict copy, oldest first.
     private final SequencedMap<EntryId, ConflictCause> causes = new LinkedHashMap<>();
 
     OwnConflicts(Catalog catalog, ConflictNotes notes, Consumer<Change> propose) {
@@ -31,7 +33,7 @@ final class OwnConflicts {
         this.propose = propose;
     }
 
-    /// Repeats the deletions that the last run has not completed.
+    /// Proposes the deletions again that the previous run did not complete.
     void resume() {
         notes.all().forEach((copy, cause) -> {
             causes.put(copy, cause);
@@ -52,7 +54,9 @@ final class OwnConflicts {
         }
     }
 
-    /// @return whether the copy is outdated
+    /// Proposes the deletion of a conflict copy if the copy is redundant.
+    ///
+    /// @return whether the deletion was proposed
     private boolean delete(EntryId copy, ConflictCause cause) {
         Optional<Change> deletion = catalog.read(view -> OutdatedCopies.deletion(view, cause, copy));
         if (deletion.isPresent()) {

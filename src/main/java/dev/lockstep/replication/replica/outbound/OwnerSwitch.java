@@ -7,8 +7,9 @@ import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.scan.observed.Observation;
 
-/// Gives numbers to the new files that were scanned before this node knew that the cluster replicates owners by
-/// number. A node that starts or joins scans while it still reads the log. Owned by the control loop.
+/// Switches new files to numeric owners if they were scanned before this node learned that the cluster replicates
+/// owners by number. That can happen because a starting or joining node scans its folder while it is still
+/// reading the log. Only the control loop uses this class.
 public final class OwnerSwitch implements TurnTaker {
     private final Owners owners;
     private final FolderIndex index;

@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Adds to the pending changes of this node the facts that only a plan has: whether it has a step for them, and the
-/// obstacles of those steps.
+/// Completes the description of the pending local changes with the facts that only a plan knows: whether there is
+/// a step for each change, and what is blocking that step.
 ///
-/// @param obstacles see [ProposalChecks]
-/// @param uncopied  the files whose planned contents no majority has
-/// @param deletions during a deletion that is too large for one plan, the sequence number of its first event at or
-///     below each directory; otherwise empty
+/// @param obstacles the obstacles that [ProposalChecks] has found
+/// @param uncopied the files whose planned content is not on a majority yet
+/// @param deletions for each directory, the sequence number of the first deletion at or below it. This is empty
+///     unless a deletion is too large for one plan
 record PlannedChanges(
         List<List<Step.ProposedChange>> groups,
         Set<Inode> planned,
@@ -29,7 +29,10 @@ record PlannedChanges(
         Set<Inode> uncopied,
         DirectoriesAbove<Long> deletions) {
 
-    /// @param unplanned gives a change without a step its obstacle; empty if nothing is to wait for it
+    /// Returns the changes with the facts from the plan added.
+    ///
+    /// @param unplanned adds the obstacle to a change that has no step, or returns empty if no other change has
+    ///     to wait for that change
     List<PendingChange<Inode>> addTo(
             List<PendingChange<Inode>> changes,
             Function<PendingChange<Inode>, Optional<PendingChange<Inode>>> unplanned) {
@@ -56,7 +59,8 @@ record PlannedChanges(
         return facts;
     }
 
-    /// Saves do not wait for a large deletion. A new file above it does: it may be the marker of its end.
+    /// Returns whether a new file has to wait for a large deletion at or below its directory. The file may be a
+    /// marker that signals the end of the deletion. Other saved files do not wait for a large deletion.
     private boolean mayMarkDeletion(PendingChange<Inode> change) {
         return change.kind() == ChangeKind.NEW_FILE
                 && change.ordered().isEmpty()
@@ -66,7 +70,8 @@ record PlannedChanges(
                         .isPresent();
     }
 
-    /// Renames that depend on each other are one change, which takes the position of the last of them.
+    /// Returns the position of each renamed file in the order. Renames that depend on each other form one change,
+    /// so they all get the position of the last rename.
     private Map<Inode, Completion> lastOfEachMove(List<PendingChange<Inode>> changes) {
         List<List<Inode>> moves =
                 groups.stream().filter(Lineup::hasMove).map(Lineup::files).toList();

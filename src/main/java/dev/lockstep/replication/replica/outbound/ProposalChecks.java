@@ -33,10 +33,14 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Finds the obstacles of planned changes that are not about their order: deletions that the [DeletionGuard] halts, new
-/// files before the ignore rules are known, and renames that wait for a log or a directory. Owned by the control loop.
+/// Finds the reasons to hold a planned change that are unrelated to the order of changes. Only the control loop
+/// uses this class. It holds:
+///
+/// - deletions that the [DeletionGuard] has halted
+/// - new files, until the ignore rules are known
+/// - renames that wait for the last lines of a rotated log, or for a replacement directory
 public final class ProposalChecks {
-    /// The longest that a plan waits for the last lines of a rotated log.
+    /// The maximum time that a plan waits for the last lines of a rotated log.
     private static final long ROTATION_NANOS_MAX = 2_000_000_000L;
 
     private final Catalog catalog;
@@ -51,7 +55,7 @@ public final class ProposalChecks {
     private final FirstTurn first;
     private final Backlog backlog;
 
-    /// Since when a rotation waits; empty if none does.
+    /// The time at which the wait for a rotated log began; empty if there is no such wait.
     private OptionalLong rotatedNanos = OptionalLong.empty();
 
     public ProposalChecks(
@@ -69,7 +73,9 @@ public final class ProposalChecks {
         this.backlog = trees.backlog();
     }
 
-    /// @param groups changes that belong into one proposal; they share their obstacle
+    /// Returns the reason why each file has to be held. Files that may be proposed are not in the result.
+    ///
+    /// @param groups the planned changes. The changes of one group belong in one proposal, and are held together
     Map<Inode, HoldReason> obstacles(List<List<Step.ProposedChange>> groups, long nowNanos) {
         Map<Inode, HoldReason> obstacles = new HashMap<>();
         boolean isRotating = isRotationAwaited(groups, nowNanos);
@@ -101,7 +107,8 @@ public final class ProposalChecks {
         return obstacles;
     }
 
-    /// Whether a name is on a disk that is not mounted, or is that of a file whose deletion is halted.
+    /// Returns whether the group uses a name on an unmounted disk, or the name of a file whose deletion is
+    /// halted.
     private boolean isOnHaltedName(List<Step.ProposedChange> group) {
         for (Step.ProposedChange proposed : group) {
             for (IndexRecord agreed : proposed.agreed()) {
@@ -114,7 +121,9 @@ public final class ProposalChecks {
         return false;
     }
 
-    /// If a symlink was switched again, the files of its observed target may have been deleted before they were read.
+    /// Returns whether a symlink was replaced again after it was scanned, and if so, has it scanned again. The
+    /// scanned version must not be proposed, because the files at its target may have been deleted before they
+    /// were read.
     private boolean isOutdatedSymlink(Step.ProposedChange proposed) {
         if (!(proposed.change() instanceof Change.Put put && put.content() instanceof Content.Symlink)) {
             return false;
@@ -129,15 +138,16 @@ public final class ProposalChecks {
             scans.now(path);
             return true;
         } catch (IOException unreadable) {
-            // The scan reports it.
+            // The scan will run into the same error and report it.
             return false;
         }
     }
 
     // --- renames ---
 
-    /// A rotated log is committed with its last lines, which other nodes append under the old name. The whole plan
-    /// waits for them, because the renames of a rotation and the new log belong together.
+    /// Returns whether the plan has to wait for the last lines of a rotated log. The rename is committed together
+    /// with those lines, so that other nodes can append them under the old name. The whole plan waits, because
+    /// the renames of a rotation and the new log file belong together.
     private boolean isRotationAwaited(List<List<Step.ProposedChange>> groups, long nowNanos) {
         long lacking = groups.stream()
                 .filter(Lineup::hasMove)
@@ -163,8 +173,9 @@ public final class ProposalChecks {
         return false;
     }
 
-    /// Renames are planned before the end of a scan that has too many changes. A directory still waits for the one that
-    /// may take its name.
+    /// Returns whether the rename of a directory has to wait for another directory that may take over its old
+    /// name. This can happen only if renames are planned before the scan has ended, because the scan found too
+    /// many changes.
     private boolean isReplacementAwaited(List<Step.ProposedChange> group) {
         return !observation.isComplete()
                 && Lineup.hasMove(group)
@@ -177,7 +188,8 @@ public final class ProposalChecks {
 
     // --- ignored files ---
 
-    /// Whether the folder has the cluster's ignore rules, or older ones that cannot be replaced now.
+    /// Returns whether the folder has the cluster's ignore rules, or has older rules that cannot be replaced
+    /// right now.
     private boolean areRulesKnown() {
         Entry agreed = catalog.read(view -> view.child(EntryId.ROOT, IgnoreRules.FILE));
         if (agreed == null || !(agreed.content() instanceof Content.File)) {
@@ -191,7 +203,8 @@ public final class ProposalChecks {
                         || retries.refusal(RetryKey.of(agreed.id())).isPresent());
     }
 
-    /// The ignore rules may be newer than the scan. While they are not known, new files wait.
+    /// Returns whether a group of new files has to wait because of the ignore rules. The files wait while the
+    /// current rules are unknown. They are scanned again if rules that are newer than their scan ignore them.
     private boolean lacksRules(List<Step.ProposedChange> group, boolean areRulesKnown) {
         if (!(group.getFirst().change() instanceof Change.Put top)
                 || top.entry().isPresent()) {
@@ -220,10 +233,11 @@ public final class ProposalChecks {
 
     // --- deletions ---
 
-    /// Whether all deleted files were on disks that are mounted.
+    /// Returns whether all files that the group deletes were on disks that are still mounted.
     ///
-    /// @param kept    gains the directories of the others
-    /// @param mounted the answer for the files of each directory: all were found missing before this plan
+    /// @param kept the directories that must not be deleted. The directory of each unconfirmed file is added
+    /// @param mounted caches the answer for each directory. That is safe because all files were found missing
+    ///     before this plan
     private boolean confirmDeleted(List<Step.ProposedChange> group, Set<Inode> kept, Map<Inode, Boolean> mounted) {
         boolean isDeleted = true;
         for (Step.ProposedChange proposed : group) {

@@ -37,19 +37,23 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The only way from a plan to [OpenProposals]. It gathers the facts about every local change, lets [OrderRules]
-/// decide, and proposes those that may be sent. A later plan has the others again. Owned by the control loop.
+/// The only path by which planned changes reach [OpenProposals]. The gate collects the facts about every local
+/// change, asks [OrderRules] for a verdict, and proposes the changes that may be sent. Held changes appear again
+/// in a later plan. Only the control loop uses this class.
 ///
-/// The rules are asked twice. Before a plan they assume that every change will have a step, and the changes that they
-/// hold even so are left out of the plan. After the plan they know the steps, and their verdict is final.
+/// The rules are evaluated in two passes. The pass before a plan assumes that every change will get a step, and
+/// the changes that are held even then are left out of the plan. The pass after the plan knows the actual steps,
+/// and its verdict is final.
 public final class ProposalGate implements TurnTaker {
-    /// The scan pauses while so many files that it has just read are waiting.
+    /// The scan stops reading queued files while this many recently read files are held.
     private static final int CROWD = 1024;
 
-    /// While a file is held, so that its copies on the other servers do not expire.
+    /// The maximum interval between passes while a file is held. Each pass keeps the file's copies on the other
+    /// servers from expiring.
     private static final long PASS_NANOS_MAX = 5_000_000_000L;
 
-    /// The pause between two passes that no event has caused, as a multiple of their duration.
+    /// The pause before a pass that is triggered by a timer, as a multiple of the duration of the previous
+    /// passes.
     private static final int PAUSE = 10;
 
     private final FolderTrees trees;
@@ -64,24 +68,24 @@ public final class ProposalGate implements TurnTaker {
     private final FirstTurn first;
     private final UnplannedChanges<Inode> unplanned = new UnplannedChanges<>();
 
-    /// From [#select] until [#propose].
+    /// The result of [#select], kept until [#propose] is called; null at all other times.
     private @Nullable Selection selection;
 
     private List<ProposalRound.HeldChange> held = List.of();
     private OptionalLong nextNanos = OptionalLong.empty();
     private boolean isCrowded;
 
-    /// The result of the first pass.
+    /// The result of the pass before a plan.
     private static final class Selection {
         private final LocalChanges.Survey survey;
 
-        /// New files that are taken out of the backlog.
+        /// The held new files, which are excluded from the plan.
         private final Set<Inode> resting = new HashSet<>();
 
-        /// See [Reconciler.Scope].
+        /// The other held files, see [Reconciler.Scope].
         private final Set<Inode> held = new HashSet<>();
 
-        /// See [PlannedChanges].
+        /// The first deletion at or below each directory, see [PlannedChanges].
         private final DirectoriesAbove<Long> deletions = new DirectoriesAbove<>();
 
         private long tookNanos;
@@ -128,16 +132,16 @@ public final class ProposalGate implements TurnTaker {
         return isCrowded;
     }
 
-    /// The changes that the last plan has held, in their order.
+    /// Returns the changes that were held after the last plan, in order.
     public Stream<ProposalRound.HeldChange> held() {
         return held.stream().filter(one -> one.change().kind() != ChangeKind.SKIPPED);
     }
 
     // --- before a plan ---
 
-    /// Takes the new files out of the backlog that the next plan can do nothing for.
+    /// Runs the pass before a plan, and excludes the new files from the plan that would be held anyway.
     ///
-    /// @return see [Reconciler.Scope#held]
+    /// @return the files whose rename or deletion has to wait, see [Reconciler.Scope#held]
     public Set<Inode> select() {
         long nowNanos = times.nowNanos();
         Selection next = new Selection(changes.survey(nowNanos));
@@ -158,7 +162,7 @@ public final class ProposalGate implements TurnTaker {
                 }
             }
         }
-        // A file in a quiet directory need not wait for the copies of all files elsewhere.
+        // Copy one overdue file of each directory first, so that a quiet directory does not wait for a bulk copy.
         overdue.sequencedValues().reversed().forEach(proposals.copies()::hurry);
         backlog.rest(next.resting);
         isCrowded = fresh >= CROWD;
@@ -173,12 +177,14 @@ public final class ProposalGate implements TurnTaker {
             next.deletions.add(change.path().parent(), change.span().last().sequence());
         }
         if (change.kind() == ChangeKind.SKIPPED || change.kind() == ChangeKind.NEW_DIRECTORY) {
-            // The files of a new directory are copied only if it is in the plan.
+            // A new directory stays in the plan, because the contents of its files are copied only if it is
+            // planned.
             return;
         }
         if (hold == null) {
             if (file == null && change.ordered().isPresent() && !proposals.isFull()) {
-                // Of very many missing files, a plan has only some.
+                // If very many files are missing, a plan covers only some of them. Make sure that it covers this
+                // one.
                 backlog.dirty().files().add(change.subject());
             }
         } else if (file == null || !keepCopying(file)) {
@@ -188,9 +194,10 @@ public final class ProposalGate implements TurnTaker {
         }
     }
 
-    /// The content of a held file is copied ahead of its turn.
+    /// Keeps the copy of a held file from expiring. Contents are copied in advance, while their changes are still
+    /// held.
     ///
-    /// @return whether the plan has to begin that copy
+    /// @return whether the copy has not started yet, in which case the file has to stay in the plan
     private boolean keepCopying(ClosedFile file) {
         Item item = file.item();
         if (!item.isRead() || !(item.content() instanceof Content.File content) || content.inlineBytes() > 0) {
@@ -205,7 +212,9 @@ public final class ProposalGate implements TurnTaker {
 
     // --- after a plan ---
 
-    /// @param isFollowed whether another plan follows at once
+    /// Runs the pass after a plan, and proposes the changes that may be sent.
+    ///
+    /// @param isFollowed whether another plan follows immediately
     public void propose(Reconciler.Plan plan, boolean isFollowed) {
         long nowNanos = times.nowNanos();
         Selection selected = Objects.requireNonNull(selection);
@@ -248,7 +257,9 @@ public final class ProposalGate implements TurnTaker {
         followUp(round, selected, isFinal, nowNanos);
     }
 
-    /// @return the files that wait for their copies
+    /// Starts copying the large contents of the planned changes to a majority.
+    ///
+    /// @return the files that have to wait for their copies
     private Set<Inode> beginCopies(
             List<List<Step.ProposedChange>> groups, Set<Inode> refused, LocalChanges.Survey survey) {
         Set<Inode> uncopied = new HashSet<>();
@@ -268,8 +279,11 @@ public final class ProposalGate implements TurnTaker {
         return uncopied;
     }
 
-    /// During a large deletion, directories are removed late: nothing waits for an empty one. A rename waits for the
-    /// end of a scan, which may take long, and then it counts as a slow file.
+    /// Adds the obstacle to a change that has no step in the plan.
+    ///
+    /// Returns empty for the deletion of a directory during a large deletion. Directories are deleted last, and
+    /// no change waits for an empty directory. A rename that is still waiting for the end of a long scan is
+    /// marked as slow.
     private Optional<PendingChange<Inode>> withoutStep(
             PendingChange<Inode> change, Reconciler.Plan plan, long nowNanos) {
         if (trees.disk().guard().isHaltedForAge()) {
@@ -287,7 +301,7 @@ public final class ProposalGate implements TurnTaker {
         return Optional.of(record != null && isLate ? waiting.with(PendingChange.Pace.SLOW) : waiting);
     }
 
-    /// Prepares the next pass.
+    /// Stores the held changes, and schedules the next pass.
     private void followUp(ProposalRound round, Selection selected, boolean isFinal, long begunNanos) {
         held = round.held();
         Set<Inode> withoutStep = new HashSet<>();
@@ -304,7 +318,7 @@ public final class ProposalGate implements TurnTaker {
             }
             if (cause == HoldReason.NOT_PLANNED
                     || (cause == HoldReason.UNSCANNED && one.change().ordered().isPresent())) {
-                // The scan has put off its next version, which the plan or the batch may need.
+                // The scan has postponed reading the file's next version, which the plan or the batch may need.
                 order.hurry(one.change().path());
             }
         }

@@ -18,12 +18,12 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The final verdicts about the changes of one plan, and the proposals that follow from them.
+/// The final verdicts on the changes of one plan, and the resulting groups of changes to propose.
 ///
-/// @param groups  to propose, in this order
-/// @param held    in their order
-/// @param pending the changes that were held or are proposed now
-/// @param isQuiet whether nothing is proposed that another change could need
+/// @param groups the groups to propose, in order
+/// @param held the held changes, in order
+/// @param pending the changes that are held or are being proposed now
+/// @param isQuiet true if nothing is proposed that another change could depend on
 /// @param retryAt see [OrderPass#retryAt]
 public record ProposalRound(
         List<List<Step.ProposedChange>> groups,
@@ -38,10 +38,11 @@ public record ProposalRound(
         return new OrderPass<>(changes, reason -> reason != HoldReason.STUCK, nowNanos);
     }
 
-    /// Asks the rules again while they let a change through that cannot be proposed alone: one that needs a held
-    /// change, or a part of a batch. Each repetition holds more changes, so it ends.
+    /// Evaluates the ordering rules until all allowed changes can really be proposed. The rules may allow a
+    /// change that depends on a held change, or only a part of a batch. Such changes are then held too, and the
+    /// rules are evaluated again. The loop ends because each iteration holds more changes.
     ///
-    /// @param unplanned the obstacle of a change that needs a held one
+    /// @param unplanned returns the reason to report for a change that depends on a held change
     static ProposalRound decide(
             List<PendingChange<Inode>> changes, Lineup lineup, Function<Inode, HoldReason> unplanned, long nowNanos) {
         List<PendingChange<Inode>> facts = new ArrayList<>(changes);
@@ -78,7 +79,10 @@ public record ProposalRound(
         }
     }
 
-    /// @return the obstacles of the files that wait for one outside their directory, in a batch that has begun
+    /// Runs one pass, and adds each change to `sent` or to `held`.
+    ///
+    /// @return the obstacles of the files that would split a batch. Earlier changes of their batch were allowed,
+    ///     but these files are waiting for a file outside their ordered directory
     private static Map<Inode, Obstacle> decide(
             OrderPass<Inode> pass, List<OrderPass.Turn<Inode>> sent, List<HeldChange> held) {
         Set<OrderPass.Batch> begun = new HashSet<>();

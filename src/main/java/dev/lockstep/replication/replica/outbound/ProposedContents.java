@@ -51,7 +51,7 @@ public final class ProposedContents {
     public static ContentCopies.Ended planningAgain(Scans scans, Backlog backlog) {
         return (agreed, path, failure) -> {
             if (failure != null) {
-                // The file may have been deleted. A scan that is paused for this copy would never find that out.
+                // The file may have been deleted. Check now, because the scan may be paused until this copy ends.
                 scans.now(path);
                 boolean _ = scans.compareWithRecord(path);
             }
@@ -67,9 +67,10 @@ public final class ProposedContents {
         return copies;
     }
 
-    /// Returns the content that travels with a change in the folder, or an empty list if the change needs none.
+    /// Returns the content to send inside the proposal of a local change. The list is empty if the change has no
+    /// file content, or if the content is large and was copied separately.
     ///
-    /// @return null if the file has changed since it was scanned
+    /// @return null if the file has changed or disappeared since it was scanned
     @Nullable
     List<Bytes> takeInline(Step.ProposedChange proposed) {
         Content.File file = changedFile(proposed);
@@ -80,7 +81,7 @@ public final class ProposedContents {
         return path == null ? null : small.take(path, file).map(List::of).orElse(null);
     }
 
-    /// Releases the copies that were kept for a change in the folder, which now has its outcome.
+    /// Allows the copies of a local change's content to be released, because the change now has its outcome.
     void decided(Step.ProposedChange proposed) {
         Content.File file = changedFile(proposed);
         if (file != null) {
@@ -92,12 +93,14 @@ public final class ProposedContents {
         }
     }
 
-    /// Ends the lease on the content of a requested change that was accepted.
+    /// Shortens the lease on the content of a requested change that was accepted, see [ContentCopies#spend].
     void spendLease(Step.ProposedChange proposed) {
         Optional.ofNullable(putFile(proposed.change())).ifPresent(copies::spend);
     }
 
-    /// Begins to copy the content of a large file if no majority has it.
+    /// Starts copying the content of a large file, unless a majority already has it.
+    ///
+    /// @return whether the change needs no further copy and may be proposed
     boolean ensureCopied(Step.ProposedChange proposed) {
         Content.File file = changedFile(proposed);
         if (file == null || !lacksCopy(file)) {

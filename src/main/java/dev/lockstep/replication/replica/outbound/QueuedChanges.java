@@ -8,8 +8,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The changes that may be proposed and wait for the [Proposer] to have capacity, in order. The changes of one group
-/// go into the same proposal if they fit. Only the control loop uses this class.
+/// The queue of changes that may be proposed, but are waiting for the `Proposer` to have capacity. The changes of
+/// one group are sent in the same proposal if they fit. Only the control loop uses this class.
 final class QueuedChanges {
     /// The approximate maximum number of files in one proposal.
     private static final int RECORDS_MAX = 256;
@@ -34,7 +34,7 @@ final class QueuedChanges {
         ready.addLast(group);
     }
 
-    /// Returns a part of a batch that was too large to the head of the queue.
+    /// Puts the remainder of a batch that was too large back at the head of the queue.
     void putBack(List<Step.ProposedChange> rest) {
         ready.addFirst(rest);
     }
@@ -45,7 +45,8 @@ final class QueuedChanges {
         }
     }
 
-    /// As many changes as fit into one proposal if their names are not unusually long.
+    /// Removes and returns as many changes as fit into one proposal, assuming that their paths are not unusually
+    /// long.
     List<Step.ProposedChange> nextBatch(int fittingBytes, int changesMax) {
         List<Step.ProposedChange> batch = new ArrayList<>();
         int contentBytes = 0;
@@ -67,14 +68,14 @@ final class QueuedChanges {
         return batch;
     }
 
-    /// All changes of one proposal are of the same person.
+    /// Returns the user who requested a group of changes, or an empty string. A proposal can name only one user.
     String person(List<Step.ProposedChange> group) {
         Requested requested = undecided.request(group.getFirst());
         return requested == null ? "" : requested.person();
     }
 
-    /// A file has changed since its scan. The changes after it must not pass its next version, so they are planned
-    /// again.
+    /// Withdraws all queued local changes, so that they are planned again. Call this when a file has changed
+    /// since its scan, because the changes after it must not overtake its next version.
     void withdrawLocal() {
         List<List<Step.ProposedChange>> local = ready.stream()
                 .filter(group -> undecided.request(group.getFirst()) == null)

@@ -101,7 +101,7 @@ final class SentProposals {
                 sentContents,
                 queued.person(batch));
         if (command.size() > Limits.COMMAND_BYTES_MAX) {
-            // The log would never take it.
+            // The log would never accept a command of this size.
             sendLess(batch);
             return;
         }

@@ -20,9 +20,9 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks this node's changes from the moment they leave the plan until they have an outcome or are withdrawn, whether
-/// they are queued or in flight. Their files are not planned again during that time. Only the control loop uses this
-/// class.
+/// Tracks this node's changes from the time they leave the plan until they have an outcome or are withdrawn.
+/// During that time a change is queued, in flight, or being reverted, and plans create no steps for its files.
+/// Only the control loop uses this class.
 final class UndecidedChanges {
     private final FolderIndex index;
     private final Locations locations;
@@ -59,7 +59,7 @@ final class UndecidedChanges {
         requests.put(proposed, requested);
     }
 
-    /// @return null if the change was made in the folder
+    /// Returns the request behind a change, or null if the change was made in the folder.
     @Nullable
     Requested request(Step.ProposedChange proposed) {
         return requests.get(proposed);
@@ -71,7 +71,7 @@ final class UndecidedChanges {
         return requests.remove(proposed);
     }
 
-    /// Writes the outcome that the log has given a change to the folder index.
+    /// Writes the committed outcome of a change to the folder index.
     void decided(Step.ProposedChange proposed, Outcome outcome, long sentNanos) {
         if (!proposed.agreed().isEmpty()) {
             IndexRecord first = proposed.agreed().getFirst();
@@ -82,8 +82,8 @@ final class UndecidedChanges {
         FailPoint.DECIDING_RECORDED.pass();
     }
 
-    /// Has the files of a decided change planned again. Those that may have been written since they were read are also
-    /// scanned again.
+    /// Adds the files of a decided change to the next plan. A file that may have been written since it was read
+    /// is also scanned again.
     void planAgain(Step.ProposedChange proposed) {
         for (IndexRecord agreed : proposed.agreed()) {
             changed(agreed, !hasKeptEntry(agreed));
@@ -156,7 +156,10 @@ final class UndecidedChanges {
         return now != null && now.id().equals(agreed.id()) && !now.isSpare();
     }
 
-    /// @param mayBeOtherEntry if a directory has another entry now, its files have other paths
+    /// Adds a file to the next plan.
+    ///
+    /// @param mayBeOtherEntry true if the file may belong to a different entry now. For a directory, its children
+    ///     are then planned again too, because their catalog paths may have changed
     void changed(IndexRecord agreed, boolean mayBeOtherEntry) {
         backlog.changed(agreed);
         if (mayBeOtherEntry && agreed.content().isDirectory()) {

@@ -22,13 +22,15 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Proposes a [Change.Undone] for each line of [UnsentLines], one batch at a time. A line leaves that queue once the
-/// catalog has it. Owned by the control loop.
+/// Sends the history records of reverted files to the cluster. It proposes a [Change.Undone] for each record in
+/// [UnsentLines], one batch at a time. A record is removed from that queue once the catalog has it. Only the
+/// control loop uses this class.
 public final class UndoneLines implements TurnTaker {
-    /// While a member cannot read such changes, or the disk fails.
+    /// The delay before a retry, for example after a disk error or while a member's release cannot read these
+    /// changes.
     private static final long RETRY_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /// A batch is one proposal, also if its paths are long.
+    /// The maximum size of a batch. It ensures that a batch fits into one proposal, even if its paths are long.
     private static final int BATCH_BYTES_MAX = 128 << 10;
 
     private static final Logger log = LoggerFactory.getLogger(UndoneLines.class);
@@ -43,7 +45,7 @@ public final class UndoneLines implements TurnTaker {
     private boolean isSending;
     private long dueNanos;
 
-    /// @param changes those of the batch that the catalog lacks
+    /// @param changes the changes in the batch that are not in the catalog yet
     private record Loaded(UnsentLines.Batch batch, List<Change.Undone> changes) {}
 
     public UndoneLines(
@@ -74,9 +76,9 @@ public final class UndoneLines implements TurnTaker {
         return isSending || unsent.count() == 0 ? NEVER : Math.max(0, dueNanos - nowNanos);
     }
 
-    /// On a worker.
+    /// Reads the oldest batch from the queue. Runs on a worker.
     ///
-    /// @return empty if the batch has to wait
+    /// @return empty if the batch cannot be read or cannot be sent yet
     private Optional<Loaded> load() {
         try {
             UnsentLines.Batch batch = unsent.oldest(Proposal.GROUP_MAX, BATCH_BYTES_MAX);
@@ -97,13 +99,15 @@ public final class UndoneLines implements TurnTaker {
         }
     }
 
-    /// Otherwise each attempt would add an empty change to the log.
+    /// Returns whether all members can read the change. If they cannot, the encoder replaces it with an empty
+    /// change, and every attempt would add a useless entry to the log.
     private boolean isReadByAll(Change.Undone change) {
         return UndoneLineCodec.decode(cluster.encoder().apply(UndoneLineCodec.proposal(change)))
                 .isPresent();
     }
 
-    /// The last run may have ended between the commit of a line and its removal from the queue.
+    /// Returns whether the history already has the change. The previous run may have ended after a record was
+    /// committed, but before it was removed from the queue.
     private boolean isRecorded(Change.Undone change) {
         return catalog.read(view -> view.history(change.entryPath().path(), NameHistory.RECORDS_MAX)).stream()
                 .filter(line -> line.what() == HistoryRecord.What.UNDONE
@@ -124,12 +128,14 @@ public final class UndoneLines implements TurnTaker {
         var _ = areDecided.thenAccept(isDone -> background.run(() -> isDone && remove(loaded.batch()), this::ended));
     }
 
-    /// An overruled change was sent as an empty one, or its outcome is forgotten. A refused one never fits.
+    /// Returns whether a change needs no retry. An overruled change is retried, because it was sent as an empty
+    /// change or its real outcome is no longer stored. A refused change is not retried, because it would never
+    /// fit.
     private static boolean isFinal(Optional<Outcome> outcome) {
         return outcome.isPresent() && !(outcome.get() instanceof Outcome.Overruled);
     }
 
-    /// On a worker.
+    /// Removes a committed batch from the queue. Runs on a worker.
     private boolean remove(UnsentLines.Batch batch) {
         try {
             unsent.sent(batch);
@@ -149,7 +155,7 @@ public final class UndoneLines implements TurnTaker {
         if (!hasWarned.getAndSet(true)) {
             log.atWarn()
                     .addKeyValue("cause", cause.getMessage())
-                    .log("undone versions are missing from the history; their copies are kept");
+                    .log("cannot add reverted versions to the history; their copies remain in the state directory");
         }
     }
 }

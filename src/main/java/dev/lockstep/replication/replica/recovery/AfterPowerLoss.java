@@ -49,14 +49,35 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Repairs the folder after a power loss. A file that was changed since the last sync point and differs from the
-/// catalog is recorded as an old revision, so that the plan replaces it. Content that no revision has is kept as
-/// an undone version in the history of its path. The [WaitingChanges] are programs' work, and stay. Owned by the
-/// control loop.
+/// Decides, for each file, whether a difference that is found after a power loss is damage or a program's work.
+/// Only the control loop calls this class, and workers read the files for it.
+///
+/// Everything that was written before the last sync point is durable. Of the later writes, the disk may have kept
+/// any subset. A file may be truncated or contain zeros, a new file may be missing, a deleted file may have
+/// returned, and the folder index may be older or newer than the files. An ordinary plan would mistake all of
+/// these for local edits, and would replicate the damage to every node.
+///
+/// The rule is that the log wins. A file is in doubt if it differs from its index record and may have been
+/// written between the last sync point and the loss. Such a file is restored from the catalog, unless the notes
+/// in [WaitingChanges] show that it holds a program's work. Changes from before the sync point, and changes from
+/// after the boot, are ordinary edits.
+///
+/// This class does not write to the folder. It corrects the folder index, and the next plan does the rest:
+///
+/// - If the record describes the file as it is on disk, with [Revision#NONE], the plan sees no local change. It
+///   replaces, moves or removes the file to match the catalog.
+/// - If the record of a missing file is removed, the plan writes the entry to the folder again.
+/// - If the record is left unchanged, the plan proposes the difference as an edit or a deletion.
+///
+/// No confirmed bytes are lost. A change is confirmed only after its commit, when a majority has its content on
+/// disk, and [Recovery] calls this class only after the catalog has caught up. Restoring a file from the catalog
+/// therefore cannot revert a committed change. Uncommitted bytes are protected too: content that matches no
+/// revision stays in the folder, or is copied to the history before it is replaced. [#provenRevision] describes
+/// an exception.
 public final class AfterPowerLoss {
     private static final Logger log = LoggerFactory.getLogger(AfterPowerLoss.class);
 
-    /// Revisions of a file that are compared with its content.
+    /// The maximum number of revisions that are read from the history of one path and compared with a file.
     private static final int REVISIONS_MAX = 64;
 
     private static final int FETCH_SECONDS_MAX = 30;
@@ -74,31 +95,37 @@ public final class AfterPowerLoss {
     private final WaitingChanges waiting;
     private final UndoneFiles undone;
     private final Set<Inode> read = new HashSet<>();
-    /// The results of reading in the background.
+    /// The diagnosis of each file that a worker has examined. A file that has changed since then is a different
+    /// [Item], and therefore has no diagnosis.
     private final Map<Item, Diagnosis> diagnoses = new HashMap<>();
 
     private final Set<Item> settled = new HashSet<>();
     private boolean isReading;
     private @Nullable RecentRevisions recent;
 
-    /// A file that the loss may have damaged.
+    /// A file that the power loss may have damaged.
     ///
-    /// @param base its record, or that of the missing file whose name it has
+    /// @param base the file's own index record, or the record of the missing file that had the same name; null if
+    ///     there is neither
     private record Doubtful(
             Item item, RelativePath path, @Nullable IndexRecord base) {}
 
-    /// @param revision that the file holds, whole or torn
-    /// @param isNamedByProgram whether a program gave the file its name, and that waits for its commit
+    /// The result of examining a file that is in doubt.
+    ///
+    /// @param revision the revision that the file contains, either complete or torn (truncated or partly zeroed)
+    /// @param isNamedByProgram whether a program created or renamed the file, and that change was not committed
+    ///     yet
     private record Diagnosis(
             @Nullable IndexRecord base, Optional<HistoryRecord> revision, Fate fate, boolean isNamedByProgram) {}
 
-    /// The fate of the bytes in a file.
+    /// What happens to the content of a file that is in doubt.
     private enum Fate {
-        /// They are a program's work.
+        /// The content is a program's work. It stays in the folder and is proposed.
         EDIT,
-        /// They are a revision, or nothing, or a copy of them has been kept.
+        /// The content may be replaced, because it is part of a revision, is empty, or has been copied to the
+        /// history. A file with neither a base nor a revision also gets this value, but is left in the folder.
         REPLACED,
-        /// No copy of them could be kept.
+        /// The content is unknown and could not be copied to the history. It is kept as a conflict copy instead.
         CONFLICT_COPY
     }
 
@@ -118,15 +145,17 @@ public final class AfterPowerLoss {
         this.directories = new LostDirectories(catalog, index, observation, loss.syncedIndex());
     }
 
-    /// Finds the revisions of damaged files in the background: comparing a large file with many takes minutes.
+    /// Has a worker examine the dirty files that are in doubt. Comparing a large file with many revisions can
+    /// take minutes, and the control loop has to keep answering during that time.
     ///
-    /// @return whether [#settle] has to wait for them
+    /// @return whether files are still being examined, in which case [#settle] must not be called yet
     boolean readInBackground(DirtySet dirty, Background background) {
         List<Doubtful> unread = new ArrayList<>();
         for (Inode inode : isReading ? Set.<Inode>of() : dirty.files()) {
             Item item = observation.item(inode);
             RelativePath path = item == null || !isDoubtful(item) ? null : locations.path(item.diskName());
-            // Once for each file: a program may be writing to it all the time.
+            // Each file is examined only once. Otherwise a program that keeps writing could delay recovery
+            // forever.
             if (item != null && path != null && read.add(inode)) {
                 unread.add(new Doubtful(item, path, base(item)));
             }
@@ -147,6 +176,11 @@ public final class AfterPowerLoss {
         return isReading;
     }
 
+    /// Returns the index record that a file has to be compared with, or null if the file seems to be new.
+    ///
+    /// Records are keyed by inode, and both this node and many programs replace a file by renaming a new inode
+    /// over it. A file without a record may therefore be the successor of the file that is recorded under the
+    /// same name. If that recorded file is missing, its record is the base.
     private @Nullable IndexRecord base(Item item) {
         IndexRecord own = index.record(item.inode());
         IndexRecord before = own == null ? index.at(item.diskName()) : null;
@@ -158,7 +192,19 @@ public final class AfterPowerLoss {
                 : own;
     }
 
-    /// On a worker.
+    /// Decides what happens to the content of a file that is in doubt. Runs on a worker.
+    ///
+    /// If the notes show that the content is a program's work, it is an edit and stays in the folder.
+    ///
+    /// If the content is a complete or torn revision, it may be replaced. The cluster already has these bytes,
+    /// and proposing a torn revision would truncate the file on every node.
+    ///
+    /// Any other content of a known file may be garbage from the power loss, or an edit that no sync point had
+    /// noted yet. The two cannot be told apart. The log wins, but the content is first copied to the history. If
+    /// that copy fails, the content becomes a conflict copy, so it is kept in either case.
+    ///
+    /// A file with neither a base nor a revision is treated as a program's new file. It needs no copy, because
+    /// nothing replaces it.
     private Diagnosis examine(Doubtful file) {
         Item item = file.item();
         IndexRecord base = file.base();
@@ -171,15 +217,29 @@ public final class AfterPowerLoss {
         return new Diagnosis(base, revision, isUnknown && !keep(file) ? Fate.CONFLICT_COPY : Fate.REPLACED, isNamed);
     }
 
-    /// The note of a name is outdated if a later commit has moved the entry away from there: the loss has undone this
-    /// node's own rename.
+    /// Returns whether a commit after the last sync point has moved the file's entry away from the path where the
+    /// file is now. In that case a note about this name is outdated: the power loss has reverted a rename that
+    /// this node made to follow the commit. Proposing the name would revert the committed move on every node.
     private boolean isMovedAway(IndexRecord base, Doubtful file) {
         return !base.diskName().equals(file.item().diskName())
                 && base.id().equals(recent().byOldPath().get(file.path()));
     }
 
-    /// A note is outdated if the file holds a later revision, or the remains of one that this node has proposed: the
-    /// loss has taken the record of that commit.
+    /// Returns whether the file's content is a program's uncommitted work, according to the notes of the sync
+    /// points.
+    ///
+    /// If a note has exactly this content, the node had read these bytes before the power loss, so they are not
+    /// damage. They are an edit even if they equal an old revision or its beginning, because a program may
+    /// shorten a file or restore an earlier text.
+    ///
+    /// That note is outdated if the file matches a revision from after the last sync point: either completely, or
+    /// as the torn remains of a revision that this node proposed. The work was then committed, and the power loss
+    /// took the index record of that commit. Proposing the work again could make it conflict with its own commit.
+    ///
+    /// If no note has this content, a program may have continued to write after the node last read the file, as
+    /// with a log file. The content is an edit if a sync point had already made the program's earlier bytes at
+    /// this name durable, because restoring the catalog's version would discard those bytes. An empty file or a
+    /// match with a revision is still treated as damage.
     private boolean isEdit(Item item, IndexRecord base, Optional<HistoryRecord> revision) {
         boolean isCommitted = revision.filter(one -> one.revision().logIndex() > loss.syncedIndex())
                 .filter(one -> one.by().node().equals(self)
@@ -190,8 +250,19 @@ public final class AfterPowerLoss {
                 : revision.isEmpty() && item.stamp().sizeBytes() > 0 && waiting.hasRewritten(item, base);
     }
 
+    /// Corrects the index records of the dirty files, so that the next plan reverts the damage and proposes only
+    /// the work of programs. There are three cases.
+    ///
+    /// A recorded file is missing. If a note shows that it was already missing before the power loss, a program
+    /// deleted it, and the record stays so that the deletion is proposed. Otherwise [#forgetIfLost] decides.
+    ///
+    /// A directory has no record. Unless a note shows that a program created it, the power loss may have taken
+    /// its record. [LostDirectories] finds its entry, so that the directory is not proposed as a new one.
+    ///
+    /// Any other file that is in doubt gets the record that its diagnosis calls for. Files that are not in doubt
+    /// keep their records, and their differences are proposed as usual.
     void settle(DirtySet dirty) {
-        // Files in a lost directory are lost with it.
+        // The children of a missing directory are added to this queue, because they are missing, too.
         Deque<Inode> files = new ArrayDeque<>(dirty.files());
         while (!files.isEmpty()) {
             Inode inode = files.removeFirst();
@@ -213,8 +284,12 @@ public final class AfterPowerLoss {
         }
     }
 
-    /// The history gets the last revision of a small file that is appended to as a copy, which is not durable at once.
-    /// Copies lost ones again from the revisions that begin with them.
+    /// Recreates old revisions of appended files that the power loss may have removed from the history.
+    ///
+    /// When a small file is appended to, its previous revision is copied to the history, and that copy is not
+    /// durable until the next sync point. The old revision is a prefix of the next one, so it can be copied from
+    /// there again. The revisions are visited newest first, so that each recreated revision can be the source of
+    /// the one before it.
     void restoreBeginnings() {
         Map<EntryId, Content> next = new HashMap<>();
         for (HistoryRecord line : catalog.walk(
@@ -239,18 +314,31 @@ public final class AfterPowerLoss {
         } catch (IOException failed) {
             log.atWarn()
                     .addKeyValue("cause", failed.toString())
-                    .log("an old revision was not copied to the history again");
+                    .log("could not recreate an old revision in the history after the power loss");
         }
     }
 
+    /// Returns whether the power loss may have caused the difference between a file and its index record. That is
+    /// possible if the file's ctime is between the last sync point and the loss. The clock may have been changed,
+    /// so [#isOfThisNode] also looks for evidence that does not depend on it.
     private boolean isDoubtful(Item item) {
         return item.isRead()
                 && observation.isDiffering(item.inode())
                 && (isTouched(item.stamp()) || isOfThisNode(item));
     }
 
-    /// Whether this node has written the file lately, also if the clock was set meanwhile: no program has changed it
-    /// since it was recorded, or it has the time of a revision that was current after the last sync point.
+    /// Returns whether the difference comes from a lost write of this node, although the file's ctime is outside
+    /// the period of the power loss.
+    ///
+    /// If the ctime equals the recorded one but the content differs, no program can have written to the file,
+    /// because every write changes the ctime. The inode reached the disk, and the data did not.
+    ///
+    /// Otherwise, a file with a ctime from after the power loss was changed by a program, and is not in doubt.
+    ///
+    /// A file with a ctime from before the last sync point is in doubt if it has the mtime of a revision that was
+    /// current at some time after that sync point. Either this node wrote the revision while its clock was
+    /// behind, or the power loss has brought back a file that this node had replaced or removed. In both cases,
+    /// proposing the file could overwrite a committed change with older or torn content.
     private boolean isOfThisNode(Item item) {
         IndexRecord record = index.record(item.inode());
         if (record != null
@@ -260,7 +348,8 @@ public final class AfterPowerLoss {
         }
         RelativePath path = item.stamp().ctimeNanos() < loss.sinceNanos() ? locations.path(item.diskName()) : null;
         if (path == null || item.content().isDirectory()) {
-            // The loss may have undone its removal, or its move: see [LostDirectories].
+            // An old directory is in doubt if it has no record, or if its entry has changed since the sync point.
+            // The power loss may have reverted its removal or its move, see [LostDirectories].
             return path != null && (record == null || isChangedSince(record));
         }
         return revisions(record == null ? EntryId.ROOT : record.id(), path, item.stamp()).stream()
@@ -274,12 +363,15 @@ public final class AfterPowerLoss {
                         state -> state.attributes().mtimeNanos() == item.stamp().mtimeNanos());
     }
 
+    /// Returns whether a commit after the last sync point has changed the record's entry, or the entry is
+    /// deleted.
     private boolean isChangedSince(IndexRecord record) {
         Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(record.id()));
         return entry == null || entry.changed().logIndex() > loss.syncedIndex();
     }
 
-    /// Whether this node had seen the file, or a directory above it, missing before the loss.
+    /// Returns whether a note shows that the file, or one of its ancestors, was already missing before the power
+    /// loss.
     private boolean isDeleted(IndexRecord record) {
         for (IndexRecord at = record;
                 at != null && observation.isLost(at.inode());
@@ -299,15 +391,24 @@ public final class AfterPowerLoss {
         return nanos >= loss.sinceNanos() && nanos <= loss.beforeNanos();
     }
 
-    /// Removes the record of a missing file that the loss may have taken: its entry or its directory has changed
-    /// since the last sync point.
+    /// Removes the index record of a missing file if the power loss may have taken the file. The next plan then
+    /// writes the entry to the folder again, instead of proposing to delete it on every node.
+    ///
+    /// The file may have been lost if its entry has changed since the last sync point, or if the file or its
+    /// directory was changed between that sync point and the loss. A real deletion from those last seconds looks
+    /// the same, and is reverted too. That is the safe mistake: the user can repeat the deletion, and no content
+    /// is lost.
+    ///
+    /// In all other cases the file was durable, so a program has deleted it. The record stays, and the deletion
+    /// is proposed.
     private void forgetIfLost(IndexRecord record) {
         Item next = observation.at(record.diskName());
         if (next != null
                 && next.content() instanceof Content.File
                 && record.content() instanceof Content.File
                 && (next.stamp().ctimeNanos() > loss.beforeNanos() || isEdit(next))) {
-            // A program has saved over it.
+            // A program has replaced the file, either after the power loss or by a noted edit. The record has to
+            // stay, so that the new file is proposed as an edit of this entry and does not conflict with it.
             return;
         }
         if (isChangedSince(record) || isTouched(record.stamp()) || isDirectoryTouched(record)) {
@@ -321,28 +422,45 @@ public final class AfterPowerLoss {
         return diagnosis != null && diagnosis.fate() == Fate.EDIT;
     }
 
-    /// Reads the nearest directory that exists.
+    /// Returns whether the nearest existing ancestor of a missing file was changed between the last sync point
+    /// and the power loss. A directory that cannot be read counts as changed, because restoring the file is the
+    /// safe choice.
     private boolean isDirectoryTouched(IndexRecord record) {
         IndexRecord above = index.record(record.diskName().directory());
         RelativePath path = locations.path(record.diskName());
         try {
-            return path == null ? above == null || isDirectoryTouched(above) : hasOtherNames(path.parent());
+            return path == null ? above == null || isDirectoryTouched(above) : mayHaveLostNames(path.parent());
         } catch (IOException unreadable) {
             return true;
         }
     }
 
-    /// Each sync point changes the ctime of a disk's top directory, see [FolderAge].
-    private boolean hasOtherNames(RelativePath directory) throws IOException {
+    /// Returns whether the names in a directory may have changed between the last sync point and the power loss.
+    /// For the top directory of a disk, this uses the mtime, because every sync point changes its ctime (see
+    /// [FolderAge]).
+    private boolean mayHaveLostNames(RelativePath directory) throws IOException {
         Stamp stamp = folder.stat(directory);
         boolean isTop = directory.isRoot() || MountedDisks.isTop(folder, directory);
         return stamp != null && isInDoubt(isTop ? stamp.mtimeNanos() : stamp.ctimeNanos());
     }
 
+    /// Writes the index record of a file that is in doubt, according to its diagnosis.
+    ///
+    /// A file that has a record gets the result of [#repaired].
+    ///
+    /// A file without a record is assigned to a known entry if its content may be replaced. The power loss has
+    /// then either brought back a file that was replaced or deleted, or kept a new file but not its record. The
+    /// new record makes the plan update or remove the file, instead of proposing it as a new one. If another file
+    /// in the folder already holds that entry, the record is a spare, and the plan removes this duplicate. The
+    /// notes are not consulted for a file without a base, so this also applies to a file that a program has just
+    /// recreated with the content of an old revision.
+    ///
+    /// Any other file stays without a record, and the plan proposes it: as a new file, as an edit of the file
+    /// that it replaced, or as a conflict copy.
     private void settle(Item item, @Nullable IndexRecord record) {
         Diagnosis diagnosis = diagnoses.get(item);
         if (diagnosis == null || !settled.add(item)) {
-            // A program has changed it since it was read.
+            // Either the file is already handled, or a program has changed it since the boot, which is an edit.
             return;
         }
         IndexRecord base = record == null ? diagnosis.base() : record;
@@ -351,7 +469,7 @@ public final class AfterPowerLoss {
             observation.refresh(item.inode());
         } else if (diagnosis.fate() == Fate.REPLACED
                 && (base != null || diagnosis.revision().isPresent())) {
-            // The loss has brought back a replaced or deleted file, or left a part of a new one.
+            // The revision identifies the entry more reliably than the name does, because names are reused.
             EntryId id = diagnosis
                     .revision()
                     .map(HistoryRecord::entry)
@@ -362,8 +480,22 @@ public final class AfterPowerLoss {
         }
     }
 
-    /// The record by which the next plan proposes the programs' changes to the file, and reverts the rest. A file with
-    /// an old revision is replaced or removed.
+    /// Returns the index record that makes the next plan propose a program's changes to a file, and revert the
+    /// rest. The plan proposes every difference between record and disk, and makes everything else match the
+    /// catalog.
+    ///
+    /// An edit keeps its record, so it is proposed with the base revision that the program saw.
+    ///
+    /// Unknown content that could not be copied keeps the recorded content but loses its base revision. It is
+    /// proposed, and becomes a conflict copy because it is not based on the entry's current revision.
+    ///
+    /// Content that may be replaced is recorded as it is on disk, with [Revision#NONE], so the plan replaces or
+    /// removes the file. The exception is a file with intact content whose name or attributes a program has
+    /// changed. That file keeps its revision, and the noted change is proposed.
+    ///
+    /// The name is decided separately. After a program's rename, the record keeps the old name, so the rename is
+    /// proposed. Otherwise the record gets the name on disk, so the plan moves the file to its name in the
+    /// catalog.
     private IndexRecord repaired(Item item, IndexRecord record, Diagnosis diagnosis) {
         IndexRecord old = item.record(record.id(), Revision.NONE, record.isSpare());
         boolean isOwn = diagnosis.isNamedByProgram() || waiting.hasAttributes(item);
@@ -378,6 +510,8 @@ public final class AfterPowerLoss {
         return base.at(diagnosis.isNamedByProgram() ? record.diskName() : item.diskName());
     }
 
+    /// Returns whether replacing the file would destroy information. That is not the case for the recorded
+    /// content, an empty file, a directory, or a symlink whose target is in a known revision.
     private boolean isWorthKeeping(Item item, IndexRecord base, RelativePath path) {
         return !item.content().equals(base.content())
                 && switch (item.content()) {
@@ -387,7 +521,10 @@ public final class AfterPowerLoss {
                 };
     }
 
-    /// Copies content that no revision has, and gives it a line in the history of its path. On a worker.
+    /// Makes a durable copy of content that matches no revision, and queues a record for the history of its path.
+    /// `lockstep log` then lists the copy as an undone version. Runs on a worker.
+    ///
+    /// @return false if the copy could not be written, or if the file has changed since it was scanned
     private boolean keep(Doubtful file) {
         Item item = file.item();
         UndoneFiles.Written written = new UndoneFiles.Written(
@@ -400,13 +537,15 @@ public final class AfterPowerLoss {
             log.atWarn()
                     .addKeyValue("path", file.path())
                     .log(
-                            "a file was written just before the power loss and is restored; lockstep log lists what it held");
+                            "restoring a file that was written just before the power loss;"
+                                    + " lockstep log lists its previous content as an undone version");
             return true;
         } catch (IOException refused) {
             log.atWarn()
                     .addKeyValue("path", file.path())
                     .addKeyValue("cause", refused.toString())
-                    .log("a file was written just before the power loss, and becomes a conflict copy");
+                    .log("a file that was written just before the power loss could not be copied to the history;"
+                            + " keeping it as a conflict copy");
             return false;
         }
     }
@@ -420,8 +559,14 @@ public final class AfterPowerLoss {
 
     // --- revisions ---
 
-    /// Like [#revision], but fetches a content that only its time has matched, and compares the bytes: a program's
-    /// edit can have the time of a revision. Blocks.
+    /// Returns the revision that the file contains, and verifies the match byte by byte if possible. Blocks.
+    ///
+    /// If this node does not have the content of a revision, [#revision] can match it only by size and mtime. A
+    /// program's edit can have the same mtime, and would then be replaced without a copy. This method therefore
+    /// fetches the content and compares again.
+    ///
+    /// If no peer delivers the content within 30 s, the match by mtime is accepted. The file is then replaced
+    /// without a copy, although its bytes were not compared.
     private Optional<HistoryRecord> provenRevision(Item item, RelativePath path) {
         Optional<HistoryRecord> found = revision(item, path);
         if (!(found.flatMap(HistoryRecord::state)
@@ -463,9 +608,10 @@ public final class AfterPowerLoss {
         return recent;
     }
 
-    /// The newest revision that the file holds: whole, or with its end lost or replaced by zeros.
+    /// Returns the first candidate revision that the file contains, either completely or torn. A torn file is
+    /// truncated, or has zeros in place of some bytes. The revisions of each path are tried newest first.
     ///
-    /// @param id of the entry that the file had, [EntryId#ROOT] if that is unknown
+    /// @param id the entry that the file belonged to; [EntryId#ROOT] if it is unknown
     Optional<HistoryRecord> revisionIn(
             FolderRoot root, RelativePath path, Content.File content, Stamp stamp, EntryId id) {
         return revisions(id, path, stamp).stream()
@@ -481,9 +627,13 @@ public final class AfterPowerLoss {
                 .findFirst();
     }
 
-    /// The revisions of the entry and those under the path: the two differ if a program renamed the file over another
-    /// one. If the entry is unknown, it may be the one that has been moved away from the path, or the one with the
-    /// file's modification time.
+    /// Returns the revisions that the file may contain.
+    ///
+    /// These are the revisions at the entry's path in the catalog, and the revisions at the file's path on disk.
+    /// The two paths differ if, for example, a program has renamed the file over another one.
+    ///
+    /// If the power loss took the file's record, the entry is unknown. It may then be the entry that was moved
+    /// away from this path since the last sync point, or the entry of a recent revision with the file's mtime.
     private List<HistoryRecord> revisions(EntryId id, RelativePath path, Stamp stamp) {
         List<HistoryRecord> revisions = new ArrayList<>();
         RelativePath now = catalog.read(view -> view.path(id));
@@ -501,17 +651,21 @@ public final class AfterPowerLoss {
         if (placed != null && !revisions.contains(placed)) {
             revisions.addFirst(placed);
         }
-        // No file of this node was placed from a loser.
+        // A dropped or undone version never belonged to an entry, so this node never wrote it to the folder.
         revisions.removeIf(revision -> revision.what().isLoser());
         return revisions;
     }
 
+    /// Returns whether the file is a torn copy of the content `whole`. If this node has that content, the bytes
+    /// are compared, because two different files can have the same mtime. Otherwise size and mtime have to
+    /// decide.
     private boolean isPart(FolderRoot root, RelativePath path, Stamp stamp, Content.File whole, Attributes agreed) {
         boolean isSameTime = stamp.sizeBytes() <= whole.sizeBytes() && stamp.mtimeNanos() == agreed.mtimeNanos();
         try (FileHandle file = root.openRead(path);
                 OpenContent open = contents.open(whole.digest(), ContentCheck.NONE)) {
-            // Compare bytes if possible: two files can have the same modification time. A damaged copy counts as none.
-            // It may be this very file, if the loss has left it the stamp of its record.
+            // The local copy is not verified. It may even be this very file, if the power loss left its stat data
+            // intact. A byte match therefore counts only if the mtime matches too, or if the copy's digest is
+            // right.
             return open == null
                     ? isSameTime
                     : open.isTornIn(file) && (isSameTime || open.digest().equals(whole.digest()));

@@ -5,10 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/// Holds back all work on the folder until the catalog has the commits of the last run, and then begins it. Owned by
-/// the control loop.
+/// Delays all work on the folder until the catalog has the commits from the previous run, and then starts that
+/// work. Only the control loop uses this class.
 public final class FirstTurn {
-    /// On a busy machine the log is read faster without the first scan.
+    /// The maximum wait for the catalog after a clean shutdown. Waiting helps because a busy machine replays the
+    /// log faster if the first scan is not running at the same time.
     private static final long LOG_FIRST_NANOS_MAX = 10_000_000_000L;
 
     private final LongConsumer begin;
@@ -17,12 +18,13 @@ public final class FirstTurn {
     private boolean hasBegun;
     private boolean isCaughtUp;
 
-    /// @param begin is called once, with the time
+    /// @param begin starts the work on the folder. It is called once, with the current time
     public FirstTurn(LongConsumer begin) {
         this.begin = begin;
     }
 
-    /// Limits the wait. Only safe if the last run ended in order.
+    /// Starts the work after a timeout, even if the catalog has not caught up. This is safe only if the previous
+    /// run shut down cleanly.
     public void limitWait(PreviousRun before, long nowNanos) {
         atNanos = nowNanos + (before.syncedIndex() == 0 ? 0 : LOG_FIRST_NANOS_MAX);
     }
@@ -32,7 +34,7 @@ public final class FirstTurn {
         isCaughtUp = true;
     }
 
-    /// Whether the catalog has the commits from before this start.
+    /// Returns whether the catalog has all commits from before this start.
     public boolean isCaughtUp() {
         return isCaughtUp;
     }
@@ -46,9 +48,9 @@ public final class FirstTurn {
         }
     }
 
-    /// Begins if it is time.
+    /// Starts the work on the folder if the wait has ended.
     ///
-    /// @return nanoseconds to wait; 0 once the work has begun
+    /// @return the remaining wait in nanoseconds; 0 once the work has started
     public long waitNanos(long nowNanos) {
         if (!hasBegun && nowNanos < atNanos) {
             return atNanos == TurnTaker.NEVER ? TurnTaker.NEVER : atNanos - nowNanos;

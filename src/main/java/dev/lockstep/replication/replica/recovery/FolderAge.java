@@ -22,14 +22,15 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Detects a folder, or a disk in it, that is older than the folder index, as after the restore of a snapshot. Its
-/// differences from the index would otherwise count as edits, and revert the whole cluster.
+/// Detects that the folder, or a disk mounted in it, is older than the folder index, for example after a snapshot
+/// was restored. Otherwise the old files would count as edits, and would revert the files on every node.
 ///
-/// Each sync point writes a generation into an extended attribute on each disk, and into the index once that is
-/// durable. A disk with a lower generation than its index is older. Generations follow the log index, so they do not
-/// repeat after folder and index were restored together. Owned by the control loop.
+/// Each sync point writes a note with a generation number into an extended attribute on each disk. Once the note
+/// is durable, the generation is also stored in the index. A disk is older if its generation is lower than the
+/// one in the index. Generations are derived from the log index, so they do not repeat even if folder and index
+/// were restored together. Only the control loop uses this class.
 public final class FolderAge {
-    /// The lower bits of a generation count the sync points at one log index.
+    /// The number of low bits in a generation that count the sync points at the same log index.
     private static final int COUNT_BITS = 20;
     private static final Pattern FORM = Pattern.compile("(\\S+) (\\S+) (\\d{1,18}) (\\d{1,18})");
     private static final Logger log = LoggerFactory.getLogger(FolderAge.class);
@@ -39,16 +40,19 @@ public final class FolderAge {
     private final HistoryNotes history;
     private final String cluster;
     private final NodeId node;
-    /// By device. Their notes stay as they are, so that the next start finds them older, too.
+    /// The older disks, by device number. Their notes are not updated, so the next start detects them again.
     private final Map<Long, Older> older = new TreeMap<>();
-    /// By device, the generations in the index of the disks that were checked in this run.
+    /// The generation that the index has for each disk that was checked in this run, by device number.
     private final Map<Long, Long> expected = new HashMap<>();
 
-    /// @param logIndex the disk has all commits up to here
-    /// @param isRecorded false if the index has never known the disk, as when a server has lost its state directory
+    /// A disk that is older than the folder index.
+    ///
+    /// @param logIndex the log index up to which the disk has all commits
+    /// @param isRecorded false if the index has no generation for the disk, for example because the server has
+    ///     lost its state directory
     public record Older(RelativePath top, long logIndex, boolean isRecorded) {}
 
-    /// @param logIndex as in [Older]
+    /// @param logIndex the log index up to which the disk has all commits
     private record Note(String cluster, String node, long generation, long logIndex) {
         Bytes text() {
             return Bytes.utf8(cluster + " " + node + " " + generation + " " + logIndex);
@@ -68,12 +72,13 @@ public final class FolderAge {
         return node;
     }
 
-    /// The disks that were found to be older, by device.
+    /// Returns the disks that were found to be older than the index, by device number.
     public Map<Long, Older> older() {
         return Collections.unmodifiableMap(older);
     }
 
-    /// Reads the notes again: ZFS rolls a file system back while it is mounted.
+    /// Reads the note on each disk again. One check at startup is not enough, because ZFS can roll back a mounted
+    /// file system.
     public void check() {
         disks().forEach((device, top) -> {
             try {
@@ -81,7 +86,9 @@ public final class FolderAge {
                     check(device, top, read(top));
                 }
             } catch (FolderException unreadable) {
-                log.atDebug().addKeyValue("cause", unreadable.toString()).log("the age of a disk was not read");
+                log.atDebug()
+                        .addKeyValue("cause", unreadable.toString())
+                        .log("could not read the generation of a disk");
             }
         });
     }
@@ -95,12 +102,12 @@ public final class FolderAge {
         if (generation.isEmpty()) {
             note.ifPresent(one -> older.put(device, new Older(top, one.logIndex(), false)));
         } else if ((isFirst || own.isPresent()) && own.map(Note::generation).orElse(0L) < generation.getAsLong()) {
-            // While the node runs, `rsync -X` may remove the note, or bring that of another node.
+            // A missing or foreign note counts only at the first check: `rsync -X` may replace the note later.
             older.put(device, new Older(top, note.map(Note::logIndex).orElse(0L), true));
         }
     }
 
-    /// @return empty also for the note of another cluster
+    /// Reads the note on a disk. Returns empty if there is no valid note, or if it belongs to another cluster.
     private Optional<Note> read(RelativePath top) throws FolderException {
         Bytes text = root.ageNote(top);
         Matcher found = FORM.matcher(text == null ? "" : text.toUtf8());
@@ -118,28 +125,29 @@ public final class FolderAge {
                 if (stamp != null && MountedDisks.isTop(root, top)) {
                     disks.putIfAbsent(stamp.device(), top);
                 }
-            } catch (FolderException away) {
-                // It is checked when it is back.
+            } catch (FolderException unavailable) {
+                // The disk is unavailable. It is checked when it becomes available again.
             }
         }
         return disks;
     }
 
-    /// The older disks count as current from now on.
+    /// Treats the older disks as current from now on.
     public void accept() {
         if (history.get(HistoryNotes.ERASED) > 0) {
-            // The disks may have brought erased versions back.
+            // The older disks may contain versions that were erased, so the erasures have to run again.
             history.set(HistoryNotes.ERASED, 0);
         }
         older.keySet().forEach(device -> expect(device, 0));
         older.clear();
     }
 
-    /// Writes the next generation on the disks that are not older. A disk that refuses it keeps its last one.
+    /// Writes the next generation to each disk that is not older than the index. If the write fails, the disk
+    /// keeps its previous generation.
     ///
     /// @param handledIndex see `Backlog.handledIndex`
-    /// @param durableIndex the folder has all commits up to here durably
-    /// @return by device, for [#synced]
+    /// @param durableIndex the log index up to which all commits are durable in the folder
+    /// @return the written generations by device number, to be passed to [#synced]
     Map<Long, Long> write(long handledIndex, long durableIndex) {
         check();
         Map<Long, Long> written = new HashMap<>();
@@ -149,7 +157,8 @@ public final class FolderAge {
                 return;
             }
             if (last == 0) {
-                // After a kill, the note must not look like that of a lost index.
+                // Register the disk in the index first. Otherwise a kill could leave a note that the index does
+                // not know, which would look as if the index had been lost.
                 expect(device, 0);
             }
             long generation = Math.max(last + 1, handledIndex << COUNT_BITS);
@@ -160,9 +169,10 @@ public final class FolderAge {
         return written;
     }
 
-    /// The notes are durable, and [SyncNotes#setGenerations] has them.
+    /// Updates the log index in the notes. Call this after the notes are durable and [SyncNotes#setGenerations]
+    /// has stored their generations.
     ///
-    /// @param durableIndex the folder has all commits up to here durably now
+    /// @param durableIndex the log index up to which all commits are now durable in the folder
     void synced(Map<Long, Long> written, long durableIndex) {
         expected.putAll(written);
         check();
@@ -177,7 +187,7 @@ public final class FolderAge {
             root.setAgeNote(top, new Note(cluster, node.value(), generation, durableIndex).text());
             return true;
         } catch (FolderException refused) {
-            log.atDebug().addKeyValue("cause", refused.toString()).log("the age of a disk was not written");
+            log.atDebug().addKeyValue("cause", refused.toString()).log("could not write the generation of a disk");
             return false;
         }
     }

@@ -36,14 +36,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Cleans up the files that the last run left in the directory of staged files, or at the top of a disk that is
-/// mounted in the folder. Content of a committed revision returns to the content store, content of a user to the
-/// folder. Runs before the folder is scanned.
+/// Cleans up the files that the previous run left in a staging directory: either the main one, or the one at the
+/// top of a disk that is mounted in the folder. The content of a committed revision is returned to the content
+/// store, and a user's content is returned to the folder. The main directory is cleaned up before the first scan.
 public final class Leftovers {
     private static final Logger log = LoggerFactory.getLogger(Leftovers.class);
 
     private final FolderRoot root;
-    /// The directory of staged files on the folder's own disk.
+    /// The staging directory for the folder's own disk.
     private final Location beside;
 
     private final FolderIndex index;
@@ -70,8 +70,10 @@ public final class Leftovers {
         return doubtful;
     }
 
-    /// @param loss null if there was none
-    /// @throws IOException if the directory cannot be listed; a file that cannot be read is logged
+    /// Cleans up the staging directory for the folder's own disk.
+    ///
+    /// @param loss null if there was no power loss
+    /// @throws IOException if the directory cannot be listed. A single file that cannot be read is only logged
     void settle(@Nullable AfterPowerLoss loss) throws IOException {
         List<DirectoryItem> left = beside.root().list(beside.path());
         Set<Name> names = left.stream()
@@ -84,7 +86,7 @@ public final class Leftovers {
         settle(left, beside, loss);
     }
 
-    /// Cleans up disks that were mounted in the folder since the last call.
+    /// Cleans up the staging directories of the disks that were found in the folder since the last call.
     void settleDisks(@Nullable AfterPowerLoss loss) {
         for (RelativePath one = root.disks().takeNew();
                 one != null;
@@ -93,7 +95,9 @@ public final class Leftovers {
                 boolean isThere = root.stat(one) != null;
                 settle(isThere ? root.list(one) : List.of(), new Location(root, one, false), loss);
             } catch (IOException unreadable) {
-                log.atWarn().addKeyValue("cause", unreadable.toString()).log("disk in the folder cannot be read");
+                log.atWarn()
+                        .addKeyValue("cause", unreadable.toString())
+                        .log("cannot read a disk mounted in the folder");
             }
         }
     }
@@ -110,7 +114,8 @@ public final class Leftovers {
                 boolean isPart = item.name().toString().startsWith(Staging.PART);
                 boolean isEmpty = stamp != null && stamp.kind() == Kind.FILE && stamp.sizeBytes() == 0;
                 if (isPart || (loss != null && isEmpty)) {
-                    // A part was never in the folder; an empty file has lost its content with the power.
+                    // A partial file was never in the folder, and an empty file has no bytes to keep. The power
+                    // loss may have truncated it, so returning it to the folder could replicate the damage.
                     remove(file);
                 } else if (stamp != null && item.name().toString().startsWith(Staging.TREE)) {
                     returnTree(file, stamp);
@@ -125,12 +130,13 @@ public final class Leftovers {
                 log.atWarn()
                         .addKeyValue("file", file.path())
                         .addKeyValue("cause", refused.toString())
-                        .log("file of the last run cannot be read; left in place");
+                        .log("cannot clean up a staged file from the previous run; leaving it in place");
             }
         }
     }
 
-    /// The next plan removes it again, unless a program has written to it.
+    /// Moves a directory that was being deleted back into the folder. The next plan removes the directory again,
+    /// unless a program has written to it.
     private void returnTree(Location tree, Stamp stamp) throws IOException {
         IndexRecord record = index.record(
                 Inode.of(stamp, new DiskName(Inode.ASIDE, tree.path().name())));
@@ -142,8 +148,17 @@ public final class Leftovers {
         file.root().unlink(file.path());
     }
 
+    /// Handles a file that the previous run was moving into or out of the folder. The file's name lists the two
+    /// contents that it can have if no program has touched it.
+    ///
+    /// If the file has the new revision, it was not placed yet, and it is staged again unless it is only a copy.
+    /// If it has the old revision, it was already replaced, and it is passed on to become history.
+    ///
+    /// Any other content may be an edit that a program made just as the file was replaced, so the file returns to
+    /// the folder. It is deleted only if it cannot be an edit: it was meant for a free name and so was never in
+    /// the folder, or a power loss has left it as a torn copy of a revision.
     private void settle(StagedName name, Location file, Stamp stamp, @Nullable AfterPowerLoss loss) throws IOException {
-        // The file was not placed yet, or was displaced: a record that has it in the folder is wrong.
+        // The file was not placed yet or was already replaced, so a record that shows it in the folder is wrong.
         DiskName nowhere = new DiskName(Inode.ASIDE, Name.of("nowhere"));
         Inode inode = Inode.of(stamp, nowhere);
         IndexRecord promised = index.record(inode);
@@ -160,7 +175,7 @@ public final class Leftovers {
             if (isBeside && content instanceof Content.File large) {
                 contents.staged().restage(large.digest(), file.path());
             } else {
-                // On another disk it is only a copy.
+                // Nothing is lost, because a file that was staged on another disk is only a copy.
                 remove(file);
             }
         } else if (print.equals(name.expected())) {
@@ -170,7 +185,7 @@ public final class Leftovers {
                 remove(file);
             }
         } else if (name.use() == StagedName.Use.PLACE && name.expected().equals(StagedName.NOTHING)) {
-            // A free name displaces no file: this is a part of the new content.
+            // The target name was free, so no file was replaced. This can only be a part of the new content.
             remove(file);
         } else {
             if (name.expected().startsWith("f")) {
@@ -193,7 +208,8 @@ public final class Leftovers {
         return known == null ? RelativePath.ROOT.child(Name.of("recovered")) : known;
     }
 
-    /// Records a directory that the last run made just before it ended: see [Staging#announce].
+    /// Writes the index record of a directory that the previous run created just before it ended, see
+    /// [Staging#announce].
     private void recordDirectory(StagedName name, Location note) throws IOException {
         RelativePath path = RelativePath.of(note.root().readlink(note.path()));
         Inode parent = observation.recordedAt(path.parent());
@@ -218,8 +234,9 @@ public final class Leftovers {
         remove(note);
     }
 
-    /// Makes the record of the file that was to be replaced the main one of its entry again. The index has it by
-    /// inode only, and a user may have renamed the file since.
+    /// Makes the record of the file that was about to be replaced the main record of its entry again. This
+    /// requires a search, because the index has that record only by inode, and a user may have renamed the file
+    /// since then.
     private void restoreDisplaced(EntryId entry) {
         List<IndexRecord> displaced = new ArrayList<>();
         if (index.main(entry) == null) {
@@ -241,8 +258,8 @@ public final class Leftovers {
         }
     }
 
-    /// A file or directory that an older build had set aside here until its name was free. Only that build put files
-    /// here, so the path in the record does not matter.
+    /// Returns a file or directory to the folder that an older release had moved here until its name became free.
+    /// Only older releases stored such files here, so the path in the index record does not matter.
     private void returnToFolder(Name name, Location file, Stamp stamp) throws IOException {
         IndexRecord record = index.record(Inode.of(stamp, new DiskName(Inode.ASIDE, name)));
         if (record == null) {

@@ -19,22 +19,23 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Gives directories their records again that a power loss has taken. Without one a directory counts as new: if the
-/// cluster has moved or deleted it meanwhile, it would come back with all that is in it. Owned by the control loop.
+/// Recreates the index records of directories after a power loss has taken them. A directory without a record
+/// counts as new. If the cluster has moved or deleted it in the meantime, proposing it would bring it back with
+/// all its contents. Only the control loop uses this class.
 final class LostDirectories {
     private static final int LINES_AT_ONCE = 1000;
 
     private final Catalog catalog;
     private final FolderIndex index;
     private final Observation observation;
-    /// The directories that have left a name since the last sync point.
+    /// The directories that were moved or deleted since the last sync point, by their former parent and name.
     private final Map<Child, EntryId> departed = new HashMap<>();
 
     private long readIndex;
 
     private record Child(EntryId parent, Name name) {}
 
-    /// @param syncedIndex of the last sync point
+    /// @param syncedIndex the log index of the last sync point
     LostDirectories(Catalog catalog, FolderIndex index, Observation observation, long syncedIndex) {
         this.catalog = catalog;
         this.index = index;
@@ -42,9 +43,11 @@ final class LostDirectories {
         this.readIndex = syncedIndex;
     }
 
-    /// Records a directory that has no record, and such ones above it.
+    /// Recreates the record of a directory, and the missing records of its ancestors, from the top down. It stops
+    /// at a directory that matches no entry, or whose entry belongs to another directory in the folder. Such a
+    /// directory is really new.
     ///
-    /// @param isDoubtful whether the loss may have taken a directory's record
+    /// @param isDoubtful tells whether the power loss may have taken the record of a directory
     void record(Item directory, Predicate<Item> isDoubtful) {
         Deque<Item> unknown = new ArrayDeque<>();
         for (Item at = directory;
@@ -62,6 +65,8 @@ final class LostDirectories {
         }
     }
 
+    /// Returns the directory entry that has this name in the catalog, or that had it after the last sync point.
+    /// Returns null if there is none.
     private @Nullable EntryId entryOf(Item item) {
         IndexRecord above = index.record(item.diskName().directory());
         if (above == null && !item.diskName().directory().equals(Inode.ROOT)) {
@@ -86,7 +91,8 @@ final class LostDirectories {
             }
             readIndex = lines.getLast().logIndex();
             lines.stream()
-                    // A directory that became ignored stays in the folder.
+                    // A directory that became ignored has left the catalog, but must not be removed from the
+                    // folder.
                     .filter(line -> line.what() != JournalLine.What.FORGOTTEN)
                     .flatMap(line -> line.before().stream())
                     .filter(entry -> entry.content().isDirectory())

@@ -11,17 +11,18 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The revisions that were committed or superseded since the last sync point. They identify the files whose records a
-/// power loss has taken.
+/// The revisions that were committed or superseded since the last sync point. They help to identify files whose
+/// index records were lost in a power loss.
 ///
-/// @param byMtime by modification time in nanoseconds
-/// @param byOldPath the entries that were moved
+/// @param byMtime the revisions by their modification time in nanoseconds
+/// @param byOldPath the entries that were moved, by their path before the move
 record RecentRevisions(Map<Long, HistoryRecord> byMtime, Map<RelativePath, EntryId> byOldPath) {
-    /// Only the first revisions after the last sync point can have reached the folder before the loss. The node may
-    /// have received any number of later ones since it started again.
+    /// The maximum number of current revisions, and of superseded revisions, that are collected. Only the first
+    /// revisions after the last sync point can have reached the folder before the power loss. The node may have
+    /// received any number of later revisions since it restarted.
     static final int COUNT_MAX = 20_000;
 
-    /// Walks the whole catalog.
+    /// Collects the revisions after `syncedIndex`. This reads the whole catalog.
     static RecentRevisions since(Catalog catalog, long syncedIndex) {
         RecentRevisions found = new RecentRevisions(new HashMap<>(), new HashMap<>());
         return catalog.walk(view -> {

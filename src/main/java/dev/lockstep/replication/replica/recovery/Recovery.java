@@ -15,16 +15,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Crash recovery of the folder. `LastRun` classifies an unclean end: a kill if boot and mounts are the same, else a
-/// power loss. A failed sync counts as a power loss, too.
+/// Coordinates the crash recovery of the folder. `LastRun` classifies an unclean shutdown as a kill if the boot
+/// and the mounts are still the same, and as a power loss otherwise. A failed sync also counts as a power loss.
 ///
-/// - After both, [Leftovers] returns the files that were between folder and state directory, before the first scan.
-/// - A kill loses no write, only events: files that were placed since the last sync point are read once more.
-/// - A power loss may tear all writes since the last of the [SyncPoints], which are 5 s apart. Files changed since
-///   then are read before anything is planned, and [AfterPowerLoss] lets the log win: torn and missing files are
-///   placed again, and bytes that no revision has are kept in the history of their path.
+/// - In both cases, [Leftovers] first handles the files that were being moved between the folder and the state
+///   directory. This happens before the first scan.
+/// - A kill loses no writes, only inotify events. The files that were placed since the last sync point are
+///   therefore read once more, in case a program wrote to them at that time.
+/// - A power loss may tear any write since the last sync point ([SyncPoints] makes one every 5 s). The files that
+///   have changed since then are read before anything is planned, and [AfterPowerLoss] lets the log win. Torn and
+///   missing files are placed again, and content that matches no revision is kept in the history of its path.
 ///
-/// Also gives [DoubtfulFiles] its turn. Owned by the control loop.
+/// This class also runs `DoubtfulFiles` in each turn. Only the control loop uses it, unless a method says
+/// otherwise.
 public final class Recovery implements TurnTaker {
     private static final long NANOS_MAX = 60_000_000_000L;
     private static final long LOOK_NANOS = 50_000_000L;
@@ -35,12 +38,12 @@ public final class Recovery implements TurnTaker {
     private final Scans scans;
     private final Background background;
     private final DirtySet dirty;
-    /// The entries that differed when all damage was found, and have not been placed since.
+    /// The entries that still differed when the search for damage ended, and that have not been placed since.
     private final Set<EntryId> damaged = new HashSet<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private long endsNanos;
     private volatile boolean isRepaired = true;
-    /// Null once the folder was scanned after a power loss.
+    /// The repair that is in progress. Null if there was no power loss, or once all damage has been found.
     private volatile @Nullable AfterPowerLoss afterPowerLoss;
 
     public Recovery(
@@ -58,7 +61,7 @@ public final class Recovery implements TurnTaker {
         this.dirty = dirty;
     }
 
-    /// Call this before the loop starts.
+    /// Prepares the recovery that the end of the previous run requires. Call this before the loop starts.
     public void after(PreviousRun before) {
         if (before.wasKilled()) {
             proof.doubtPlacedSince(before.syncedNanos());
@@ -72,7 +75,7 @@ public final class Recovery implements TurnTaker {
         isRepaired = false;
     }
 
-    /// Call this before anything is scanned.
+    /// Cleans up the staged files of the previous run. Call this before anything is scanned.
     public void begin(long nowNanos) {
         endsNanos = nowNanos + NANOS_MAX;
         try {
@@ -82,18 +85,19 @@ public final class Recovery implements TurnTaker {
         }
     }
 
-    /// Whether all damage by a power loss was found. Any thread.
+    /// Returns whether all damage from a power loss has been found. True if there was no power loss. Thread-safe.
     public boolean isDone() {
         return afterPowerLoss == null;
     }
 
-    /// Runs a task once [#isDone], which must be false now.
+    /// Runs a task when [#isDone] becomes true. Call this only while [#isDone] is false.
     public void whenDone(Runnable task) {
         var _ = done.thenRun(task);
     }
 
-    /// Whether the damaged files are whole again, too. A program that continued a short one would make a conflict
-    /// with itself. Files are no longer waited for once none has been placed for a minute. Any thread.
+    /// Returns whether the damaged files have also been restored. Programs should wait for this, because
+    /// appending to a file that is still truncated creates a conflict with the program's own earlier writes. The
+    /// wait also ends if no damaged file has been restored for a minute. Thread-safe.
     public boolean isRepaired() {
         return isRepaired;
     }
@@ -118,20 +122,20 @@ public final class Recovery implements TurnTaker {
         return isRepaired || !isDone() ? restNanos : Math.min(restNanos, LOOK_NANOS);
     }
 
-    /// Marks the damaged files among the dirty ones as outdated, so that the next plan replaces them.
+    /// Marks the damaged files in the dirty set as outdated, so that the next plan replaces them.
     ///
-    /// @return false while contents are being read for that: nothing may be planned yet
+    /// @return false while files are still being examined. Nothing may be planned during that time
     public boolean markDamaged(long nowNanos) {
         AfterPowerLoss loss = Objects.requireNonNull(afterPowerLoss);
         if (loss.readInBackground(dirty, background)) {
             return false;
         }
         loss.settle(dirty);
-        // With a limit, because a file may be unreadable, or written to all the time.
+        // The wait for the scan has a timeout, because a file may be unreadable or may never stop changing.
         if (scans.size() == 0 || nowNanos - endsNanos > 0) {
             loss.restoreBeginnings();
             damaged.addAll(dirty.entries());
-            // Files without an entry have the root instead.
+            // The root id is a placeholder for files that have no entry.
             damaged.remove(EntryId.ROOT);
             endsNanos = nowNanos + NANOS_MAX;
             afterPowerLoss = null;

@@ -4,6 +4,6 @@ import java.time.Duration;
 
 /// A checkpoint that [SyncPoints] has made.
 ///
-/// @param logIndex the commits up to here are durable without the log
-/// @param took all writes are durable that were made at least so long ago
+/// @param logIndex the log index up to which all commits are durable without the log
+/// @param took the duration of the sync. All writes that are at least this old are durable
 public record SyncPoint(long logIndex, Duration took) {}

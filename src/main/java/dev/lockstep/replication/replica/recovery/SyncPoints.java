@@ -28,14 +28,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checkpoints of the folder, called sync points: log indexes up to which this node no longer needs the log. Every
-/// content that came with a commit up to there is in the folder, staged or in the history, and one sync of the file
-/// systems has made them, the folder index and the catalog durable. The log is truncated only up to a sync point.
-/// Each one also writes the [FolderAge] and the [WaitingChanges]. Owned by the control loop; a worker writes and syncs.
+/// Makes checkpoints of the folder, called sync points. A sync point is a log index up to which this node no
+/// longer needs the log, and the log is truncated only up to a sync point.
+///
+/// First, every content that arrived in a commit up to that index is stored in the folder, in the staging
+/// directory or in the history. Then one sync of the file systems makes these contents, the folder index and the
+/// catalog durable. Each sync point also writes the notes of [FolderAge] and [WaitingChanges].
+///
+/// Only the control loop uses this class. A worker does the writing and syncing.
 public final class SyncPoints implements TurnTaker {
-    /// Interval of sync points while anything depends on the log.
+    /// The interval between sync points while any write is not durable yet.
     private static final long EVERY_NANOS = 5_000_000_000L;
-    /// Their interval while new local changes cannot be committed: only this disk has them.
+    /// The shorter interval while new local changes cannot be committed, because only this disk has those
+    /// changes.
     private static final long STALLED_NANOS = 1_000_000_000L;
     private static final Logger log = LoggerFactory.getLogger(SyncPoints.class);
 
@@ -57,14 +62,14 @@ public final class SyncPoints implements TurnTaker {
     private long syncedWrites;
     private long lastNanos;
     private boolean isSyncing;
-    /// Why the last sync failed; null if it did not.
+    /// The reason why the last sync failed; null if it succeeded.
     private volatile @Nullable String failure;
 
-    /// The notes that a sync point writes beside contents.
+    /// The notes that a sync point writes in addition to the file contents.
     public static final class Notes {
         private final FolderAge age;
         private final WaitingChanges waiting;
-        /// The folder had all commits up to here when the last successful sync began.
+        /// The log index up to which the folder had all commits when the last successful sync began.
         private long placedIndex;
 
         public Notes(FolderAge age, WaitingChanges waiting) {
@@ -75,12 +80,12 @@ public final class SyncPoints implements TurnTaker {
 
     private record Request(long logIndex, CompletableFuture<Void> done) {}
 
-    /// A sync point under way.
+    /// A sync point that is in progress.
     ///
-    /// @param writes   of the folder index that it includes
-    /// @param toStage  contents of entries that are still to be placed
-    /// @param others   contents that may have been superseded before they were placed
-    /// @param released private copies that the folder replaces
+    /// @param writes the number of writes to the folder index that the sync point covers
+    /// @param toStage the contents of entries that still have to be placed
+    /// @param others the remaining contents from the log, which may have been superseded before they were placed
+    /// @param released the staged copies that are no longer needed once the folder is durable
     private record Point(
             long logIndex, long writes, Map<Digest, Bytes> toStage, Map<Digest, Bytes> others, Set<Digest> released) {}
 
@@ -103,25 +108,30 @@ public final class SyncPoints implements TurnTaker {
         this.lastNanos = clock.getAsLong();
     }
 
-    /// @param last    the log index of the last sync point of earlier runs
-    /// @param onPoint receives each new one, on a worker
+    /// Continues from the last sync point of the previous run.
+    ///
+    /// @param last the log index of that sync point
+    /// @param onPoint receives each new sync point, on a worker thread
     public void continueFrom(long last, Consumer<SyncPoint> onPoint) {
         syncedIndex = last;
         onSynced = onPoint;
     }
 
-    /// Why the last sync failed, if it did: after a power loss, revisions that were superseded since may be the only
-    /// ones left.
+    /// Returns the reason why the last sync failed, or empty if it succeeded. While syncs fail, a power loss may
+    /// leave this node with only the superseded revisions of recently changed files.
     public Optional<String> failure() {
         return Optional.ofNullable(failure);
     }
 
-    /// @param stalled whether local changes wait because the cluster does not take them
+    /// Sets the condition under which sync points are made at the shorter interval.
+    ///
+    /// @param stalled tells whether local changes are waiting because the cluster does not accept them
     public void hurryWhile(BooleanSupplier stalled) {
         isStalled = stalled;
     }
 
-    /// The proposal of a large file is decided. Its private copy is kept until the folder is durable.
+    /// Notes that the proposal of a large file is decided. A staged copy of its content is kept until the next
+    /// sync point has made the file in the folder durable.
     public void release(Digest digest) {
         released.add(digest);
     }
@@ -132,8 +142,8 @@ public final class SyncPoints implements TurnTaker {
         return done;
     }
 
-    /// A sync point that nobody requested ends where the folder is, so that contents about to be placed need not be
-    /// staged.
+    /// Begins a sync point if one was requested or is due. A periodic sync point covers only the commits that are
+    /// already in the folder, if possible, so that contents that are about to be placed do not have to be staged.
     @Override
     public void step(long nowNanos) {
         long handledIndex = backlog.handledIndex();
@@ -160,7 +170,8 @@ public final class SyncPoints implements TurnTaker {
         return Math.max(0, lastNanos + everyNanos - clock.getAsLong());
     }
 
-    /// While changes are stalled, there may be more of them than the scan has read.
+    /// Returns whether anything may need a sync. This is always true while changes are stalled, because the
+    /// folder may then contain changes that the scan has not read.
     private boolean isDirty() {
         return backlog.handledIndex() > syncedIndex || index.writes() > syncedWrites || isStalled.getAsBoolean();
     }
@@ -254,7 +265,9 @@ public final class SyncPoints implements TurnTaker {
             folder.disks().tidy(folder);
         } else {
             released.addAll(point.released());
-            log.atWarn().addKeyValue("cause", refusal.get().toString()).log("sync failed; log truncation postponed");
+            log.atWarn()
+                    .addKeyValue("cause", refusal.get().toString())
+                    .log("sync to disk failed; postponing log truncation");
         }
         requests.removeIf(request -> {
             if (request.logIndex() > point.logIndex()) {
@@ -270,14 +283,14 @@ public final class SyncPoints implements TurnTaker {
     private void dropPlaced(Point point) {
         Set<Digest> waiting = backlog.awaited(point.toStage().keySet());
         for (Digest digest : point.toStage().keySet()) {
-            // An entry counts as waiting until the plan after the one that placed it.
+            // A placed entry stays in the backlog for one more plan, so `waiting` alone is not enough.
             try {
                 if (contents.inline().placedIn(digest) != null
                         || (!waiting.contains(digest) && backlog.deferred().isEmpty())) {
                     contents.staged().drop(digest);
                 }
             } catch (IOException leftBehind) {
-                log.atDebug().addKeyValue("cause", leftBehind.toString()).log("staged content not deleted");
+                log.atDebug().addKeyValue("cause", leftBehind.toString()).log("could not delete a staged content");
             }
         }
     }
@@ -289,9 +302,9 @@ public final class SyncPoints implements TurnTaker {
                 if (!waiting.contains(digest)) {
                     contents.staged().settle(digest);
                 }
-            } catch (IOException stays) {
-                // It stays staged, where it is found, too.
-                log.atDebug().addKeyValue("cause", stays.toString()).log("private copy not deleted");
+            } catch (IOException notDeleted) {
+                // The copy remains in the staging directory, where it can still be found.
+                log.atDebug().addKeyValue("cause", notDeleted.toString()).log("could not delete a staged copy");
             }
         }
     }

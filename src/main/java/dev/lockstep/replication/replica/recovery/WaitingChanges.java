@@ -13,14 +13,17 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Notes in the folder index which local changes wait for their commit. After a power loss such a change is a program's
-/// work and not damage, whatever the clock shows. Each note is a checksum of one part of a change. Owned by the control
-/// loop.
+/// Keeps notes in the folder index about the local changes that are waiting for their commit. After a power loss,
+/// a noted change is known to be a program's work rather than damage, regardless of its timestamps.
+///
+/// Each note is a checksum of one part of a change, such as the content or the name. Only the control loop
+/// changes the notes.
 public final class WaitingChanges {
     private final FolderIndex index;
     private final Observation observation;
     private Set<Long> noted;
-    /// The rewritten names when the notes were written last, and when that was followed by a sync.
+    /// The names whose files programs had rewritten at the last [#write]. `syncedRewritten` has the subset whose
+    /// bytes a sync has made durable. Only that subset is stored in the notes.
     private Set<Long> rewritten = Set.of();
     private Set<Long> syncedRewritten = Set.of();
     private long seenChanges;
@@ -30,7 +33,7 @@ public final class WaitingChanges {
         NAME,
         ATTRIBUTES,
         MISSING,
-        /// A sync has made a program's bytes at the name durable. Whatever follows there continues them.
+        /// A sync has made a program's bytes at this name durable. Later content at the name continues that work.
         REWRITTEN
     }
 
@@ -42,14 +45,15 @@ public final class WaitingChanges {
 
     // --- at sync points ---
 
-    /// Whether [#write] may have something to do.
+    /// Returns whether [#write] may have new notes to write.
     boolean mayHaveChanged() {
         return observation.changes() != seenChanges || !noted.containsAll(syncedRewritten);
     }
 
-    /// Replaces the notes. The next sync of the file system makes them durable, and the changes too.
+    /// Replaces the notes with the current changes. The next sync of the file system makes both the notes and the
+    /// changed files durable.
     ///
-    /// @return whether they differ from the last ones
+    /// @return whether a sync is needed, because the notes have changed or more files were rewritten
     boolean write() {
         seenChanges = observation.changes();
         Set<Long> now = new HashSet<>();
@@ -75,7 +79,7 @@ public final class WaitingChanges {
             notes.add(missing(file));
             return;
         }
-        // A new file gets a record if its proposal is committed before the next start.
+        // A new file gets all three notes, because it has a record after the restart if its proposal commits.
         IndexRecord record = index.record(file);
         if (record == null || !item.diskName().equals(record.diskName())) {
             notes.add(name(item));
@@ -94,19 +98,19 @@ public final class WaitingChanges {
         }
     }
 
-    /// The sync after [#write] has succeeded.
+    /// Reports that the sync after [#write] has succeeded.
     void synced() {
         syncedRewritten = rewritten;
     }
 
     // --- after a power loss ---
 
-    /// Whether this node had read these bytes in the file.
+    /// Returns whether this node had read exactly this content from the file before the power loss.
     boolean hasContent(Item item) {
         return noted.contains(content(item));
     }
 
-    /// Whether programs had been writing at the name for some time, on top of this base.
+    /// Returns whether a sync before the power loss had made a program's edit of `base` at this name durable.
     boolean hasRewritten(Item item, IndexRecord base) {
         return noted.contains(rewritten(item, base));
     }

@@ -1,4 +1,10 @@
-/// Makes the folder durable at sync points, and repairs it after a crash or a power loss.
+/// Makes the folder durable at sync points, and repairs it after a crash or a power loss. In: how the previous
+/// run ended, and the files that it left on disk. Out: sync points, and corrected index records that make the
+/// next plan replace damaged files.
+///
+/// Start reading at [Recovery]. [SyncPoints] makes the checkpoints, and [AfterPowerLoss] decides what happens to
+/// each file that was written after the last checkpoint. [FolderAge] detects a folder that was restored to an
+/// older state. docs/durability.md describes the same behavior for administrators.
 ///
 /// May use `catalog`, `catalog.records`, `content`, `content.read`, `folder`, `folder.metadata`, `index`,
 /// `materialize`, `owners`, `reconcile`, `replica.core`, `scan`, `scan.compare`, `scan.observed` and `transfer`.

@@ -8,9 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CommitIntakeTest {
-    /// The thread that applies the log waits for the folder when it is far ahead, but not for ever.
+    /// The thread that applies the log blocks when it is far ahead of the folder, but it must not block
+    /// indefinitely.
     @Test
-    void moreCommitsThanAreLetInAtOnceArePlaced(@TempDir Path home) throws Exception {
+    void commitsBeyondTheBackpressureLimitAreAllWrittenToTheFolder(@TempDir Path home) throws Exception {
         SoloFolder solo = new SoloFolder(home);
         try {
             solo.start();

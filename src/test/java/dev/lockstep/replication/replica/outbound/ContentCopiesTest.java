@@ -33,7 +33,7 @@ final class ContentCopiesTest {
     private final List<CompletableFuture<Void>> begun = new ArrayList<>();
     private final List<RelativePath> ended = new ArrayList<>();
 
-    /// Peers that answer when the test lets them.
+    /// Peers that complete a copy only when the test tells them to.
     private final class SlowPeers implements PeerContents {
         @Override
         public CompletableFuture<Void> makeDurable(Content.File content) {
@@ -43,12 +43,12 @@ final class ContentCopiesTest {
 
         @Override
         public CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path) {
-            throw new AssertionError("nothing is fetched");
+            throw new AssertionError("this test does not expect a fetch");
         }
 
         @Override
         public CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents) {
-            throw new AssertionError("nothing is fetched");
+            throw new AssertionError("this test does not expect a fetch");
         }
     }
 
@@ -67,7 +67,7 @@ final class ContentCopiesTest {
     }
 
     @Test
-    void copyThatNoProposalUsesIsGivenUp() {
+    void copyThatNoProposalUsesExpires() {
         long[] nowNanos = {0};
         ContentCopies copies =
                 new ContentCopies(new SlowPeers(), solo.contents(), Runnable::run, () -> nowNanos[0], (_, _, _) -> {});
@@ -87,28 +87,28 @@ final class ContentCopiesTest {
     }
 
     @Test
-    void copiesCountOnlyInTheSessionInWhichTheyWereBegun() {
+    void copiesAreValidOnlyInTheSessionInWhichTheyStarted() {
         ContentCopies copies =
                 new ContentCopies(new SlowPeers(), solo.contents(), Runnable::run, () -> 0, (_, _, _) -> {});
         Content.File done = SoloFolder.file("content 0");
-        Content.File underWay = SoloFolder.file("content 1");
+        Content.File inFlight = SoloFolder.file("content 1");
         copies.add(done, Objects.requireNonNull(solo.recorded("f0")), RelativePath.of("f0"), Optional.empty());
-        copies.add(underWay, Objects.requireNonNull(solo.recorded("f1")), RelativePath.of("f1"), Optional.empty());
-        assertThat(begun).as("without a session").isEmpty();
+        copies.add(inFlight, Objects.requireNonNull(solo.recorded("f1")), RelativePath.of("f1"), Optional.empty());
+        assertThat(begun).as("no copy starts without a session").isEmpty();
         copies.sessionOpened();
         begun.getFirst().complete(null);
 
         copies.sessionLost();
         begun.getLast().complete(null);
 
-        assertThat(List.of(done, underWay)).noneMatch(copies::isCopied);
+        assertThat(List.of(done, inFlight)).noneMatch(copies::isCopied);
         copies.sessionOpened();
         begun.get(2).complete(null);
-        assertThat(copies.isCopied(underWay)).isTrue();
+        assertThat(copies.isCopied(inFlight)).isTrue();
     }
 
     @Test
-    void manyContentsAreCopiedAFewAtATime() {
+    void numberOfConcurrentCopiesIsLimited() {
         ContentCopies copies = new ContentCopies(
                 new SlowPeers(), solo.contents(), Runnable::run, () -> 0, (file, path, failure) -> ended.add(path));
         copies.sessionOpened();

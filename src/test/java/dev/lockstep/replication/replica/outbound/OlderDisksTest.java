@@ -17,7 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A folder that is restored from a backup with its extended attributes, while its index stays.
+/// Tests a folder that is restored from a backup, including its extended attributes, while its folder index is
+/// kept.
 final class OlderDisksTest {
     private static final Map<String, String> CURRENT =
             Map.of("created", "new", "edited", "new", "kept", "same", "moved/to", "text");
@@ -41,7 +42,7 @@ final class OlderDisksTest {
         solo.stopInOrder();
         copy(solo.folder, home.resolve("backup"));
         solo.start();
-        // In place of a peer that has the bytes.
+        // The local history stands in for a peer that has the content.
         solo.contents().keepHistory(SoloFolder.file("new").digest(), Bytes.utf8("new"));
         solo.peerCreates("created", "new");
         solo.peerEdits("edited", "new");
@@ -81,7 +82,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void nothingIsProposedUntilAnAdministratorDecidesAlsoAfterARestart() throws Exception {
+    void olderFolderHaltsAllProposalsEvenAfterARestart() throws Exception {
         restoreWhileStopped();
         solo.launch();
         assertHalts();
@@ -93,7 +94,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void folderThatIsRolledBackWhileTheNodeRunsHalts() throws Exception {
+    void folderRestoredWhileTheNodeRunsHaltsAllProposals() throws Exception {
         copy(home.resolve("backup"), solo.folder);
 
         assertHalts();
@@ -139,7 +140,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void directoriesBelowOneThatWasMovedSinceDoNotReturn() throws Exception {
+    void subdirectoriesMovedSinceTheBackupDoNotReappear() throws Exception {
         Files.createDirectories(solo.folder.resolve("tree/full"));
         Files.createDirectories(solo.folder.resolve("tree/empty"));
         Files.writeString(solo.folder.resolve("tree/full/file"), "new");
@@ -165,9 +166,10 @@ final class OlderDisksTest {
         assertThat(solo.logIndex()).isEqualTo(logIndex);
     }
 
-    /// The files in a moved directory have no lines in the journal, and a restore gives them new inodes.
+    /// The journal has no records for the files in a moved directory, and restoring a backup gives them new
+    /// inodes.
     @Test
-    void filesOfDirectoriesThatWereMovedSinceNeitherReturnNorRevertOthers() throws Exception {
+    void filesMovedSinceTheBackupNeitherReappearNorOverwriteOtherFiles() throws Exception {
         for (String path :
                 List.of("tree/deep/file", "tree/edited", "app/page", "app/style", "next/page", "next/style")) {
             Files.createDirectories(solo.folder.resolve(path).getParent());
@@ -205,7 +207,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void ownFileSurvivesInANewDirectoryWithAnOutdatedOne() throws Exception {
+    void restoreKeepsANewFileThatSharesADirectoryWithAnOutdatedFile() throws Exception {
         restoreWhileStopped();
         Files.move(solo.folder.resolve("deleted"), solo.folder.resolve("renamed here"));
         Files.writeString(solo.folder.resolve("renamed here/own"), "made here");
@@ -219,7 +221,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void rollbackGivesTheClusterTheOlderFiles() throws Exception {
+    void rollbackReplicatesTheOlderFilesToTheCluster() throws Exception {
         restoreWhileStopped();
         solo.launch();
         assertHalts();
@@ -232,7 +234,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void olderFolderWithoutAnIndexBringsNothingBack() throws Exception {
+    void olderFolderWithoutAnIndexIsUpdatedAutomatically() throws Exception {
         restoreWhileStopped();
         solo.records.clear(new byte[0]);
 
@@ -242,7 +244,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void editWhileTheNodeIsStoppedIsNoReasonToHalt() throws Exception {
+    void editWhileTheNodeIsStoppedDoesNotHaltProposals() throws Exception {
         solo.stopInOrder();
         Files.writeString(solo.folder.resolve("edited"), "old");
 

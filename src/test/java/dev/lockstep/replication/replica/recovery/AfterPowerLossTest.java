@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Power losses, including edits that were on disk but not committed yet.
+/// Tests the repair after a power loss, including edits that were on disk but not committed yet.
 final class AfterPowerLossTest {
     @TempDir
     private Path home;
@@ -44,9 +44,9 @@ final class AfterPowerLossTest {
         solo.close();
     }
 
-    /// File systems date changes to a few milliseconds, so two files can have the same time.
+    /// File timestamps have a resolution of a few milliseconds, so two different files can have the same mtime.
     @Test
-    void editIsKeptThoughAnotherFileChangedInTheSameTick() throws Exception {
+    void editIsSavedToTheHistoryEvenIfAnotherFileHasTheSameMtime() throws Exception {
         Path edited = solo.folder.resolve("edited");
         Path other = solo.folder.resolve("other");
         Files.writeString(edited, "before");
@@ -67,10 +67,11 @@ final class AfterPowerLossTest {
         assertThat(Verified.isWhole(solo.contents(), SoloFolder.file(text))).isTrue();
     }
 
-    /// @param change is made while no proposal is committed, and is on the disk long before the power is lost
+    /// @param change the kind of change. It is made while proposals are blocked, and is on disk well before the
+    ///     power loss
     @ParameterizedTest
     @ValueSource(strings = {"edit", "shorten", "earlier", "replace", "delete", "rename", "append"})
-    void workThatWaitedForItsCommitIsNotUndone(String change) throws Exception {
+    void uncommittedChangeRecordedAtASyncPointIsNotReverted(String change) throws Exception {
         Path file = Files.writeString(solo.folder.resolve("f"), "earlier");
         solo.start();
         Files.writeString(file, "committed");
@@ -106,10 +107,10 @@ final class AfterPowerLossTest {
         assertThat(solo.catalog.<Long>read(Catalog.View::entries)).isEqualTo(saved.size());
     }
 
-    /// Comparing a large file with its revisions takes minutes. A node that does not answer meanwhile is killed by
-    /// its service manager.
+    /// Comparing a large file with its revisions can take minutes. The service manager would kill a node that did
+    /// not respond during that time.
     @Test
-    void nodeAnswersWhileItReadsRevisions() throws Exception {
+    void filesAreComparedWithRevisionsOutsideTheControlLoop() throws Exception {
         FaultyRoot.Faults faults = new FaultyRoot.Faults();
         solo.seen = root -> FaultyRoot.of(root, faults);
         solo.start();
@@ -122,7 +123,7 @@ final class AfterPowerLossTest {
 
         List<Boolean> readsInTurn = new ArrayList<>();
         faults.atOpen(() -> {
-            // The scan opens the file, too.
+            // The scan also opens the file, so count only the reads by AfterPowerLoss.
             if (StackWalker.getInstance()
                     .walk(frames ->
                             frames.anyMatch(frame -> frame.getClassName().equals(AfterPowerLoss.class.getName())))) {
@@ -135,10 +136,10 @@ final class AfterPowerLossTest {
         assertKept("file", "nobody knows this");
     }
 
-    /// A program that continues a file that is still short would make a conflict with itself.
+    /// A program that appended to a file that is still truncated would conflict with its own earlier writes.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void folderIsRepairedOnlyWhenItsFilesAreWholeAgainOrDoNotCome(boolean isComing) throws Exception {
+    void repairEndsWhenTornFilesAreRestoredOrAfterATimeout(boolean isComing) throws Exception {
         String whole = "line\n".repeat(10_000);
         Bytes bytes = Bytes.utf8(whole);
         Path file = Files.writeString(solo.folder.resolve("log"), whole);
@@ -162,7 +163,7 @@ final class AfterPowerLossTest {
 
     @ParameterizedTest
     @CsvSource({"false, false, a/b/c", "true, false, z/b/c", "false, true, ''", "true, true, ''"})
-    void directoriesWithoutRecordsFollowTheirEntries(boolean isMoved, boolean isDeleted, String deepest)
+    void directoriesWithLostRecordsFollowRemoteMovesAndDeletions(boolean isMoved, boolean isDeleted, String deepest)
             throws Exception {
         solo.start();
         List<String> paths = List.of("a", "a/b", "a/b/c");
@@ -190,7 +191,7 @@ final class AfterPowerLossTest {
     }
 
     @Test
-    void fileThatIsSavedByRenamingBetweenBootAndStartIsAnEdit(@TempDir Path other) throws Exception {
+    void fileSavedByRenameAfterTheBootIsTreatedAsAnEdit(@TempDir Path other) throws Exception {
         SoloFolder node = new SoloFolder(other);
         Path file = Files.writeString(node.folder.resolve("f"), "before");
         node.start();
@@ -204,10 +205,10 @@ final class AfterPowerLossTest {
     }
 
     @Test
-    void lostCopyOfAFileThatWasAppendedToIsMadeAgain(@TempDir Path other) throws Exception {
+    void lostOldVersionOfAnAppendedFileIsRecreated(@TempDir Path other) throws Exception {
         SoloFolder node = new SoloFolder(other);
         node.start();
-        // Too large for the log, which would bring it back.
+        // The content is too large for a log entry, so the node cannot restore it from the log.
         String first = "line\n".repeat(10_000);
         Path file = Files.writeString(node.folder.resolve("log"), first);
         node.awaitSettled();
@@ -223,7 +224,7 @@ final class AfterPowerLossTest {
     }
 
     @Test
-    void generatedFileThatWasDeletedMeanwhileDoesNotComeBack(@TempDir Path other) throws Exception {
+    void tornGeneratedFileThatWasDeletedRemotelyDoesNotReappear(@TempDir Path other) throws Exception {
         SoloFolder node = new SoloFolder(other);
         node.start();
         node.peerCreates("Thumbs.db", "pictures");

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Contents that are on disk when the log may be truncated.
+/// Tests that every content is on disk before a sync point allows the log to be truncated.
 final class SyncPointsTest {
 
     @TempDir
@@ -62,7 +62,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void whatCannotBePlacedYetIsStagedAndWhatGaveWayBeforeIsHistory() throws Exception {
+    void unplacedContentIsStagedAndSupersededContentIsSavedToTheHistory() throws Exception {
         solo.start();
         new ProcessBuilder("mkfifo", solo.folder.resolve("f").toString())
                 .start()
@@ -85,7 +85,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void stagedContentOutlivesAttemptsToPlaceIt() throws Exception {
+    void stagedContentSurvivesFailedAttemptsToPlaceIt() throws Exception {
         solo.start();
         faults.set("renameOut", Errno.NO_SPACE);
         peerCreates("f", "one");
@@ -99,7 +99,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void whatProgramOverwroteSinceIsHistory() throws Exception {
+    void committedContentThatAProgramOverwroteIsSavedToTheHistory() throws Exception {
         Path file = solo.folder.resolve("f");
         Files.writeString(file, "one");
         solo.start();
@@ -109,7 +109,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void whatStandsInTheFolderIsNotKeptTwice() throws Exception {
+    void contentInTheFolderIsNotStoredASecondTime() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         peerCreates("g", "two");
@@ -119,9 +119,9 @@ final class SyncPointsTest {
         assertThat(solo.names("staged")).isEmpty();
     }
 
-    /// A placed entry counts as waiting until the next plan.
+    /// A placed entry stays in the backlog until the next plan, so it looks as if it still needed its content.
     @Test
-    void whatWasJustPlacedIsNotKeptTwice() throws Exception {
+    void contentThatWasJustPlacedIsNotStoredASecondTime() throws Exception {
         solo.start();
         peerCreates("f", "one");
         solo.awaitSettled();
@@ -160,9 +160,9 @@ final class SyncPointsTest {
         assertThat(solo.names("history")).isEmpty();
     }
 
-    /// The kernel reports lost writes once, and succeeds from then on.
+    /// The kernel reports lost writes only once, and later syncs succeed.
     @Test
-    void afterFailedSyncThereIsNoSyncPointAnyMore() throws Exception {
+    void noSyncPointSucceedsAfterASyncHasFailed() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         faults.set("syncfs", Errno.DEVICE_FAILED);
@@ -176,9 +176,9 @@ final class SyncPointsTest {
         assertThat(solo.syncedIndex).hasValueLessThan(logIndex);
     }
 
-    /// A restart would not help: the next process could not write either.
+    /// Exiting immediately would not help, because the restarted process could not write either.
     @Test
-    void nodeWhoseDiskIsFullGoesOnUntilThereHasBeenRoomForAWhile() throws Exception {
+    void nodeWithAFullDiskExitsOnlyAfterSyncsSucceedForTenMinutes() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         faults.set("syncfs", Errno.NO_SPACE);
@@ -196,7 +196,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void contentThatCannotBeKeptIsNoSyncPointAndHarmsNothing() throws Exception {
+    void failureToSaveAContentFailsOnlyTheCurrentSyncPoint() throws Exception {
         solo.start();
         new ProcessBuilder("mkfifo", solo.folder.resolve("f").toString())
                 .start()
@@ -212,7 +212,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void pointIsMadeByItselfWhenSomethingIsNotDurable() throws Exception {
+    void syncPointIsMadeAutomaticallyAfterACommit() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         solo.until(() -> solo.syncedIndex.get() == solo.catalog.appliedIndex());
