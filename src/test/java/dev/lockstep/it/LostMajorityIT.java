@@ -54,7 +54,7 @@ final class LostMajorityIT {
                                     .output())
                             .contains(
                                     "No server has the data of 1 file.",
-                                    "film: no server has its bytes; save it again"));
+                                    "film: no server has the content of this file; save it again"));
 
             lost.start();
             assertThat(lost.awaitEnd().output()).contains("was replaced");
