@@ -149,7 +149,7 @@ class ArchitectureTest {
                                 .flatMap(block -> block.getCaughtThrowables().stream())
                                 .anyMatch(caught -> caught.isEquivalentTo(ExecutionException.class)))
                         .map(JavaClass::getSimpleName))
-                .containsOnly("Futures", "LineTrial", "RatisConsensus", "Run", "VolumeDriver");
+                .containsOnly("Futures", "LinkMeasurement", "RatisConsensus", "Run", "VolumeDriver");
     }
 
     @Test

@@ -105,7 +105,7 @@ final class BudgetIT {
         Await.until(
                 "the barrier has passed",
                 SOON,
-                () -> writer.face().sync(true, SOON).statusCode() == 200);
+                () -> writer.httpApi().sync(true, SOON).statusCode() == 200);
     }
 
     private static void sources(Path root, int files, int sizeBytes) throws IOException {

@@ -81,7 +81,7 @@ final class ConflictsIT {
                 .as("round %d", round)
                 .containsKey(stem + ".txt")
                 .hasSizeLessThanOrEqualTo(writers(round).size());
-        String history = first.face()
+        String history = first.httpApi()
                 .get("/v1/history/" + area.name() + "/" + stem + ".txt")
                 .body();
         for (Node node : writers(round)) {
@@ -129,10 +129,12 @@ final class ConflictsIT {
 
         area.write(first, "f.txt", "release 2");
 
-        Await.until("the conflict copy is removed", SOON, () -> area.files(first).size() == 1);
+        Await.until(
+                "the conflict copy is removed", SOON, () -> area.files(first).size() == 1);
         cluster.awaitSame(SOON);
         area.assertPaths("f.txt");
-        assertThat(first.face().restore(area.name() + "/" + copy).statusCode()).isEqualTo(200);
+        assertThat(first.httpApi().restore(area.name() + "/" + copy).statusCode())
+                .isEqualTo(200);
         cluster.awaitSame(SOON);
         assertThat(area.files(third)).hasSize(2).containsKey(copy);
     }
@@ -167,7 +169,10 @@ final class ConflictsIT {
         Files.delete(area.on(first).resolve("edited-apart"));
         Files.delete(area.on(third).resolve("deleted-apart"));
         area.write(first, "deleted-apart", "edit of what is deleted");
-        Await.until("node2 has the changes of node1", SOON, () -> !Files.exists(area.on(2).resolve("edited-apart")));
+        Await.until(
+                "node2 has the changes of node1",
+                SOON,
+                () -> !Files.exists(area.on(2).resolve("edited-apart")));
         third.cont();
         area.awaitSameAndKept(SOON);
         area.assertPaths("edited-apart", "deleted-apart");
@@ -192,7 +197,7 @@ final class ConflictsIT {
         Await.until(
                 "the copy is listed",
                 SOON,
-                () -> first.face().get("/v1/conflicts").body().contains("unequal (conflict"));
+                () -> first.httpApi().get("/v1/conflicts").body().contains("unequal (conflict"));
     }
 
     @Test
@@ -203,7 +208,10 @@ final class ConflictsIT {
         third.stop();
         area.write(third, "d/new", "made apart");
         Shell.in(area.on(first), "rm -r d");
-        Await.until("node2 has the changes of node1", SOON, () -> !Files.exists(area.on(2).resolve("d")));
+        Await.until(
+                "node2 has the changes of node1",
+                SOON,
+                () -> !Files.exists(area.on(2).resolve("d")));
         third.cont();
         area.awaitSameAndKept(SOON);
         area.assertPaths("d", "d/new");
@@ -217,7 +225,10 @@ final class ConflictsIT {
         area.writeUnseen(third, "x", "a file of that name");
         area.writeUnseen(first, "y", "another file");
         Shell.in(area.on(third), "mkdir y && printf in > y/f");
-        Await.until("node2 has the changes of node1", SOON, () -> Files.exists(area.on(2).resolve("x/f")));
+        Await.until(
+                "node2 has the changes of node1",
+                SOON,
+                () -> Files.exists(area.on(2).resolve("x/f")));
         area.awaitContent(cluster.node(2), "y", "another file");
         third.cont();
         cluster.awaitSame(SOON);
@@ -257,7 +268,10 @@ final class ConflictsIT {
         third.stop();
         Shell.in(area.on(first), "mv a b/a");
         Shell.in(area.on(third), "mv b a/b");
-        Await.until("node2 has the changes of node1", SOON, () -> Files.exists(area.on(2).resolve("b/a/in-a")));
+        Await.until(
+                "node2 has the changes of node1",
+                SOON,
+                () -> Files.exists(area.on(2).resolve("b/a/in-a")));
         third.cont();
         cluster.awaitSame(SOON);
         List<String> files = new ArrayList<>(area.files(first).keySet());

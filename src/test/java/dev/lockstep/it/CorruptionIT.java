@@ -154,7 +154,7 @@ final class CorruptionIT {
                 harmed + ": ready or ended",
                 SOON,
                 () -> !victim.isAlive()
-                        || victim.face().isReady()
+                        || victim.httpApi().isReady()
                         || System.nanoTime() - start > TimeUnit.SECONDS.toNanos(45));
         String out = new String(Files.readAllBytes(log), StandardCharsets.UTF_8).substring((int) logged);
         if (!victim.isAlive()) {
@@ -166,7 +166,7 @@ final class CorruptionIT {
             return (victim.awaitEnd().code() != 0 && isNamed && !lines.isEmpty() ? "refused: " : "WRONG end: ")
                     + (lines.isEmpty() ? out : lines.getLast());
         }
-        if (!victim.face().isReady()) {
+        if (!victim.httpApi().isReady()) {
             return "WRONG: neither ready nor ended; "
                     + out.lines().filter(l -> l.startsWith("lockstep:")).toList();
         }
@@ -305,7 +305,7 @@ final class CorruptionIT {
         area.awaitSameAndKept(SOON);
         String name = "01" + Sha256.of(old);
         String revision = cluster.node(1)
-                .face()
+                .httpApi()
                 .history(area.name() + "/large")
                 .get("revisions")
                 .get(1)
@@ -318,7 +318,7 @@ final class CorruptionIT {
         }
         flip(cluster.node(2).state().resolve("history").resolve(name), 0.5);
         for (Node node : cluster.nodes()) {
-            var answer = node.face().bytes("/v1/files/" + area.name() + "/large?revision=" + revision);
+            var answer = node.httpApi().bytes("/v1/files/" + area.name() + "/large?revision=" + revision);
             assertThat(answer.statusCode()).as("on %s", node.id()).isEqualTo(200);
             assertThat(Sha256.of(answer.body())).as("on %s", node.id()).isEqualTo(Sha256.of(old));
         }

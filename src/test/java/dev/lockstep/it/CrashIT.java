@@ -145,7 +145,7 @@ final class CrashIT {
         Await.until(
                 "the node is ready or has exited",
                 SOON,
-                () -> !victim.isAlive() || victim.face().isReady());
+                () -> !victim.isAlive() || victim.httpApi().isReady());
         if (point == FailPoint.LOG_ENTERING) {
             makeLeader(victim);
         }
@@ -181,7 +181,7 @@ final class CrashIT {
         Await.until("the log is compacted", SOON, () -> {
             for (int i = 0; i < SNAPSHOT_ENTRIES / 2; i++) {
                 area.write(cluster.node(1), "counter", new SelfDescribing("n1", round.incrementAndGet(), 300).bytes());
-                cluster.node(1).face().sync(false, SOON);
+                cluster.node(1).httpApi().sync(false, SOON);
             }
             return leader.status().get("snapshotIndex").asLong() >= wanted;
         });
@@ -194,7 +194,7 @@ final class CrashIT {
                 SOON,
                 () -> !victim.isAlive()
                         || cluster.node(1)
-                                        .face()
+                                        .httpApi()
                                         .post("/v1/leader/transfer", body, REACHED)
                                         .statusCode()
                                 == 200);

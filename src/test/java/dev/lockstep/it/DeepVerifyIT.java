@@ -47,7 +47,7 @@ final class DeepVerifyIT {
                 for (String name : names) {
                     decays.add(new Decay(node.folder().resolve(name)));
                 }
-                node.face().scan(SOON);
+                node.httpApi().scan(SOON);
             }
             cluster.awaitSame(SOON);
             for (Node node : nodes) {
@@ -71,9 +71,11 @@ final class DeepVerifyIT {
         cluster.awaitSame(SOON);
         spoil(List.of(second), "large", "small");
         cluster.startAll();
-        assertThat(second.face().scan(Duration.ofSeconds(20)).statusCode()).isEqualTo(200);
-        JsonNode shallow = cluster.node(1).face().verify(false);
-        assertThat(shallow.get("same").asBoolean()).as("the stat data does not reveal the damage").isTrue();
+        assertThat(second.httpApi().scan(Duration.ofSeconds(20)).statusCode()).isEqualTo(200);
+        JsonNode shallow = cluster.node(1).httpApi().verify(false);
+        assertThat(shallow.get("same").asBoolean())
+                .as("the stat data does not reveal the damage")
+                .isTrue();
         assertThat(Files.readAllBytes(second.folder().resolve("large"))).isNotEqualTo(large);
 
         Shell.Ended ended = Launch.command(
@@ -90,10 +92,10 @@ final class DeepVerifyIT {
             assertThat(node.folder().resolve("small")).hasContent("small ".repeat(200));
         }
         cluster.awaitSame(SOON);
-        assertThat(second.face().history("large").get("revisions")).hasSize(1);
-        assertThat(second.face().history("small").get("revisions")).hasSize(1);
+        assertThat(second.httpApi().history("large").get("revisions")).hasSize(1);
+        assertThat(second.httpApi().history("small").get("revisions")).hasSize(1);
 
-        JsonNode again = second.face().verify(true);
+        JsonNode again = second.httpApi().verify(true);
         assertThat(again.get("same").asBoolean()).as(again.toString()).isTrue();
         for (JsonNode state : again.get("deep")) {
             assertThat(state.get("damaged").size()).isZero();

@@ -94,7 +94,7 @@ final class Disk implements AutoCloseable {
     }
 
     /// Simulates a power loss: data that was written but not synced is lost. Nothing can be read or written until
-    /// [#comeBack] is called.
+    /// [#remountAfterPowerLoss] is called.
     void losePower() throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MethodHandle open = handle(
@@ -125,7 +125,7 @@ final class Disk implements AutoCloseable {
 
     /// Mounts the disk again after [#losePower], once no process uses it. ext4 replays its journal, as it does
     /// after a boot.
-    void comeBack() throws IOException, InterruptedException {
+    void remountAfterPowerLoss() throws IOException, InterruptedException {
         unmount();
         mount();
     }

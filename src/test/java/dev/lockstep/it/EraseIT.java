@@ -83,16 +83,16 @@ final class EraseIT {
         assertThat(filesWithThePassword()).isEmpty();
         for (Node node : cluster.nodes()) {
             List<String> versions = new ArrayList<>();
-            for (JsonNode line : node.face().history(area.name() + "/plan").path("revisions")) {
+            for (JsonNode line : node.httpApi().history(area.name() + "/plan").path("revisions")) {
                 assertThat(line.path("heldBy").size()).isGreaterThanOrEqualTo(2);
-                versions.add(node.face()
+                versions.add(node.httpApi()
                         .get("/v1/files/" + area.name() + "/plan?revision="
                                 + line.path("revision").asString())
                         .body());
             }
             assertThat(versions).containsSubsequence("third", PADDING, "first");
             for (String route : List.of("journal/", "search?q=db", "list/?deleted=true", "deleted/")) {
-                assertThat(node.face().get("/v1/" + route).body())
+                assertThat(node.httpApi().get("/v1/" + route).body())
                         .as(route)
                         .contains("index")
                         .doesNotContain(secret);
@@ -108,7 +108,7 @@ final class EraseIT {
         long before = cluster.node(1).commitIndex();
         cluster.node(3).term();
         area.delete(cluster.node(1), "db.env");
-        cluster.node(1).face().sync(false, SOON);
+        cluster.node(1).httpApi().sync(false, SOON);
 
         assertThat(command("erase", secret).code()).isEqualTo(ExitCode.WRONG_USAGE);
         assertThat(command("erase", "", "--yes").code()).isEqualTo(ExitCode.WRONG_USAGE);
@@ -129,7 +129,7 @@ final class EraseIT {
                 SOON,
                 () -> cluster.node(1).status().at("/history/erasing").size() == 1);
         assertThat(command("status").output()).contains("An erasure is not finished on node3.");
-        assertThat(cluster.node(1).face().get("/v1/changes/?since=" + before).statusCode())
+        assertThat(cluster.node(1).httpApi().get("/v1/changes/?since=" + before).statusCode())
                 .isEqualTo(410);
 
         cluster.node(3).start();
@@ -150,7 +150,7 @@ final class EraseIT {
             victim.start();
             cluster.awaitReady();
         }
-        Face asked = cluster.node(1).face();
+        HttpApiClient asked = cluster.node(1).httpApi();
         Await.until(
                 "the victim leads",
                 SOON,

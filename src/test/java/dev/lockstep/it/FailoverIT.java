@@ -60,7 +60,9 @@ final class FailoverIT {
         area.write(alone, "modified", "alone");
         area.delete(alone, "deleted");
         Await.until(
-                "the node is not ready without a majority", SOON, () -> !alone.face().isReady());
+                "the node is not ready without a majority",
+                SOON,
+                () -> !alone.httpApi().isReady());
         Await.until(
                 "its changes are shown as pending",
                 SOON,
@@ -171,18 +173,21 @@ final class FailoverIT {
                 assertThat(status.get("inSync").asBoolean()).isTrue();
                 assertThat(status.get("peers")).isNotNull();
                 assertThat(status.get("watch").toString()).contains("ok");
-                assertThat(node.face().get("/healthz").statusCode()).isEqualTo(200);
-                assertThat(node.face().isReady()).isTrue();
+                assertThat(node.httpApi().get("/healthz").statusCode()).isEqualTo(200);
+                assertThat(node.httpApi().isReady()).isTrue();
             }
         });
         cluster.node(1).kill9();
         cluster.node(3).kill9();
         Node alone = cluster.node(2);
-        Await.until("the node is not ready", SOON, () -> alone.face().get("/readyz").statusCode() == 503);
-        assertThat(alone.face().get("/healthz").statusCode()).isEqualTo(200);
-        var barrier = alone.face().sync(false, Duration.ofSeconds(2));
+        Await.until(
+                "the node is not ready",
+                SOON,
+                () -> alone.httpApi().get("/readyz").statusCode() == 503);
+        assertThat(alone.httpApi().get("/healthz").statusCode()).isEqualTo(200);
+        var barrier = alone.httpApi().sync(false, Duration.ofSeconds(2));
         area.write(alone, "g", "without a majority");
-        assertThat(alone.face().sync(false, Duration.ofSeconds(2)).statusCode())
+        assertThat(alone.httpApi().sync(false, Duration.ofSeconds(2)).statusCode())
                 .as("the barrier before said %s", barrier.body())
                 .isNotEqualTo(200);
         assertThat(alone.status().get("inSync").asBoolean()).isFalse();

@@ -255,7 +255,7 @@ final class FileSystemsIT {
         mounted.add(aside);
         Shell.in(HERE, "umount -l '" + second.folder() + "'");
         Await.untilAsserted("deletions are halted", SOON, () -> {
-            second.face().scan(Duration.ofSeconds(10));
+            second.httpApi().scan(Duration.ofSeconds(10));
             assertThat(second.status().get("deletionsHalted").asString("")).contains("not in its place");
         });
         area.write(cluster.node(1), "meanwhile", "written without the folder");
@@ -280,7 +280,7 @@ final class FileSystemsIT {
             Files.write(node.folder().resolve("after-" + node.id()), new SelfDescribing(node.id(), 3, 100_000).bytes());
         }
         cluster.awaitSame(SOON);
-        assertThat(second.face().restore(area.name() + "/edited-node1").statusCode())
+        assertThat(second.httpApi().restore(area.name() + "/edited-node1").statusCode())
                 .isEqualTo(200);
         cluster.awaitSame(SOON);
         assertThat(area.on(second).resolve("edited-node1")).hasContent("second");

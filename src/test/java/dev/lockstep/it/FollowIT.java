@@ -94,7 +94,7 @@ final class FollowIT {
     private void takeFrom(Node node) throws IOException, InterruptedException {
         HttpResponse<String> answer;
         try {
-            answer = node.face().get("/v1/changes?wait=1&limit=200&since=" + index);
+            answer = node.httpApi().get("/v1/changes?wait=1&limit=200&since=" + index);
         } catch (IOException killed) {
             return;
         }
@@ -163,7 +163,7 @@ final class FollowIT {
 
     private static Map<String, String> entries(Node node) throws IOException, InterruptedException {
         TreeMap<String, String> entries = new TreeMap<>();
-        for (String text : node.face().get("/v1/entries").body().split("\n")) {
+        for (String text : node.httpApi().get("/v1/entries").body().split("\n")) {
             JsonNode line = JsonMapper.shared().readTree(text);
             entries.put(
                     path(line),

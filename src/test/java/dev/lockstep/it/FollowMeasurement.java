@@ -65,7 +65,7 @@ final class FollowMeasurement {
     }
 
     private JsonNode ask(String question) throws IOException, InterruptedException {
-        return JsonMapper.shared().readTree(reader.face().get(question).body());
+        return JsonMapper.shared().readTree(reader.httpApi().get(question).body());
     }
 
     private static void awaitContent(Path file, byte[] content) throws IOException {
@@ -81,7 +81,7 @@ final class FollowMeasurement {
             long start = System.nanoTime();
             for (int i = 0; i < clients; i++) {
                 Future<?> _ = waiting.submit(
-                        () -> reader.face().bytes("/v1/changes?wait=" + WAIT_SECONDS + "&since=" + index));
+                        () -> reader.httpApi().bytes("/v1/changes?wait=" + WAIT_SECONDS + "&since=" + index));
             }
             TimeUnit.SECONDS.sleep(WAIT_SECONDS);
             return (double) reader.processorTime().minus(before).toNanos() / (System.nanoTime() - start);

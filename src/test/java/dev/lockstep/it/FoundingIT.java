@@ -72,7 +72,7 @@ final class FoundingIT {
                     SOON,
                     () -> cluster.node(1).logTail().contains("node3"));
             assertThat(cluster.node(1).isAlive()).isTrue();
-            assertThat(cluster.node(1).face().isReady()).isFalse();
+            assertThat(cluster.node(1).httpApi().isReady()).isFalse();
             cluster.node(2).kill9();
             cluster.node(2).start();
             cluster.node(3).start();
@@ -125,7 +125,7 @@ final class FoundingIT {
         Node survivor = cluster.followers().getFirst();
         lost.kill9();
         HttpResponse<String> replaced =
-                survivor.face().post("/v1/members/replace", "{\"node\":\"%s\"}".formatted(lost.id()), SOON);
+                survivor.httpApi().post("/v1/members/replace", "{\"node\":\"%s\"}".formatted(lost.id()), SOON);
         assertThat(replaced.statusCode()).as(replaced.body()).isEqualTo(200);
         Shell.in(cluster.home(), "rm -r '" + lost.state() + "'");
         lost.start();

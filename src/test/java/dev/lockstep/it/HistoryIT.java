@@ -45,7 +45,7 @@ final class HistoryIT {
     }
 
     private void sync(Node node) throws Exception {
-        assertThat(node.face().sync(false, SOON).statusCode()).isEqualTo(200);
+        assertThat(node.httpApi().sync(false, SOON).statusCode()).isEqualTo(200);
     }
 
     /// Writes a text that differs from the file's earlier versions, and waits until all nodes have it.
@@ -69,23 +69,23 @@ final class HistoryIT {
         }
         cluster.awaitSame(SOON);
 
-        JsonNode told = cluster.node(1).face().history(path);
+        JsonNode told = cluster.node(1).httpApi().history(path);
         assertThat(column(told, "what")).containsExactly("edited", "edited", "edited", "edited", "created");
         assertThat(column(told, "node")).containsExactly("node3", "node2", "node1", "node3", "node2");
         assertThat(told.get("current").asString())
                 .isEqualTo(column(told, "revision").getFirst());
         assertThat(told.get("revisions").get(0).get("time").asString()).startsWith("20");
         for (Node node : cluster.running()) {
-            JsonNode here = node.face().history(path);
+            JsonNode here = node.httpApi().history(path);
             for (String name : List.of("revision", "what", "node", "time", "digest", "size", "mode", "modified")) {
                 assertThat(column(here, name)).as("%s on %s", name, node.id()).isEqualTo(column(told, name));
             }
             for (int i = 0; i < 5; i++) {
                 String revision = column(told, "revision").get(i);
-                var answer = node.face().bytes("/v1/files/" + path + "?revision=" + revision);
+                var answer = node.httpApi().bytes("/v1/files/" + path + "?revision=" + revision);
                 assertThat(answer.body()).asString().isEqualTo("text " + (5 - i));
                 assertThat(answer.headers().firstValue("ETag")).contains("\"" + revision + "\"");
-                assertThat(node.face()
+                assertThat(node.httpApi()
                                 .bytes("/v1/files/" + path, "If-None-Match", "\"" + revision + "\"")
                                 .statusCode())
                         .isEqualTo(i == 0 ? 304 : 200);
@@ -109,22 +109,22 @@ final class HistoryIT {
         cluster.startAll();
         area.awaitContent(away, "large", large(3));
 
-        List<String> revisions = column(away.face().history(path), "revision");
+        List<String> revisions = column(away.httpApi().history(path), "revision");
         assertThat(revisions).hasSize(3);
         for (int i = 0; i < 3; i++) {
-            byte[] body = away.face()
+            byte[] body = away.httpApi()
                     .bytes("/v1/files/" + path + "?revision=" + revisions.get(i))
                     .body();
             assertThat(Sha256.of(body)).isEqualTo(Sha256.of(large(3 - i)));
         }
-        var restored = away.face().restore(path + "?revision=" + revisions.get(2));
+        var restored = away.httpApi().restore(path + "?revision=" + revisions.get(2));
         assertThat(restored.statusCode()).as(restored.body()).isEqualTo(200);
         for (Node node : cluster.running()) {
             area.awaitContent(node, "large", large(1));
         }
         cluster.awaitSame(SOON);
-        assertThat(column(away.face().history(path), "digest").getFirst())
-                .isEqualTo(column(away.face().history(path), "digest").get(3));
+        assertThat(column(away.httpApi().history(path), "digest").getFirst())
+                .isEqualTo(column(away.httpApi().history(path), "digest").get(3));
     }
 
     @Test
@@ -135,17 +135,18 @@ final class HistoryIT {
         write(area, 2, "file", "second");
         write(area, 3, "file", "third");
         sync(cluster.node(1));
-        String first = column(cluster.node(1).face().history(path), "revision").get(2);
+        String first =
+                column(cluster.node(1).httpApi().history(path), "revision").get(2);
 
-        var restored = cluster.node(1).face().restore(path + "?revision=" + first);
+        var restored = cluster.node(1).httpApi().restore(path + "?revision=" + first);
 
         assertThat(restored.statusCode()).as(restored.body()).isEqualTo(200);
         area.awaitContent("file", "first");
-        var again = cluster.node(2).face().restore(path);
+        var again = cluster.node(2).httpApi().restore(path);
         assertThat(again.statusCode()).as(again.body()).isEqualTo(200);
         area.awaitContent("file", "third");
         cluster.awaitSame(SOON);
-        assertThat(column(cluster.node(3).face().history(path), "what"))
+        assertThat(column(cluster.node(3).httpApi().history(path), "what"))
                 .containsExactly("edited", "edited", "edited", "edited", "created");
         area.assertPaths("file");
     }
@@ -172,7 +173,7 @@ final class HistoryIT {
         area.awaitContent("outer", "outer text");
         cluster.awaitSame(SOON);
         area.assertPaths("d", "d/e", "d/e/inner", "outer");
-        assertThat(column(cluster.node(1).face().history(area.name() + "/outer"), "what"))
+        assertThat(column(cluster.node(1).httpApi().history(area.name() + "/outer"), "what"))
                 .containsExactly("created", "deleted", "created");
     }
 
@@ -184,20 +185,20 @@ final class HistoryIT {
         write(area, 1, "file", "second");
         write(area, 1, "file", "third");
         sync(cluster.node(1));
-        List<String> revisions = column(cluster.node(2).face().history(path), "revision");
+        List<String> revisions = column(cluster.node(2).httpApi().history(path), "revision");
 
         String stale = "\"" + revisions.get(1) + "\"";
-        var refused = cluster.node(2).face().restore(path + "?revision=" + revisions.get(2), "If-Match", stale);
+        var refused = cluster.node(2).httpApi().restore(path + "?revision=" + revisions.get(2), "If-Match", stale);
 
         assertThat(refused.statusCode()).isEqualTo(412);
         Shell.Ended ended =
                 command(cluster.node(3), "restore", path + "@" + revisions.get(2), "--if-match", revisions.get(1));
         assertThat(ended.code()).as(ended.output()).isEqualTo(6);
-        assertThat(column(cluster.node(2).face().history(path), "revision")).isEqualTo(revisions);
+        assertThat(column(cluster.node(2).httpApi().history(path), "revision")).isEqualTo(revisions);
         area.assertContent("file", "third");
         String fresh = "\"" + revisions.get(0) + "\"";
         assertThat(cluster.node(2)
-                        .face()
+                        .httpApi()
                         .restore(path + "?revision=" + revisions.get(2), "If-Match", fresh)
                         .statusCode())
                 .isEqualTo(200);
@@ -219,7 +220,7 @@ final class HistoryIT {
             CompletableFuture<Integer> restoring = CompletableFuture.supplyAsync(() -> {
                 try {
                     return cluster.node(1)
-                            .face()
+                            .httpApi()
                             .restore(area.name() + "/" + name)
                             .statusCode();
                 } catch (Exception failed) {
@@ -247,10 +248,10 @@ final class HistoryIT {
             }
         }
         String path = area.name() + "/" + name;
-        for (String revision : column(cluster.node(1).face().history(path), "revision")) {
+        for (String revision : column(cluster.node(1).httpApi().history(path), "revision")) {
             kept.add(new String(
                     cluster.node(1)
-                            .face()
+                            .httpApi()
                             .bytes("/v1/files/" + path + "?revision=" + revision)
                             .body(),
                     StandardCharsets.UTF_8));
@@ -280,7 +281,7 @@ final class HistoryIT {
         cluster.startAll();
 
         Await.until("a majority holds the first revision", SOON, () -> {
-            JsonNode lines = writer.face().history(path).get("revisions");
+            JsonNode lines = writer.httpApi().history(path).get("revisions");
             return lines.get(lines.size() - 1).get("heldBy").size() >= 2;
         });
         cluster.awaitSame(SOON);
@@ -297,7 +298,8 @@ final class HistoryIT {
             area.awaitContent(node, "file", large(21));
         }
         cluster.awaitSame(SOON);
-        String first = column(cluster.node(1).face().history(path), "revision").getFirst();
+        String first =
+                column(cluster.node(1).httpApi().history(path), "revision").getFirst();
         for (Node node : cluster.nodes()) {
             node.kill9();
         }
@@ -307,13 +309,13 @@ final class HistoryIT {
         cluster.startAll();
         cluster.awaitSame(SOON);
 
-        JsonNode told = cluster.node(2).face().history(path);
+        JsonNode told = cluster.node(2).httpApi().history(path);
         assertThat(column(told, "gone")).containsExactly("false", "true");
         Shell.Ended ended = command(cluster.node(1), "cat", path + "@" + first);
         assertThat(ended.code()).as(ended.output()).isEqualTo(5);
         assertThat(ended.output()).contains("no node stores it");
         assertThat(command(cluster.node(1), "log", path).output()).contains("gone");
-        assertThat(cluster.node(1).face().restore(path).statusCode()).isEqualTo(410);
+        assertThat(cluster.node(1).httpApi().restore(path).statusCode()).isEqualTo(410);
     }
 
     @ParameterizedTest
@@ -339,21 +341,21 @@ final class HistoryIT {
                 "%4"
             })
     void malformedOrEscapingPathIsRefusedWithStatus400(String path) throws Exception {
-        Face face = cluster.node(1).face();
+        HttpApiClient httpApi = cluster.node(1).httpApi();
         for (String resource : List.of("files", "history", "list")) {
-            assertThat(face.raw("GET", "/v1/" + resource + "/" + path))
+            assertThat(httpApi.raw("GET", "/v1/" + resource + "/" + path))
                     .as("%s/%s", resource, path)
                     .startsWith("HTTP/1.1 400");
         }
-        assertThat(face.raw("POST", "/v1/restore/" + path)).startsWith("HTTP/1.1 400");
-        assertThat(face.raw("GET", "/v1/files/" + "x".repeat(256))).startsWith("HTTP/1.1 400");
+        assertThat(httpApi.raw("POST", "/v1/restore/" + path)).startsWith("HTTP/1.1 400");
+        assertThat(httpApi.raw("GET", "/v1/files/" + "x".repeat(256))).startsWith("HTTP/1.1 400");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"%c0%ae%c0%ae/x", "..%5cx", "x.", "%ff", "a;b", "a+b", "never"})
     void unusualButValidNamesAreReportedAsNotFound(String path) throws Exception {
-        assertThat(cluster.node(1).face().raw("GET", "/v1/files/" + path)).startsWith("HTTP/1.1 404");
-        assertThat(cluster.node(1).face().raw("POST", "/v1/restore/" + path)).startsWith("HTTP/1.1 404");
+        assertThat(cluster.node(1).httpApi().raw("GET", "/v1/files/" + path)).startsWith("HTTP/1.1 404");
+        assertThat(cluster.node(1).httpApi().raw("POST", "/v1/restore/" + path)).startsWith("HTTP/1.1 404");
     }
 
     @Test
@@ -385,7 +387,7 @@ final class HistoryIT {
 
         Shell.Ended refused = command(cluster.node(1), "cat", path);
         assertThat(refused.code()).as(refused.output()).isEqualTo(4);
-        var local = cluster.node(1).face().bytes("/v1/files/" + path + "?consistency=local");
+        var local = cluster.node(1).httpApi().bytes("/v1/files/" + path + "?consistency=local");
         assertThat(local.body()).asString().isEqualTo("second");
         assertThat(local.headers().firstValue("Lockstep-Index")).isPresent();
         assertThat(command(cluster.node(1), "restore", path).code()).isEqualTo(4);

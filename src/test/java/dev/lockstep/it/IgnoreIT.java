@@ -50,10 +50,10 @@ final class IgnoreIT {
     private void awaitSettled() {
         Await.untilAsserted("all nodes are the same", SOON, () -> {
             for (Node node : cluster.nodes()) {
-                var answer = node.face().sync(true, Duration.ofSeconds(10));
+                var answer = node.httpApi().sync(true, Duration.ofSeconds(10));
                 assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
             }
-            JsonNode report = cluster.node(1).face().verify(false);
+            JsonNode report = cluster.node(1).httpApi().verify(false);
             assertThat(report.get("same").asBoolean()).as(report.toString()).isTrue();
         });
     }
@@ -113,7 +113,7 @@ final class IgnoreIT {
         awaitSettled();
         rules(cluster.node(2), "cache/\n");
         awaitSettled();
-        var forgotten = cluster.node(3).face().post("/v1/forget/" + area.name() + "/cache", "{}", SOON);
+        var forgotten = cluster.node(3).httpApi().post("/v1/forget/" + area.name() + "/cache", "{}", SOON);
         assertThat(forgotten.statusCode()).as(forgotten.body()).isEqualTo(200);
         awaitSettled();
         for (Node node : cluster.nodes()) {
@@ -264,7 +264,7 @@ final class IgnoreIT {
         Files.writeString(cluster.node(1).folder().resolve(".lockstepignore"), "*.data\n");
         Files.writeString(area.on(third).resolve("kept.data"), "edited while down");
         awaitRules("*.data\n", cluster.node(1), cluster.node(2));
-        var forgotten = cluster.node(1).face().post("/v1/forget/" + area.name() + "/kept.data", "{}", SOON);
+        var forgotten = cluster.node(1).httpApi().post("/v1/forget/" + area.name() + "/kept.data", "{}", SOON);
         assertThat(forgotten.statusCode()).as(forgotten.body()).isEqualTo(200);
         Shell.in(area.on(1), "rm kept.data");
         cluster.startAll();

@@ -52,7 +52,7 @@ final class LargeDeletionIT {
         // Together, these versions exceed the history limit, so every node has to prune. They are newer than the
         // deletion, so pruning only by age would remove the deleted files first.
         for (int i = 0; i < 20; i++) {
-            assertThat(first.face()
+            assertThat(first.httpApi()
                             .put(area.name() + "/busy", new SelfDescribing("busy", i, FLOOR_BYTES / 2).bytes())
                             .statusCode())
                     .isIn(200, 201);
@@ -82,6 +82,6 @@ final class LargeDeletionIT {
         for (Map.Entry<String, byte[]> file : files.entrySet()) {
             area.assertContent(file.getKey(), file.getValue());
         }
-        assertThat(first.face().get("/metrics").body()).contains("lockstep_history_pruned_early{limit=\"none\"} 0");
+        assertThat(first.httpApi().get("/metrics").body()).contains("lockstep_history_pruned_early{limit=\"none\"} 0");
     }
 }

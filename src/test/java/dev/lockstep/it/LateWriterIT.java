@@ -186,7 +186,7 @@ final class LateWriterIT {
         area.awaitSameAndKept(SOON);
         String path = area.name() + "/f.log";
         String revision = cluster.node(2)
-                .face()
+                .httpApi()
                 .history(path)
                 .get("revisions")
                 .get(0)
@@ -199,7 +199,7 @@ final class LateWriterIT {
             awaitStanding(area, "base of history\nlate\n");
             String found = new String(
                     cluster.node(2)
-                            .face()
+                            .httpApi()
                             .bytes("/v1/files/" + path + "?revision=" + revision)
                             .body(),
                     UTF_8);

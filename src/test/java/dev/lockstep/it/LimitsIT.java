@@ -154,7 +154,7 @@ final class LimitsIT {
         Assumptions.assumeTrue(Files.getFileStore(file).supportsFileAttributeView(UserDefinedFileAttributeView.class));
         view.write("colour", ByteBuffer.wrap(new byte[] {1, 2, 3}));
         cluster.awaitSame(SOON);
-        assertThat(first.face().history(area.name() + "/f").get("revisions").size())
+        assertThat(first.httpApi().history(area.name() + "/f").get("revisions").size())
                 .isEqualTo(1);
         area.write(second, "f", "edited");
         area.awaitSameAndKept(SOON);

@@ -166,7 +166,7 @@ final class LoadsIT {
         many.write(cluster.node(1), "f" + round, "committed " + round);
         many.write(cluster.node(3), "g" + round, "committed " + round);
         for (Node node : cluster.nodes()) {
-            var barrier = node.face().sync(false, SOON);
+            var barrier = node.httpApi().sync(false, SOON);
             assertThat(barrier.statusCode()).as(barrier.body()).isEqualTo(200);
         }
         return List.of("f" + round, "g" + round);
@@ -190,7 +190,9 @@ final class LoadsIT {
         many.awaitContent("d0/f0", "edited");
         long index = cluster.node(1).commitIndex();
         Await.stays(
-                "the edited file still exists", STILL, () -> Files.isRegularFile(many.on(3).resolve("d0/f0")));
+                "the edited file still exists",
+                STILL,
+                () -> Files.isRegularFile(many.on(3).resolve("d0/f0")));
         assertThat(cluster.node(1).commitIndex()).isEqualTo(index);
         for (Node node : cluster.nodes()) {
             assertThat(node.residentBytes())

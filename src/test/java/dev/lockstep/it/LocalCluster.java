@@ -162,9 +162,9 @@ final class LocalCluster implements AutoCloseable {
                 Shell.in(node.folder(), "find . -mindepth 1 -maxdepth 1 ! -name .lockstep -exec rm -rf {} +");
                 if (!node.status().get("deletionsHalted").isNull()) {
                     // A rescan ran during the deletion, mistook it for a lost folder, and halted deletions.
-                    node.face().post("/v1/deletions/resume", "{}", BARRIER_MAX);
+                    node.httpApi().post("/v1/deletions/resume", "{}", BARRIER_MAX);
                 }
-                node.face().sync(true, BARRIER_MAX);
+                node.httpApi().sync(true, BARRIER_MAX);
             }
             return barrier().isEmpty()
                     && images().stream().allMatch(image -> image.items().isEmpty());
@@ -182,7 +182,7 @@ final class LocalCluster implements AutoCloseable {
             Await.until(
                     node.id() + " is ready or dead",
                     START_PATIENCE,
-                    () -> !node.isAlive() || node.face().isReady());
+                    () -> !node.isAlive() || node.httpApi().isReady());
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(
                     node.id() + " is not ready after " + START_PATIENCE + "\n" + report() + "\n" + node.threads(), e);
@@ -265,7 +265,7 @@ final class LocalCluster implements AutoCloseable {
     private String barrier() throws IOException, InterruptedException {
         boolean isWhole = running().size() == nodes.size();
         for (Node node : running()) {
-            var answer = node.face().sync(isWhole, BARRIER_MAX);
+            var answer = node.httpApi().sync(isWhole, BARRIER_MAX);
             if (answer.statusCode() != 200) {
                 return "barrier of " + node.id() + " answered " + answer.statusCode() + ": " + answer.body();
             }

@@ -43,9 +43,9 @@ final class LostMajorityIT {
             assertThat(recover(left).code()).isZero();
             left.start();
             cluster.awaitReady(left);
-            assertThat(left.face().sync(false, SOON).statusCode()).isEqualTo(200);
+            assertThat(left.httpApi().sync(false, SOON).statusCode()).isEqualTo(200);
             assertThat(left.folder().resolve("committed")).hasContent("on all three");
-            assertThat(left.face().history("waiting").get("revisions")).hasSize(1);
+            assertThat(left.httpApi().history("waiting").get("revisions")).hasSize(1);
 
             Await.assertedByCommand(
                     "the file without bytes is named",

@@ -32,7 +32,7 @@ final class MembershipIT {
     private static final Duration SOON = Duration.ofMinutes(2);
 
     /// The exit status that tells systemd not to restart the service, because an administrator has to act.
-    private static final int NEEDS_SOMEBODY = 7;
+    private static final int NEEDS_OPERATOR = 7;
 
     /// The cluster of the previous test, if that test passed without changing the members. The next test reuses
     /// it.
@@ -141,7 +141,9 @@ final class MembershipIT {
             four.beginToJoin(one.invite());
             Pattern votes = Pattern.compile("server4 .* votes");
             Await.byCommand(
-                    "server4 votes", SOON, () -> votes.matcher(one.done("members")).find());
+                    "server4 votes",
+                    SOON,
+                    () -> votes.matcher(one.done("members")).find());
         }
         // By the time the new server votes, it must have all files that existed before it joined.
         TreeImage joined = TreeImage.ofFolder(four.folder());
@@ -180,7 +182,7 @@ final class MembershipIT {
         write(staying.getFirst(), "common", "after");
         servers.connect(removed, true);
         assertThat(removed.awaitEnd()).contains(removed + " was removed from the cluster");
-        assertThat(removed.exitStatus()).isEqualTo(NEEDS_SOMEBODY);
+        assertThat(removed.exitStatus()).isEqualTo(NEEDS_OPERATOR);
         for (String command : List.of("status", "doctor")) {
             assertThat(removed.run(command).output())
                     .contains(removed + " was removed from the cluster")
@@ -188,7 +190,7 @@ final class MembershipIT {
         }
         removed.begin("node");
         assertThat(removed.awaitEnd()).contains(removed + " was removed from the cluster");
-        assertThat(removed.exitStatus()).isEqualTo(NEEDS_SOMEBODY);
+        assertThat(removed.exitStatus()).isEqualTo(NEEDS_OPERATOR);
         assertThat(staying.getFirst().log() + staying.getLast().log())
                 .contains("a peer was refused", "is that of no member");
         Servers.awaitSame(SOON, staying.toArray(Server[]::new));
@@ -221,7 +223,7 @@ final class MembershipIT {
                 "--listen",
                 clone.address() + ":8001");
         assertThat(refused.output()).contains("this machine is a clone of server3, which runs at " + three.address());
-        assertThat(refused.code()).isEqualTo(NEEDS_SOMEBODY);
+        assertThat(refused.code()).isEqualTo(NEEDS_OPERATOR);
         assertThat(one.done("members")).contains(three.address()).doesNotContain(clone.address());
         write(three, "original", "still commits");
         Servers.awaitSame(SOON, one, two, three);
@@ -243,7 +245,7 @@ final class MembershipIT {
         assertThat(leader.awaitEnd())
                 .contains(leader + " was removed from the cluster")
                 .doesNotContain("Exception");
-        assertThat(leader.exitStatus()).isEqualTo(NEEDS_SOMEBODY);
+        assertThat(leader.exitStatus()).isEqualTo(NEEDS_OPERATOR);
         write(staying.getFirst(), "after", "two go on");
         Servers.awaitSame(SOON, staying.toArray(Server[]::new));
     }

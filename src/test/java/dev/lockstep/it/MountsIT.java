@@ -86,7 +86,7 @@ final class MountsIT {
         Shell.in(HERE, "umount -l '" + first.folder() + "/photos'");
         awaitHalt(first);
         assertThat(files(second).lines()).hasSize(11);
-        first.face().post("/v1/deletions/resume", "{}", SOON);
+        first.httpApi().post("/v1/deletions/resume", "{}", SOON);
         Await.until("the photos are deleted", SOON, () -> files(second).lines().count() == 1);
     }
 
@@ -152,7 +152,10 @@ final class MountsIT {
 
     private void awaitSamePhotos(String last) {
         Await.untilAsserted("the photos are the same", SOON, () -> {
-            assertThat(cluster.node(1).face().sync(true, Duration.ofSeconds(10)).statusCode())
+            assertThat(cluster.node(1)
+                            .httpApi()
+                            .sync(true, Duration.ofSeconds(10))
+                            .statusCode())
                     .isEqualTo(200);
             assertThat(files(cluster.node(1))).isEqualTo(files(cluster.node(2))).contains(last);
         });
@@ -216,7 +219,7 @@ final class MountsIT {
         cluster.startAll();
         cluster.awaitSame(SOON);
         assertThat(file).hasContent("second");
-        assertThat(node.face().restore("file").statusCode()).isEqualTo(200);
+        assertThat(node.httpApi().restore("file").statusCode()).isEqualTo(200);
         Await.until(
                 "the first revision is back", SOON, () -> Files.readString(file).equals("first"));
     }

@@ -29,7 +29,7 @@ final class Node {
     private final String peers;
     private final String http;
     private final List<String> flags;
-    private final Face face;
+    private final HttpApiClient httpApi;
     private @Nullable Process process;
     private boolean isStopped;
     private boolean isEmbedded;
@@ -45,7 +45,7 @@ final class Node {
         this.id = id;
         this.peers = peers;
         this.http = http;
-        this.face = new Face(http);
+        this.httpApi = new HttpApiClient(http);
     }
 
     String id() {
@@ -65,12 +65,12 @@ final class Node {
         return http;
     }
 
-    Face face() {
-        return face;
+    HttpApiClient httpApi() {
+        return httpApi;
     }
 
     JsonNode status() throws IOException, InterruptedException {
-        return face.status();
+        return httpApi.status();
     }
 
     long commitIndex() throws IOException, InterruptedException {

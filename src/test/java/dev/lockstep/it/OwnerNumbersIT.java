@@ -95,7 +95,7 @@ final class OwnerNumbersIT {
             cluster.awaitReady();
             Shell.in(cluster.node(1).folder(), "install -d -o 33 -g 33 -m 3775 web");
             awaitStat(weak, "web", "web 1775 33:33\n");
-            assertThat(weak.face().syncWithScan(SOON).statusCode()).isEqualTo(200);
+            assertThat(weak.httpApi().syncWithScan(SOON).statusCode()).isEqualTo(200);
             assertThat(weak.status().get("ownersUnset").asString())
                     .isEqualTo("a setgid or sticky bit is not set here on web");
             awaitStat(cluster.node(1), "web", "web 3775 33:33\n");
@@ -113,7 +113,7 @@ final class OwnerNumbersIT {
             cluster.awaitSame(SOON);
             awaitStat(away, "web web/key", "web 775 33:33\nweb/key 600 33:33\n");
             assertThat(owners(first).output()).isEqualTo("names\n");
-            assertThat(first.face().get("/v1/cluster").statusCode()).isEqualTo(200);
+            assertThat(first.httpApi().get("/v1/cluster").statusCode()).isEqualTo(200);
             away.term();
             cluster.leader();
 
@@ -121,7 +121,7 @@ final class OwnerNumbersIT {
             assertThat(owners(first, "numbers").output()).isEqualTo("changed: owners are replicated by number\n");
             assertThat(owners(cluster.node(2), "numbers").output()).startsWith("unchanged: ");
             for (Node node : cluster.running()) {
-                assertThat(node.face().scan(SOON).statusCode()).isEqualTo(200);
+                assertThat(node.httpApi().scan(SOON).statusCode()).isEqualTo(200);
             }
             assertThat(journalLines(first)).isEqualTo(before);
             assertThat(owners(first, "numbers", "--convert").output())
@@ -145,7 +145,7 @@ final class OwnerNumbersIT {
     }
 
     private static long journalLines(Node node) throws Exception {
-        return node.face().get("/v1/changes?since=0").body().split("\"what\"", -1).length;
+        return node.httpApi().get("/v1/changes?since=0").body().split("\"what\"", -1).length;
     }
 
     private static void cutLog(LocalCluster cluster, long logIndex) throws Exception {
@@ -154,7 +154,7 @@ final class OwnerNumbersIT {
             for (int round = 0; RaftDirectory.of(node).firstKeptIndex() <= logIndex; round++) {
                 assertThat(round).as("rounds until the log is compacted").isLessThan(ROUNDS_MAX);
                 Files.writeString(writer.folder().resolve("churn"), (node.id() + round).repeat(300));
-                assertThat(writer.face().sync(false, SOON).statusCode()).isEqualTo(200);
+                assertThat(writer.httpApi().sync(false, SOON).statusCode()).isEqualTo(200);
             }
         }
     }

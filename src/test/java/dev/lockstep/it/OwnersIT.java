@@ -90,7 +90,7 @@ final class OwnersIT {
         Shell.in(area.on(3), "chgrp www-data f");
         awaitOwner(area, "f", WEB);
         area.awaitSameAndKept(SOON);
-        assertThat(cluster.node(1).face().history(area.name() + "/f").get("revisions"))
+        assertThat(cluster.node(1).httpApi().history(area.name() + "/f").get("revisions"))
                 .hasSize(1);
         awaitStill(cluster);
     }
@@ -178,7 +178,7 @@ final class OwnersIT {
         Await.until("the log has stopped growing", SOON, () -> {
             long before = nodes.node(1).commitIndex();
             for (Node node : nodes.nodes()) {
-                assertThat(node.face().syncWithScan(SOON).statusCode()).isEqualTo(200);
+                assertThat(node.httpApi().syncWithScan(SOON).statusCode()).isEqualTo(200);
             }
             return nodes.node(1).commitIndex() == before;
         });

@@ -131,7 +131,7 @@ final class PowerLossIT {
             writer.close();
         }
         for (Node victim : victims) {
-            disk(victim).comeBack();
+            disk(victim).remountAfterPowerLoss();
         }
         powerless.clear();
     }
@@ -206,9 +206,9 @@ final class PowerLossIT {
     }
 
     private static boolean isUndone(Node node, String path, int sequence) throws IOException, InterruptedException {
-        for (JsonNode line : node.face().history(path).get("revisions")) {
+        for (JsonNode line : node.httpApi().history(path).get("revisions")) {
             if (line.get("what").asString().equals("undone")) {
-                byte[] kept = node.face()
+                byte[] kept = node.httpApi()
                         .bytes("/v1/files/" + path + "?revision="
                                 + line.get("revision").asString())
                         .body();
@@ -230,7 +230,7 @@ final class PowerLossIT {
         if (name.contains(" ") || (Files.size(file) > 0 && !everTorn.contains(name))) {
             return false;
         }
-        JsonNode current = node.face().history(name).get("revisions").get(0);
+        JsonNode current = node.httpApi().history(name).get("revisions").get(0);
         return name.startsWith(current.get("node").asString() + "-")
                 && current.get("digest").asString().endsWith(Sha256.of(file));
     }

@@ -95,12 +95,12 @@ final class ProgramsIT {
     }
 
     private List<String> versions(String path) throws Exception {
-        Face face = cluster.node(3).face();
+        HttpApiClient httpApi = cluster.node(3).httpApi();
         List<String> texts = new ArrayList<>();
         for (JsonNode line : JsonMapper.shared()
-                .readTree(face.get("/v1/history/" + path).body())
+                .readTree(httpApi.get("/v1/history/" + path).body())
                 .path("revisions")) {
-            texts.add(face.get("/v1/files/" + path + "?revision="
+            texts.add(httpApi.get("/v1/files/" + path + "?revision="
                             + line.path("revision").asString())
                     .body());
         }

@@ -85,9 +85,9 @@ final class RacesIT {
         area.assertContent("f", last);
         area.assertPaths("f");
         String path = area.name() + "/f";
-        for (var revision : first.face().history(path).get("revisions")) {
+        for (var revision : first.httpApi().history(path).get("revisions")) {
             String name = revision.get("revision").asString();
-            var answer = second.face().bytes("/v1/files/" + path + "?revision=" + name);
+            var answer = second.httpApi().bytes("/v1/files/" + path + "?revision=" + name);
             assertThat(answer.statusCode()).as("%s of %s", name, revision).isIn(200, 410);
             if (answer.statusCode() == 200) {
                 assertThat(revision.get("digest").asString()).endsWith(Sha256.of(answer.body()));
@@ -154,7 +154,7 @@ final class RacesIT {
             for (int at = 0; at < 7; at++) {
                 mapping.set(ValueLayout.JAVA_BYTE, at, (byte) ('A' + at));
                 String now = new String(mapping.toArray(ValueLayout.JAVA_BYTE), UTF_8);
-                assertThat(first.face().syncWithScan(SOON).statusCode()).isEqualTo(200);
+                assertThat(first.httpApi().syncWithScan(SOON).statusCode()).isEqualTo(200);
                 area.assertContent("f", now);
             }
         }

@@ -117,7 +117,7 @@ final class RealFoldersIT {
                 Await.until(
                         what + " is everywhere",
                         SOON,
-                        () -> node.face().sync(true, LETTER_TAKES_MAX).statusCode() == 200);
+                        () -> node.httpApi().sync(true, LETTER_TAKES_MAX).statusCode() == 200);
                 return true;
             });
             letters(area, node, arriving);

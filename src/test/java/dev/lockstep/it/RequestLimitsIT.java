@@ -106,7 +106,7 @@ final class RequestLimitsIT {
     private static void assertReplicates() throws Exception {
         String text = UUID.randomUUID().toString();
         Files.writeString(node().folder().resolve("alive"), text);
-        assertThat(node().face().sync(true, PATIENCE).statusCode())
+        assertThat(node().httpApi().sync(true, PATIENCE).statusCode())
                 .as(node().logTail())
                 .isEqualTo(200);
         assertThat(cluster().node(2).folder().resolve("alive")).hasContent(text);
@@ -132,7 +132,7 @@ final class RequestLimitsIT {
         Await.until(
                 "uploads work again",
                 PATIENCE,
-                () -> node().face().put("again", new byte[100_000]).statusCode() / 100 == 2);
+                () -> node().httpApi().put("again", new byte[100_000]).statusCode() / 100 == 2);
     }
 
     @Test
@@ -205,12 +205,12 @@ final class RequestLimitsIT {
     }
 
     private static boolean hasBeginning(String upload) throws Exception {
-        return node().face().get("/v1/uploads/" + upload).body().contains("40000");
+        return node().httpApi().get("/v1/uploads/" + upload).body().contains("40000");
     }
 
     @Test
     void pathsBeyondTheLimitsAreRefusedAndADeepValidPathWorks() throws Exception {
-        node().face().put("moved", new byte[1]);
+        node().httpApi().put("moved", new byte[1]);
         Map<String, Integer> targets = new LinkedHashMap<>();
         targets.put("d/".repeat(30_000) + "x", 400);
         targets.put(("d".repeat(200) + "/").repeat(200) + "x", 400);
@@ -220,12 +220,12 @@ final class RequestLimitsIT {
 
         for (Map.Entry<String, Integer> target : targets.entrySet()) {
             HttpResponse<String> answer =
-                    node().face().post("/v1/move/moved", "{\"to\":\"" + target.getKey() + "\"}", PATIENCE);
+                    node().httpApi().post("/v1/move/moved", "{\"to\":\"" + target.getKey() + "\"}", PATIENCE);
             assertThat(answer.statusCode()).as(answer.body()).isEqualTo(target.getValue());
         }
 
         assertReplicates();
-        assertThat(node().face().get("/v1/search?q=d+x").statusCode()).isEqualTo(200);
+        assertThat(node().httpApi().get("/v1/search?q=d+x").statusCode()).isEqualTo(200);
         Await.until("the tree is deleted", PATIENCE, () -> status(stall(head("DELETE /v1/directories/d"))) == 204);
         assertReplicates();
     }

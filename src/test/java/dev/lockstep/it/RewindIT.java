@@ -135,7 +135,7 @@ final class RewindIT {
     /// Sends a rewind request to a node, and returns the last line of the response.
     private JsonNode rewound(int node, Area area, String wish) {
         try {
-            HttpResponse<String> answer = cluster.node(node).face().post("/v1/rewind/" + area.name(), wish, SOON);
+            HttpResponse<String> answer = cluster.node(node).httpApi().post("/v1/rewind/" + area.name(), wish, SOON);
             assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
             return JsonMapper.shared()
                     .readTree(answer.body().lines().reduce((_, last) -> last).orElseThrow());
@@ -145,7 +145,7 @@ final class RewindIT {
     }
 
     private static String index(Node node) throws Exception {
-        return node.face().sync(false, SOON).body().replaceAll("(?s).*\"index\":(\\d+).*", "$1");
+        return node.httpApi().sync(false, SOON).body().replaceAll("(?s).*\"index\":(\\d+).*", "$1");
     }
 
     private static void assertKept(Area area, Map<String, String> edited) throws IOException {

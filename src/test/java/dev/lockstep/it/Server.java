@@ -56,7 +56,7 @@ final class Server {
     }
 
     /// Makes the node treat all links to its peers as high-latency (WAN) links, from its next start.
-    void beFar() {
+    void treatPeersAsRemote() {
         isFar = true;
     }
 

@@ -94,12 +94,19 @@ final class ServersIT {
         assertRefused(four, used, "already been used or has expired");
         String token = one.invite();
         char last = token.charAt(token.length() - 1);
-        assertRefused(four, token.substring(0, token.length() - 1) + (last == '0' ? '1' : '0'), "already been used or has expired");
+        assertRefused(
+                four,
+                token.substring(0, token.length() - 1) + (last == '0' ? '1' : '0'),
+                "already been used or has expired");
         assertRefused(
                 four, token.replace(one.address(), three.address()), "answers at the address of the node with key");
         assertRefused(four, token, "the cluster already has a node server2", "--id", "server2");
         assertThat(one.log())
-                .contains("a peer was refused", four.address() + " with key", "already been used or has expired", "has a node");
+                .contains(
+                        "a peer was refused",
+                        four.address() + " with key",
+                        "already been used or has expired",
+                        "has a node");
 
         String answer =
                 one.shell("exec 3<>/dev/tcp/" + two.address() + "/8001; echo in plain text >&3; cat <&3 | wc -c");

@@ -170,7 +170,8 @@ final class SetUpIT {
                         "--folder",
                         two.folder().toString()),
                 "web2 is not known to the name service");
-        assertRefused(one, one.run(init(one, "--listen", "10.0.0.9:8001")), "10.0.0.9 is not an address of this machine");
+        assertRefused(
+                one, one.run(init(one, "--listen", "10.0.0.9:8001")), "10.0.0.9 is not an address of this machine");
         assertRefused(
                 two,
                 two.run(

@@ -148,7 +148,9 @@ final class SeveralFoldersIT {
                 SOON,
                 () -> run("members remove one" + config).code() == 0);
         Await.until(
-                "the folder can be removed", SOON, () -> run("folders remove " + photos).code() == 0);
+                "the folder can be removed",
+                SOON,
+                () -> run("folders remove " + photos).code() == 0);
         done("status --check");
 
         // The second member runs in the process that `join` started, which exits when its only folder is stopped.

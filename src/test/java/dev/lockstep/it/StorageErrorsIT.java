@@ -134,7 +134,7 @@ final class StorageErrorsIT {
         Await.until(
                 "the others know",
                 SOON,
-                () -> other.face().get("/v1/cluster").body().contains("The disk of " + victim.id() + " is full."));
+                () -> other.httpApi().get("/v1/cluster").body().contains("The disk of " + victim.id() + " is full."));
         Files.delete(filler);
         area.awaitSameAndKept(SOON);
         Await.until(
@@ -225,7 +225,7 @@ final class StorageErrorsIT {
         }
         area.write(other, "after", "written without the failed node");
         area.awaitContent("after", "written without the failed node");
-        disk.comeBack();
+        disk.remountAfterPowerLoss();
         victim.start();
         cluster.awaitReady();
         cluster.awaitSame(SOON);

@@ -61,7 +61,7 @@ final class UploadsIT {
                             () -> {
                                 try {
                                     start.await();
-                                    return node.face()
+                                    return node.httpApi()
                                             .put(area.name() + "/" + path, body, "If-None-Match", "*")
                                             .statusCode();
                                 } catch (Exception failed) {
@@ -86,38 +86,38 @@ final class UploadsIT {
     @Test
     void uploadsAndDeletionsOnOneNodeReachAllNodes() throws Exception {
         Area area = SHARED.area();
-        Face face = cluster.node(2).face();
+        HttpApiClient httpApi = cluster.node(2).httpApi();
         String path = area.name() + "/a%20b/c";
         byte[] large = new byte[(3 << 20) + 17];
         new Random(7).nextBytes(large);
 
-        HttpResponse<String> made = face.put(path, large);
+        HttpResponse<String> made = httpApi.put(path, large);
         assertThat(made.statusCode()).as(made.body()).isEqualTo(201);
         for (Node node : cluster.running()) {
             area.awaitContent(node, "a b/c", large);
         }
         HttpResponse<String> replaced =
-                face.put(path, "short".getBytes(StandardCharsets.UTF_8), "If-Match", revision(made));
+                httpApi.put(path, "short".getBytes(StandardCharsets.UTF_8), "If-Match", revision(made));
         assertThat(replaced.statusCode()).as(replaced.body()).isEqualTo(200);
         area.awaitContent("a b/c", "short");
 
         assertThat(cluster.node(3)
-                        .face()
+                        .httpApi()
                         .put(path, large, "If-Match", revision(made))
                         .statusCode())
                 .isEqualTo(412);
         assertThat(cluster.node(3)
-                        .face()
+                        .httpApi()
                         .delete(path, "If-Match", revision(made))
                         .statusCode())
                 .isEqualTo(412);
         assertThat(cluster.node(3)
-                        .face()
+                        .httpApi()
                         .delete(path, "If-Match", revision(replaced))
                         .statusCode())
                 .isEqualTo(204);
         area.awaitAbsent("a b/c");
-        assertThat(face.delete(path).statusCode()).isEqualTo(404);
+        assertThat(httpApi.delete(path).statusCode()).isEqualTo(404);
         cluster.awaitSame(SOON);
         area.assertPaths("a%20b");
     }
@@ -125,15 +125,15 @@ final class UploadsIT {
     @Test
     void requestsForUnusablePathsAreRefused() throws Exception {
         Area area = SHARED.area();
-        Face face = cluster.node(1).face();
+        HttpApiClient httpApi = cluster.node(1).httpApi();
         byte[] body = {1};
-        assertThat(face.put(area.name(), body).statusCode()).isEqualTo(409);
-        assertThat(face.put("", body).statusCode()).isEqualTo(409);
-        assertThat(face.put(".lockstep/x", body).statusCode()).isEqualTo(409);
-        assertThat(face.put(area.name() + "/f", body).statusCode()).isEqualTo(201);
-        assertThat(face.put(area.name() + "/f/g", body).statusCode()).isEqualTo(409);
-        assertThat(face.put(area.name() + "/../f", body).statusCode()).isEqualTo(400);
-        assertThat(face.delete(area.name()).statusCode()).isEqualTo(409);
+        assertThat(httpApi.put(area.name(), body).statusCode()).isEqualTo(409);
+        assertThat(httpApi.put("", body).statusCode()).isEqualTo(409);
+        assertThat(httpApi.put(".lockstep/x", body).statusCode()).isEqualTo(409);
+        assertThat(httpApi.put(area.name() + "/f", body).statusCode()).isEqualTo(201);
+        assertThat(httpApi.put(area.name() + "/f/g", body).statusCode()).isEqualTo(409);
+        assertThat(httpApi.put(area.name() + "/../f", body).statusCode()).isEqualTo(400);
+        assertThat(httpApi.delete(area.name()).statusCode()).isEqualTo(409);
         area.assertPaths("f");
     }
 
@@ -153,7 +153,7 @@ final class UploadsIT {
             Await.until("the upload is being received", SOON, () -> hasLargeFile(staged));
         }
         Await.until("the partial upload is deleted", SOON, () -> !hasLargeFile(staged));
-        assertThat(node.face().get("/v1/files/" + area.name() + "/f").statusCode())
+        assertThat(node.httpApi().get("/v1/files/" + area.name() + "/f").statusCode())
                 .isEqualTo(404);
         area.assertPaths();
     }
@@ -177,14 +177,17 @@ final class UploadsIT {
             String copyRevision = conflict.path("copyRevision").asString();
             String fileRevision = conflict.path("fileRevision").asString();
 
-            Face face = cluster.node(2).face();
+            HttpApiClient httpApi = cluster.node(2).httpApi();
             String stale = body.formatted(copy, copyRevision, copyRevision, keep);
-            assertThat(face.post("/v1/conflicts/settle", stale, SOON).statusCode())
+            assertThat(httpApi.post("/v1/conflicts/settle", stale, SOON).statusCode())
                     .isEqualTo(412);
             HttpResponse<String> settled =
-                    face.post("/v1/conflicts/settle", body.formatted(copy, copyRevision, fileRevision, keep), SOON);
+                    httpApi.post("/v1/conflicts/settle", body.formatted(copy, copyRevision, fileRevision, keep), SOON);
             assertThat(settled.statusCode()).as(settled.body()).isEqualTo(200);
-            assertThat(face.post("/v1/conflicts/settle", body.formatted(copy, copyRevision, fileRevision, keep), SOON)
+            assertThat(httpApi.post(
+                                    "/v1/conflicts/settle",
+                                    body.formatted(copy, copyRevision, fileRevision, keep),
+                                    SOON)
                             .statusCode())
                     .isEqualTo(412);
             // The conflicts are listed by another node, whose catalog has to catch up first.
@@ -195,7 +198,7 @@ final class UploadsIT {
     }
 
     private List<JsonNode> conflicts() throws Exception {
-        String answer = cluster.node(1).face().get("/v1/conflicts").body();
+        String answer = cluster.node(1).httpApi().get("/v1/conflicts").body();
         List<JsonNode> conflicts = new ArrayList<>();
         JsonMapper.shared().readTree(answer).path("conflicts").forEach(conflicts::add);
         return conflicts;

@@ -142,7 +142,8 @@ final class WatchIT {
             Files.writeString(area.on(first).resolve("d" + i + "/f"), "written " + i);
         }
         // While the watch is degraded, the sync barrier does not rely on events, so it finds these files.
-        assertThat(first.face().sync(true, Duration.ofSeconds(30)).statusCode()).isEqualTo(200);
+        assertThat(first.httpApi().sync(true, Duration.ofSeconds(30)).statusCode())
+                .isEqualTo(200);
         for (int i = 0; i < 200; i++) {
             assertThat(area.on(2).resolve("d" + i + "/f")).hasContent("written " + i);
         }
@@ -178,7 +179,8 @@ final class WatchIT {
                 SOON,
                 () -> Files.readString(area.on(first).resolve("f")).equals("of another node"));
         Files.delete(area.on(first).resolve("f"));
-        assertThat(first.face().sync(true, Duration.ofSeconds(30)).statusCode()).isEqualTo(200);
+        assertThat(first.httpApi().sync(true, Duration.ofSeconds(30)).statusCode())
+                .isEqualTo(200);
         area.assertPaths();
         first.term();
         first.start();

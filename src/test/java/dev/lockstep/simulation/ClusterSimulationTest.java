@@ -60,7 +60,7 @@ final class ClusterSimulationTest {
     /// command.
     @Test
     void syncFromAllFetchesTheFilesSavedOnOtherNodes() throws IOException, InterruptedException {
-        assertThat(Soak.run(1, FIXED, seed -> Gatherer.onIdleMachine(ScriptWriter.write(seed, Soak.OPTIONS))))
+        assertThat(Soak.run(1, FIXED, seed -> SyncFromAllRun.onIdleMachine(ScriptWriter.write(seed, Soak.OPTIONS))))
                 .isEmpty();
     }
 
@@ -71,7 +71,7 @@ final class ClusterSimulationTest {
 
     @Test
     void clusterKeepsThreeVotersWhileServersRenewKeysLeaveAndDie() throws IOException, InterruptedException {
-        assertThat(Soak.run(1, FIXED / 6, MemberRoutine::withSeats)).isEmpty();
+        assertThat(Soak.run(1, FIXED / 6, MemberRoutine::withVoterSlots)).isEmpty();
     }
 
     /// Machines lose power in a third of the seeds.
@@ -154,12 +154,12 @@ final class ClusterSimulationTest {
     /// A machine's folder is restored from an image, either alone or together with the state directory.
     @Test
     void restoredDiskChangesNothingInTheCluster() throws IOException, InterruptedException {
-        assertThat(Soak.run(1, FIXED / 2, Mishaps::restoreChangesNothing)).isEmpty();
+        assertThat(Soak.run(1, FIXED / 2, VmFaults::restoreChangesNothing)).isEmpty();
     }
 
     @Test
     void changesOnADisconnectedServerSurviveAPowerLoss() throws IOException, InterruptedException {
-        assertThat(Soak.run(1, FIXED / 2, Mishaps::workOutlastsPowerLoss)).isEmpty();
+        assertThat(Soak.run(1, FIXED / 2, VmFaults::workOutlastsPowerLoss)).isEmpty();
     }
 
     @Test

@@ -8,7 +8,7 @@ public enum FolderShape {
     /// A photo album with one directory per event. Each photograph also has a thumbnail and a medium-sized copy.
     PHOTO_ALBUM {
         @Override
-        void draw(TreeDrawing tree) {
+        void draw(TreeGenerator tree) {
             String event = (2005 + tree.number(20)) + "/" + tree.title("");
             int first = tree.number(9_000);
             for (int i = tree.entries(60); i > 0 && !tree.isFull(); i--) {
@@ -23,7 +23,7 @@ public enum FolderShape {
     /// The files of a content management system: plug-ins, a cache, and uploaded pictures in several sizes.
     WEBSITE {
         @Override
-        void draw(TreeDrawing tree) {
+        void draw(TreeGenerator tree) {
             String month = "uploads/2024/%02d/".formatted(1 + tree.number(12));
             for (int i = tree.entries(12); i > 0 && !tree.isFull(); i--) {
                 String picture = month + tree.title("-1024x768.jpg").replace("-1024x768.jpg", "");
@@ -45,7 +45,7 @@ public enum FolderShape {
 
     NODE_MODULES {
         @Override
-        void draw(TreeDrawing tree) {
+        void draw(TreeGenerator tree) {
             String module = (tree.chance(4) ? "@" + tree.word() + "/" : "") + tree.word() + "/";
             for (int depth = tree.chance(4) ? tree.number(5) : 0; depth > 0; depth--) {
                 module += "node_modules/" + tree.word() + "/";
@@ -64,7 +64,7 @@ public enum FolderShape {
     /// A maildir. Each mail is written in `tmp`, moved to `new` on delivery, and moved to `cur` when it is read.
     MAIL_DIRECTORY {
         @Override
-        void draw(TreeDrawing tree) {
+        void draw(TreeGenerator tree) {
             String box = tree.chance(3) ? "" : "." + tree.word() + "/";
             for (String part : new String[] {"tmp", "new", "cur"}) {
                 tree.directory(box + part);
@@ -84,7 +84,7 @@ public enum FolderShape {
     /// A Git checkout with deep directories of small source files, loose objects and pack files.
     SOURCE_TREE {
         @Override
-        void draw(TreeDrawing tree) {
+        void draw(TreeGenerator tree) {
             String sources = "src/main/java/org/" + tree.word() + "/" + tree.word() + "/";
             for (int i = tree.entries(10); i > 0; i--) {
                 tree.file(sources + tree.word() + ".java", tree.size(4_000, 1.2));
@@ -104,7 +104,7 @@ public enum FolderShape {
 
     OFFICE_SHARE {
         @Override
-        void draw(TreeDrawing tree) {
+        void draw(TreeGenerator tree) {
             StringBuilder directory = new StringBuilder(tree.title("/"));
             for (int depth = tree.number(5); depth > 0; depth--) {
                 directory.append(tree.title("")).append('/');
@@ -125,7 +125,7 @@ public enum FolderShape {
     /// directory with one small file per package.
     PACKAGE_MIRROR {
         @Override
-        void draw(TreeDrawing tree) {
+        void draw(TreeGenerator tree) {
             for (int i = tree.entries(10); i > 0 && !tree.isFull(); i--) {
                 String name = tree.word();
                 String directory = "pool/main/" + name.charAt(0) + "/" + name + "/";
@@ -138,14 +138,14 @@ public enum FolderShape {
     };
 
     /// Adds one more part of the folder to the tree. This method is called repeatedly until the tree is full.
-    abstract void draw(TreeDrawing tree);
+    abstract void draw(TreeGenerator tree);
 
     /// Generates the tree for a seed.
     ///
     /// @param filesMax the number of files to generate. The tree has fewer files if they would exceed `bytesMax`
     public FolderTree tree(long seed, int filesMax, long bytesMax) {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L + name().hashCode());
-        TreeDrawing drawing = new TreeDrawing(random, filesMax, bytesMax);
+        TreeGenerator drawing = new TreeGenerator(random, filesMax, bytesMax);
         while (!drawing.isFull()) {
             draw(drawing);
         }

@@ -58,7 +58,7 @@ final class Ledger {
     /// For each machine, the contents that it has received in its state directory or through the Raft log.
     private final Map<SimulatedMachine, Set<Digest>> received = new HashMap<>();
     private final Set<SimulatedMachine> restored = new HashSet<>();
-    private final Growth growth;
+    private final AppendOracle growth;
     private int lastNumber;
 
     /// A content that a program wrote, and that the cluster therefore must not lose.
@@ -82,10 +82,10 @@ final class Ledger {
 
     Ledger(Simulation simulation) {
         this.simulation = simulation;
-        this.growth = new Growth(simulation, digests);
+        this.growth = new AppendOracle(simulation, digests);
     }
 
-    Growth growth() {
+    AppendOracle growth() {
         return growth;
     }
 
@@ -213,7 +213,7 @@ final class Ledger {
     /// unsynced. Even an unsynced file must not be proposed if the folder index still records a committed
     /// revision for it and nothing has touched it since. An ignored file always counts as written by a program,
     /// whether or not it is damaged.
-    void lost(BeforeLoss before, List<DurablePlane.Damaged> files) {
+    void lost(BeforeLoss before, List<DurabilityModel.Damaged> files) {
         SimulatedMachine machine = before.machine();
         dev.lockstep.disk.index.FolderIndex index = new dev.lockstep.disk.index.FolderIndex(machine.indexStore());
         // If this power loss removed the index record of a file, the node cannot recognize the file's earlier
@@ -227,7 +227,7 @@ final class Ledger {
                                         one.getKey().stamp().birthNanos(),
                                         0))
                                 .isEmpty());
-        for (DurablePlane.Damaged file : files) {
+        for (DurabilityModel.Damaged file : files) {
             Digest now = digests.of(file.inode());
             boolean isRecorded = index.byContent(file.lost(), INDEX_LOOKS).stream()
                     .anyMatch(held -> isRecord(held.stamp(), file.inode().stamp()));
@@ -467,7 +467,8 @@ final class Ledger {
 
     /// Records that a file has left the folder without being overwritten or deleted by a program.
     private void uncount(SimulatedMachine machine, Digest digest) {
-        fileCounts.computeIfAbsent(machine, _ -> new HashMap<>())
+        fileCounts
+                .computeIfAbsent(machine, _ -> new HashMap<>())
                 .computeIfPresent(digest, (_, files) -> files == 1 ? null : files - 1);
     }
 

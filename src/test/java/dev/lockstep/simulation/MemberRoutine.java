@@ -2,7 +2,7 @@ package dev.lockstep.simulation;
 
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.members.JoinTerms.Duty;
-import dev.lockstep.cluster.members.Seats;
+import dev.lockstep.cluster.members.VoterSlots;
 import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.simulation.Script.Happening;
 import dev.lockstep.simulation.UserStep.Opening;
@@ -27,7 +27,7 @@ final class MemberRoutine {
     private MemberRoutine(long seed, boolean hasVoterSlots) {
         this.random = new SplittableRandom(seed * 31 + 70);
         this.hasWitness = !hasVoterSlots && random.nextInt(4) == 0;
-        this.machines = hasWitness || hasVoterSlots ? Seats.VOTERS : 3 + random.nextInt(3);
+        this.machines = hasWitness || hasVoterSlots ? VoterSlots.VOTERS : 3 + random.nextInt(3);
     }
 
     static Script script(long seed) {
@@ -38,7 +38,7 @@ final class MemberRoutine {
 
     /// Returns a script for a cluster that was set up with `lockstep up`. Two readers write files and wait to
     /// become voters, while the founding members renew their keys, are removed or die.
-    static Script withSeats(long seed) {
+    static Script withVoterSlots(long seed) {
         MemberRoutine routine = new MemberRoutine(seed, true);
         routine.writeVoterChanges();
         return routine.toScript(seed);

@@ -13,7 +13,7 @@ import dev.lockstep.cluster.consensus.MemberChange;
 import dev.lockstep.cluster.consensus.MemberList;
 import dev.lockstep.cluster.members.JoinTerms;
 import dev.lockstep.cluster.members.RemovalRun;
-import dev.lockstep.cluster.members.Seats;
+import dev.lockstep.cluster.members.VoterSlots;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.ignore.IgnoreRules;
@@ -66,7 +66,7 @@ final class Operators {
         this.retention = script.lines().stream()
                 .<Retention>mapMulti((line, found) -> {
                     if (line.happening() instanceof Happening.BoundsHistory(int versions)) {
-                        found.accept(new Retention(Retention.FOR_EVER, Long.MAX_VALUE, versions));
+                        found.accept(new Retention(Retention.UNLIMITED_AGE, Long.MAX_VALUE, versions));
                     }
                 })
                 .findFirst()
@@ -150,7 +150,7 @@ final class Operators {
     private void gather(SimulatedMachine machine, int choice) {
         SimulatedProcess process = machine.process();
         if (process != null && !machine.isWitness() && !simulation.hasRules()) {
-            new Gatherer(simulation, process, choice).run(this::commit);
+            new SyncFromAllRun(simulation, process, choice).run(this::commit);
         }
     }
 
@@ -429,11 +429,12 @@ final class Operators {
         for (long logIndex = 1; logIndex <= simulation.log().lastIndex(); logIndex++) {
             MemberList before = simulation.log().listAt(logIndex - 1);
             List<Member> voters = simulation.log().membersAt(logIndex);
-            if (voters.size() > Seats.VOTERS && before.readers().stream().anyMatch(voters::contains)) {
+            if (voters.size() > VoterSlots.VOTERS && before.readers().stream().anyMatch(voters::contains)) {
                 simulation.violation("a reader became one of " + voters.size() + " voters at " + logIndex);
             }
         }
-        if (members().voters().size() < Seats.VOTERS && !members().writers().isEmpty()) {
+        if (members().voters().size() < VoterSlots.VOTERS
+                && !members().writers().isEmpty()) {
             simulation.violation("a seat stays free beside " + members().writers());
         }
     }

@@ -14,8 +14,8 @@ import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.consensus.Commit;
 import dev.lockstep.disk.content.StagedName;
+import dev.lockstep.disk.folder.EntryPermissions;
 import dev.lockstep.disk.folder.FolderException;
-import dev.lockstep.disk.folder.Rights;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.ignore.IgnoreRules;
@@ -250,7 +250,7 @@ final class Oracle {
     private static Stamp given(Attributes attributes) {
         Stamp before = new Stamp(Kind.FILE, 1, 1, 0, 0, 0, 0, 0, 1, 0, 0, "");
         try {
-            return OWNERS.give(attributes, before, before, new Rights() {
+            return OWNERS.give(attributes, before, before, new EntryPermissions() {
                 @Override
                 public boolean chown(int owner, int group) {
                     return true;

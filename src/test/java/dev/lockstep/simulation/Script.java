@@ -199,7 +199,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         record Erases(int machine, int choice) implements Order {}
 
         /// Marks a point in time. At the end of the run, a rewind to this point must be able to restore every
-        /// file that the machine has now. In such a script, the base limits of the history are far below the size
+        /// file that the machine has now. In such a script, the base limits of the history are far below the
+        size
         /// of the folder.
         record MarksMoment(int machine) implements Order {}
     }

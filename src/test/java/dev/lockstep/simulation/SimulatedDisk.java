@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An in-memory file system that behaves like Linux. It has inodes, renames, hard links, symlinks, timestamps
 /// with a configurable resolution, and reused inode numbers. The simulated programs and the node call the same
-/// operations. [DurablePlane] determines what survives a power loss. Not thread-safe.
+/// operations. [DurabilityModel] determines what survives a power loss. Not thread-safe.
 final class SimulatedDisk {
     private static final int SET_GROUP = 02000;
 
@@ -38,7 +38,7 @@ final class SimulatedDisk {
     private final long tickNanos;
     private final boolean reusesNumbers;
     private final Deque<Long> freeNumbers = new ArrayDeque<>();
-    private final DurablePlane durable = new DurablePlane();
+    private final DurabilityModel durable = new DurabilityModel();
     private final Inode top;
     private long lastNumber = 1;
     private long operations;
@@ -612,13 +612,13 @@ final class SimulatedDisk {
     // --- durability ---
 
     /// Returns the model that determines which data survives a power loss.
-    DurablePlane durable() {
+    DurabilityModel durable() {
         return durable;
     }
 
     /// Simulates a power loss, which also closes all open files. Returns the files that the power loss damaged.
-    List<DurablePlane.Damaged> losePower(RandomGenerator random) {
-        List<DurablePlane.Damaged> damaged = durable.losePower(random);
+    List<DurabilityModel.Damaged> losePower(RandomGenerator random) {
+        List<DurabilityModel.Damaged> damaged = durable.losePower(random);
         Set<Long> used = new HashSet<>();
         closeAll(top, used);
         freeNumbers.clear();

@@ -2,11 +2,11 @@ package dev.lockstep.simulation;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.EntryPermissions;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.RenameMode;
-import dev.lockstep.disk.folder.Rights;
 import dev.lockstep.disk.folder.metadata.DirectoryItem;
 import dev.lockstep.disk.folder.metadata.FreeSpace;
 import dev.lockstep.disk.folder.metadata.Kind;
@@ -209,8 +209,8 @@ final class SimulatedFolderRoot implements FolderRoot {
     }
 
     @Override
-    public Rights rights(RelativePath path, Stamp expected) {
-        return new Rights() {
+    public EntryPermissions rights(RelativePath path, Stamp expected) {
+        return new EntryPermissions() {
             @Override
             public boolean chown(int owner, int group) throws FolderException {
                 process.changes("chown", path);

@@ -55,7 +55,7 @@ final class SimulatedMachine implements InstantSource {
     /// The IDs of the sessions that the most recent process has proposed to open.
     private final Set<Long> sessions = new HashSet<>();
     private @Nullable MachineImage image;
-    private final SimulatedRoom diskSpace = new SimulatedRoom(this);
+    private final SimulatedDiskSpace diskSpace = new SimulatedDiskSpace(this);
     private boolean isRemoved;
     /// The time since which no fault has prevented the node from detecting and committing changes in its folder.
     private long soundSinceNanos = Long.MAX_VALUE;
@@ -101,7 +101,7 @@ final class SimulatedMachine implements InstantSource {
         return duty == JoinTerms.Duty.READER;
     }
 
-    void seated() {
+    void becameVoter() {
         duty = JoinTerms.Duty.SERVER;
     }
 
@@ -130,7 +130,7 @@ final class SimulatedMachine implements InstantSource {
         return number;
     }
 
-    SimulatedRoom diskSpace() {
+    SimulatedDiskSpace diskSpace() {
         return diskSpace;
     }
 
@@ -243,7 +243,7 @@ final class SimulatedMachine implements InstantSource {
         user.losePower();
         indexStore.losePower(powerRandom);
         catalogStore.losePower(powerRandom);
-        List<DurablePlane.Damaged> damaged = disk.losePower(powerRandom);
+        List<DurabilityModel.Damaged> damaged = disk.losePower(powerRandom);
         simulation.ledger().lost(before, damaged);
         wallOffsetNanos += BOOT_TAKES_NANOS;
         lastRun.booted(wallNanos());

@@ -6,7 +6,7 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.interfaces.node.HolderSurvey;
 import dev.lockstep.replication.transfer.ContentSearch;
@@ -40,7 +40,7 @@ final class SimulatedTransfer implements PeerContents, PeerLink {
         this.simulation = simulation;
         NodeId self = process.machine().member().node();
         Supplier<List<NodeId>> voters = () -> nodes(process.members().voters());
-        PeerLines lines = simulation.linesOf(self);
+        NetworkLinks lines = simulation.linesOf(self);
         this.transfer = new Transfer(
                 self,
                 new Transfer.Reach(voters, () -> process.members().witness().map(Member::node), this, lines),

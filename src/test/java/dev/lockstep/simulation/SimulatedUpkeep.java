@@ -13,7 +13,7 @@ import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import dev.lockstep.cluster.members.JoinTerms.Duty;
 import dev.lockstep.cluster.members.Promotion;
-import dev.lockstep.cluster.members.Seats;
+import dev.lockstep.cluster.members.VoterSlots;
 import dev.lockstep.history.erase.ErasingMember;
 import dev.lockstep.history.erase.ErasureLoop;
 import dev.lockstep.history.query.LogProgress;
@@ -63,7 +63,7 @@ final class SimulatedUpkeep {
     private final HistoryKeeper keeper;
     private final StagedSweep sweep;
     private final HolderSurvey survey;
-    private final Seats seats;
+    private final VoterSlots seats;
     private final HistoryPeriods periods;
     private final ErasureLoop erasures;
     private OptionalLong caughtUpIndex = OptionalLong.empty();
@@ -101,7 +101,7 @@ final class SimulatedUpkeep {
                 logIndex -> machine.isWitness() || keeper.knownErasure() >= logIndex);
         this.sweep = new StagedSweep(sources, new StagedSweep.Log(consensus::readIndex, consensus::propose));
         this.survey = new HolderSurvey(self, process.transfer(), search, keeper);
-        this.seats = new Seats(machine.member(), consensus, new JoinCalls());
+        this.seats = new VoterSlots(machine.member(), consensus, new JoinCalls());
     }
 
     void start() {
@@ -131,7 +131,7 @@ final class SimulatedUpkeep {
         }
         if (process.machine().isWitness()) {
             WitnessStore witnessStore = new WitnessStore(process.contents(), new WitnessedServers());
-            process.contents().makesRoom(witnessStore);
+            process.contents().setReclaimer(witnessStore);
             repeat(WitnessStore.ROUND, () -> {
                 witnessStore.tryRound();
                 return WitnessStore.ROUND;
@@ -139,8 +139,9 @@ final class SimulatedUpkeep {
             return;
         }
         process.contents()
-                .makesRoom(bytes -> process.blocking(() -> keeper.roomMaker().makeRoom(bytes))
-                        .orElse(false));
+                .setReclaimer(
+                        bytes -> process.blocking(() -> keeper.spaceReclaimer().reclaimSpace(bytes))
+                                .orElse(false));
         repeat(Duration.ofMillis(1), () -> {
             periods.round();
             return keeper.work();
@@ -165,15 +166,15 @@ final class SimulatedUpkeep {
         process.later(pause, () -> process.asking(round).ifPresent(next -> untilDone(next, round)));
     }
 
-    private record Applicant(Promotion promotion, SimulatedMachine machine) implements Seats.Applicant {
+    private record Applicant(Promotion promotion, SimulatedMachine machine) implements VoterSlots.Applicant {
         @Override
         public boolean hasJoined() {
             return promotion.hasJoined();
         }
 
         @Override
-        public void seated() {
-            machine.seated();
+        public void becameVoter() {
+            machine.becameVoter();
         }
     }
 
@@ -189,7 +190,7 @@ final class SimulatedUpkeep {
                     || !simulation.log().isTogether(self, asked.machine().member())) {
                 return CompletableFuture.failedFuture(new IOException("no answer"));
             }
-            if (method.equals(Seats.ASK)) {
+            if (method.equals(VoterSlots.ASK)) {
                 var _ = asked.upkeep().seats.give(self.store());
             } else if (!asked.members().readers().contains(self)) {
                 boolean writes = process.machine().duty() == Duty.WRITING_READER;

@@ -14,7 +14,7 @@ import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.JournalLine;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.cluster.members.JoinTerms.Duty;
 import dev.lockstep.replication.replica.FolderReplica;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ final class Simulation {
     private final List<SimulatedMachine> machines = new ArrayList<>();
     private final Ledger ledger = new Ledger(this);
     private final SimulatedOwners owners = new SimulatedOwners(this);
-    private final SimulatedFollower follower;
+    private final SimulatedFeedClient follower;
     private final Map<Long, Digest> digests = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
     private final @Nullable Consumer<String> listener;
@@ -105,7 +105,7 @@ final class Simulation {
         if (setting.hasWitness()) {
             log.foundWithWitness(member(3));
         }
-        this.follower = new SimulatedFollower(this, new Random(setting.seed() * 31 + 14));
+        this.follower = new SimulatedFeedClient(this, new Random(setting.seed() * 31 + 14));
     }
 
     private static Member member(int number) {
@@ -139,8 +139,8 @@ final class Simulation {
     }
 
     /// Returns the measurements of the links to its peers for a process that has just started.
-    PeerLines linesOf(NodeId self) {
-        PeerLines lines = new PeerLines(time::nowNanos);
+    NetworkLinks linesOf(NodeId self) {
+        NetworkLinks lines = new NetworkLinks(time::nowNanos);
         for (int number = 1; setting.hasTwoSites() && number < 10; number++) {
             boolean isNear = (number + self.value().charAt(self.value().length() - 1)) % 2 == 0;
             lines.to(member(number).node()).measured(Duration.ofMillis(isNear ? 1 : 30));

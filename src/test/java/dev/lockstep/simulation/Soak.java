@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
 ///   include [Operators], or `-Dlockstep.erasures=true` to include erasures.
 /// - `-Dlockstep.routine=repository`: Every seed runs the named [Routine].
 /// - `-Dlockstep.members=true`: Members join and leave.
-/// - `-Dlockstep.restores=true`: Every seed runs [Mishaps#restoreChangesNothing].
-/// - `-Dlockstep.cutOffWork=true`: Every seed runs [Mishaps#workOutlastsPowerLoss].
+/// - `-Dlockstep.restores=true`: Every seed runs [VmFaults#restoreChangesNothing].
+/// - `-Dlockstep.cutOffWork=true`: Every seed runs [VmFaults#workOutlastsPowerLoss].
 /// - `-Dlockstep.rewinds=true`: Every seed runs a script of [RewindOracle].
 final class Soak {
     private static final boolean HAS_POWER_LOSSES = Boolean.getBoolean("lockstep.powerLosses");
@@ -101,13 +101,13 @@ final class Soak {
             return MemberRoutine.script(seed);
         }
         if (Boolean.getBoolean("lockstep.seats")) {
-            return MemberRoutine.withSeats(seed);
+            return MemberRoutine.withVoterSlots(seed);
         }
         if (Boolean.getBoolean("lockstep.restores")) {
-            return Mishaps.restoreChangesNothing(seed);
+            return VmFaults.restoreChangesNothing(seed);
         }
         if (Boolean.getBoolean("lockstep.cutOffWork")) {
-            return Mishaps.workOutlastsPowerLoss(seed);
+            return VmFaults.workOutlastsPowerLoss(seed);
         }
         if (Boolean.getBoolean("lockstep.all")) {
             return withAnyOptions(seed);
@@ -127,13 +127,13 @@ final class Soak {
         }
         switch (new SplittableRandom(~seed).nextInt(100)) {
             case 0, 1, 2 -> {
-                return Mishaps.restoreChangesNothing(seed);
+                return VmFaults.restoreChangesNothing(seed);
             }
             case 3, 4, 5 -> {
-                return Mishaps.workOutlastsPowerLoss(seed);
+                return VmFaults.workOutlastsPowerLoss(seed);
             }
             case 6 -> {
-                return seed % 2 == 0 ? MemberRoutine.script(seed) : MemberRoutine.withSeats(seed);
+                return seed % 2 == 0 ? MemberRoutine.script(seed) : MemberRoutine.withVoterSlots(seed);
             }
             case 7 -> {
                 return RewindOracle.script(seed);
@@ -161,9 +161,9 @@ final class Soak {
     }
 
     private static Script withAnyVmFaults(Script script, SplittableRandom random) {
-        Script restored = random.nextInt(6) == 0 ? Mishaps.withRestore(script) : script;
-        Script timed = random.nextInt(6) == 0 ? Mishaps.withWrongClocks(restored) : restored;
-        return random.nextInt(6) == 0 ? Mishaps.withWriteErrors(timed) : timed;
+        Script restored = random.nextInt(6) == 0 ? VmFaults.withRestore(script) : script;
+        Script timed = random.nextInt(6) == 0 ? VmFaults.withWrongClocks(restored) : restored;
+        return random.nextInt(6) == 0 ? VmFaults.withWriteErrors(timed) : timed;
     }
 
     private static boolean hasTrees(long seed) {

@@ -15,7 +15,7 @@ public record Retention(Duration age, long bytesMax, long countMax, boolean isAs
 
     private static final long BYTES_FLOOR = Long.getLong("lockstep.historyBytesFloor", 10L << 30);
 
-    public static final Duration FOR_EVER = Duration.ofNanos(Long.MAX_VALUE);
+    public static final Duration UNLIMITED_AGE = Duration.ofNanos(Long.MAX_VALUE);
     public static final Retention DEFAULT = new Retention(Duration.ofDays(30), BYTES_FLOOR, COUNT_FLOOR, true, true);
 
     public Retention(Duration age, long bytesMax, long countMax) {

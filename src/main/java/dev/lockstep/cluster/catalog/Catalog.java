@@ -130,7 +130,8 @@ public final class Catalog implements AutoCloseable {
 
         /// Returns the next page of all entries, sorted by id.
         ///
-        /// @param after the last id of the previous page, even if that entry has been deleted; the id of the root
+        /// @param after the last id of the previous page, even if that entry has been deleted; the id of the
+        root
         ///     for the first page
         List<Entry> entriesAfter(EntryId after, int limit);
 
@@ -589,8 +590,9 @@ public final class Catalog implements AutoCloseable {
     public void install(Path file, long logIndex) throws IOException {
         SnapshotFile snapshot = SnapshotFile.verified(file);
         if (snapshot.summary().appliedIndex() > logIndex) {
-            throw new IOException("the snapshot contains log index " + snapshot.summary().appliedIndex()
-                    + ", but was offered for the older index " + logIndex + ": " + file);
+            throw new IOException(
+                    "the snapshot contains log index " + snapshot.summary().appliedIndex()
+                            + ", but was offered for the older index " + logIndex + ": " + file);
         }
         installing.lock();
         try {

@@ -16,7 +16,7 @@ public interface PeerCalls extends AutoCloseable {
     /// The suffix of the error with which a caller is refused if its key does not belong to a member. Other
     /// nodes, including older versions, match this text.
     String NO_MEMBER = "is that of no member";
-    /// The name of the call that members exchange periodically. See `LineSurvey`.
+    /// The name of the call that members exchange periodically. See `LinkSurvey`.
     String GREETING = "line.greeting";
 
     /// The maximum size of a request or an answer, in bytes.

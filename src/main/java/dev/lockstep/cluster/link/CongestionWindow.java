@@ -108,7 +108,7 @@ public final class CongestionWindow {
     /// Returns whether nothing has arrived for much longer than all flights should have taken, even allowing for
     /// a retransmitted packet.
     public synchronized boolean isStalled() {
-        double dueNanos = (double) inFlightBytes * SECOND / rate().orElse(PeerLine.BYTES_PER_SECOND_MIN * 2);
+        double dueNanos = (double) inFlightBytes * SECOND / rate().orElse(NetworkLink.BYTES_PER_SECOND_MIN * 2);
         return inFlightBytes > 0
                 && clock.getAsLong() - movedNanos > SECOND + 4 * roundTripNanos.getAsLong() + 2 * dueNanos;
     }

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 /// member of its nearest majority. This time is called the leader's *reach*. Only one thread may use this class.
 ///
 /// Raft elects any up-to-date voter after 0.5 to 1 s without a heartbeat. The election starts later on
-/// high-latency links (see `LeaderPatience`), and sooner if a call finds that the leader's process has exited
-/// (see `Succession`). Every 5 s, the leader's `LineSurvey` consults this class. It prefers the server that an
+/// high-latency links (see `AdaptiveElectionTimeout`), and sooner if a call finds that the leader's process has exited
+/// (see `EarlyElection`). Every 5 s, the leader's `LinkSurvey` consults this class. It prefers the server that an
 /// administrator has chosen. Otherwise it prefers a server whose doubled reach is more than 5 ms below the reach
 /// of the leader. A server that is preferred in three consecutive rounds gets the leadership. A witness or a
 /// reader never gets it.
@@ -56,7 +56,7 @@ public final class LeaderChoice {
         Duration own = reaches.getOrDefault(leader, Duration.ZERO);
         return reaches.entrySet().stream()
                 .filter(one ->
-                        one.getValue().multipliedBy(2).plus(PeerLines.NEAR).compareTo(own) < 0)
+                        one.getValue().multipliedBy(2).plus(NetworkLinks.NEAR).compareTo(own) < 0)
                 .map(Map.Entry::getKey)
                 .findFirst();
     }

@@ -93,9 +93,8 @@ public record Departure(
                 .map(this::lastCopies)
                 .ifPresent(losses::add);
         if (losses.isEmpty() && !isCounted()) {
-            losses.add(
-                    String.join(", ", uncounted()) + " cannot report yet which files are stored only on "
-                            + leaving.node());
+            losses.add(String.join(", ", uncounted()) + " cannot report yet which files are stored only on "
+                    + leaving.node());
         }
         return losses;
     }
@@ -115,8 +114,8 @@ public record Departure(
                 .toList();
         return staying.size() - unreachable.size() > staying.size() / 2
                 ? Optional.empty()
-                : Optional.of("no change can be committed until " + String.join(" or ", unreachable)
-                        + " answers again");
+                : Optional.of(
+                        "no change can be committed until " + String.join(" or ", unreachable) + " answers again");
     }
 
     private List<String> uncounted() {

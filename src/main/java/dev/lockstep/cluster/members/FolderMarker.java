@@ -233,7 +233,7 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
     /// Returns the shell commands that restore a lost marker as a file. The next start of the node moves the
     /// marker into the extended attribute. If the state directory has no `staged` directory, the staged files are
     /// kept inside the folder, so the commands create [#NAME] as a directory.
-    static String wayBack(Path folder, Path state) {
+    static String restoreCommand(Path folder, Path state) {
         Path hidden = folder.resolve(NAME);
         return Files.isDirectory(state.resolve("staged"))
                 ? "cp " + copy(state) + " " + hidden

@@ -64,7 +64,7 @@ public final class KeyRenewal {
     /// Begins a key rotation, unless one is already in progress.
     ///
     /// @param hasSecret whether this node has the shared secret of `lockstep up`, and therefore takes part in
-    ///     [Seats]
+    ///     [VoterSlots]
     /// @return the id of the new store
     /// @throws IOException if this node cannot leave the cluster even briefly, in which case it keeps its old key
     public StoreId begin(boolean hasSecret, Departure.Survey survey) throws IOException, InterruptedException {
@@ -112,7 +112,7 @@ public final class KeyRenewal {
         // this node must not become a fourth voter in that case.
         if (hasSecret
                 && JoinTerms.read(state).duty() == JoinTerms.Duty.SERVER
-                && members.list().size() <= Seats.VOTERS) {
+                && members.list().size() <= VoterSlots.VOTERS) {
             new JoinTerms(JoinTerms.Duty.WRITING_READER, Precedence.LOG).write(next);
         }
         members.decide(new Command.Admit(Digest.of(members.invitation().secret()), self.node(), renewed.store()));

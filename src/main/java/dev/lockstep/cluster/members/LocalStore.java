@@ -92,7 +92,7 @@ public final class LocalStore {
                     + marker.cluster() + ", not to " + home.node()
                     + ": correct --id or --folder, or, if the folder is a copy, run: "
                     + (isMember
-                            ? FolderMarker.wayBack(home.folder(), home.state())
+                            ? FolderMarker.restoreCommand(home.folder(), home.state())
                             : FolderMarker.removal(home.folder())));
         }
     }
@@ -104,7 +104,7 @@ public final class LocalStore {
             throw StartRefused.forNow("the folder " + home.folder()
                     + " has no marker: check that its file system is mounted, or restore the folder. If this is the"
                     + " correct folder, and the files that are missing from it should be deleted on all nodes, run: "
-                    + FolderMarker.wayBack(home.folder(), home.state()));
+                    + FolderMarker.restoreCommand(home.folder(), home.state()));
         }
         if (marker.isEmpty()) {
             return;
@@ -181,8 +181,8 @@ public final class LocalStore {
             throw new IOException("the founding record does not name the store of " + home.node());
         }
         if (!offered.peers().equals(given)) {
-            throw new IOException(home.node() + " was started with different --peers: " + given
-                    + "; give every node the same list");
+            throw new IOException(
+                    home.node() + " was started with different --peers: " + given + "; give every node the same list");
         }
         if (record.isPresent() && record.get().isNewerThan(offered)) {
             throw new IOException(home.node() + " holds a newer founding record");

@@ -93,7 +93,7 @@ public final class Members implements FoundingAnswers.MemberView {
         return consensus.members().learners();
     }
 
-    /// Returns the readers, which are the learners that only [Seats] can promote to voters.
+    /// Returns the readers, which are the learners that only [VoterSlots] can promote to voters.
     public List<Member> readers() {
         return consensus.members().readers();
     }
@@ -262,8 +262,8 @@ public final class Members implements FoundingAnswers.MemberView {
 
     public void transferLeadership(NodeId to) throws IOException, InterruptedException {
         if (witness().equals(Optional.of(to))) {
-            throw new IOException(to
-                    + " is a witness, which is the leader only while no server can be: specify a server");
+            throw new IOException(
+                    to + " is a witness, which is the leader only while no server can be: specify a server");
         }
         if (isReader(to)) {
             throw new IOException(to + " is a reader and cannot be the leader: specify a server");

@@ -49,8 +49,8 @@ public record Peers(SortedMap<NodeId, Address> addresses) {
     public static InvalidConfiguration noneGiven() {
         return new InvalidConfiguration(
                 "no peers are given: list every member with its address, including this node, as in"
-                + " --peers node1=127.0.0.1:8001,node2=127.0.0.1:8002. In a single-node cluster, list only that node."
-                + " To start a node that was set up by `lockstep init` or `lockstep join`, use --config FILE");
+                        + " --peers node1=127.0.0.1:8001,node2=127.0.0.1:8002. In a single-node cluster, list only that node."
+                        + " To start a node that was set up by `lockstep init` or `lockstep join`, use --config FILE");
     }
 
     /// @throws IllegalArgumentException if the node is not one of the peers

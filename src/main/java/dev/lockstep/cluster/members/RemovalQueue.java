@@ -42,7 +42,7 @@ record RemovalQueue(VoterRemoval current, MemberList members, Predicate<NodeId> 
     private boolean isReturning(StoreId successor) {
         boolean isInTime = unchanged.compareTo(RETURN_MAX) < 0;
         if (MemberList.has(members.readers(), successor)) {
-            return isInTime && MemberList.has(members.writers(), successor) && Seats.isAnyFree(members);
+            return isInTime && MemberList.has(members.writers(), successor) && VoterSlots.isAnyFree(members);
         }
         return !MemberList.has(members.voters(), successor)
                 && (isInTime || (MemberList.has(members.learners(), successor) && answers.test(current.node())));

@@ -370,8 +370,8 @@ public final class RemovalRun {
         long beganNanos = context.clock().getAsLong();
         return then(() -> {
             if (hasPassed(beganNanos, CALL_TIMEOUT)) {
-                call.completeExceptionally(new IOException("the request timed out after " + CALL_TIMEOUT.toSeconds()
-                        + " s"));
+                call.completeExceptionally(
+                        new IOException("the request timed out after " + CALL_TIMEOUT.toSeconds() + " s"));
             }
             return call.isDone() ? then(ended) : POLL_INTERVAL;
         });

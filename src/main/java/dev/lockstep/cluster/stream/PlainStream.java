@@ -82,8 +82,9 @@ public final class PlainStream implements Stream {
             try {
                 action.run();
             } catch (IOException failed) {
-                throw isExpired() ? new IOException("the connection timed out after " + timeout.toSeconds()
-                        + " s", failed) : failed;
+                throw isExpired()
+                        ? new IOException("the connection timed out after " + timeout.toSeconds() + " s", failed)
+                        : failed;
             } finally {
                 end();
             }

@@ -12,10 +12,10 @@ import dev.lockstep.disk.content.read.JoinedContent;
 import dev.lockstep.disk.content.read.OpenBytes;
 import dev.lockstep.disk.content.read.OpenContent;
 import dev.lockstep.disk.content.read.OpenFile;
-import dev.lockstep.disk.content.space.LackOfRoom;
+import dev.lockstep.disk.content.space.AvailableSpace;
+import dev.lockstep.disk.content.space.InsufficientSpace;
 import dev.lockstep.disk.content.space.RefusedContents;
 import dev.lockstep.disk.content.space.Reservations;
-import dev.lockstep.disk.content.space.Room;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.Location;
@@ -35,7 +35,7 @@ public final class ContentStore {
     public static final RelativePath HISTORY = RelativePath.ROOT.child(Name.of("history"));
 
     private final FolderRoot state;
-    private final KeptFiles files;
+    private final StoredFiles files;
     private final FolderContents inFolder;
     private final InlineContents inline = new InlineContents();
     private final PartialDownloads partialDownloads;
@@ -75,7 +75,7 @@ public final class ContentStore {
         this.refused = new RefusedContents(clock);
         this.inFolder = new FolderContents(folder, index, inline);
         this.partialDownloads = new PartialDownloads(state, staged);
-        this.files = new KeptFiles(state, staged, history, partialDownloads);
+        this.files = new StoredFiles(state, staged, history, partialDownloads);
         this.prefixes = new Prefixes(state, history);
         this.old = new OldContents(state, history, prefixes, clock);
         this.staged = new StagedContents(state, staged, files, inFolder, old, leases);
@@ -97,7 +97,7 @@ public final class ContentStore {
         return staged;
     }
 
-    public KeptFiles files() {
+    public StoredFiles files() {
         return files;
     }
 
@@ -140,8 +140,8 @@ public final class ContentStore {
     /// Keeps directories open for the calling thread until the result is closed. This speeds up a long sequence
     /// of calls. See [FolderRoot#stay].
     public HeldDirectories stay() {
-        FolderRoot.Stay own = state.stay();
-        FolderRoot.Stay folder = inFolder.stay();
+        FolderRoot.DirectoryCacheScope own = state.stay();
+        FolderRoot.DirectoryCacheScope folder = inFolder.stay();
         return () -> {
             folder.close();
             own.close();
@@ -175,7 +175,7 @@ public final class ContentStore {
     /// Starts to receive a content sequentially into the directory `staged`. This may wait until the history is
     /// pruned, so the control loop must not call it.
     ///
-    /// @throws LackOfRoom if the disk has too little free space for the content
+    /// @throws InsufficientSpace if the disk has too little free space for the content
     public Receiver receive(Content.File content, Reservations.DataSize data) throws IOException {
         return receive(content, files::stagedPath, reservations.pruning().of(content, 0, data));
     }
@@ -256,12 +256,12 @@ public final class ContentStore {
     }
 
     /// Sets the callback that frees disk space when a content does not fit on the disk.
-    public void makesRoom(Room.Maker maker) {
-        reservations.makesRoom(maker);
+    public void setReclaimer(AvailableSpace.Reclaimer maker) {
+        reservations.setReclaimer(maker);
     }
 
     /// Returns the free space of the disk that holds the staged contents.
-    public Room room() throws IOException {
+    public AvailableSpace room() throws IOException {
         return reservations.room();
     }
 
@@ -281,7 +281,7 @@ public final class ContentStore {
     boolean fits(long bytes) throws IOException {
         try (var _ = reservations.free().add(bytes)) {
             return true;
-        } catch (LackOfRoom full) {
+        } catch (InsufficientSpace full) {
             return false;
         }
     }
@@ -364,7 +364,7 @@ public final class ContentStore {
     }
 
     /// Verifies a content in the history again, and returns whether it is intact. A damaged content is removed,
-    /// and [KeptFiles#takeLost] reports its digest.
+    /// and [StoredFiles#takeLost] reports its digest.
     public boolean recheck(Digest digest) throws IOException {
         files.doubt(digest);
         RelativePath path = old.path(digest);

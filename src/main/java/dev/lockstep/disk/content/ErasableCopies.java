@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 public final class ErasableCopies {
     private final FolderRoot state;
     private final UndoneIndex index;
-    private final UnsentLines unsent;
-    private final UndoneUse use;
+    private final UnsentRecords unsent;
+    private final UndoneUsage use;
 
     /// Decides which copies to erase.
     public interface Choice {
@@ -29,7 +29,7 @@ public final class ErasableCopies {
         boolean covers(RelativePath origin, long writtenNanos);
     }
 
-    ErasableCopies(FolderRoot state, UndoneIndex index, UnsentLines unsent, UndoneUse use) {
+    ErasableCopies(FolderRoot state, UndoneIndex index, UnsentRecords unsent, UndoneUsage use) {
         this.state = state;
         this.index = index;
         this.unsent = unsent;

@@ -106,7 +106,7 @@ public final class FolderContents {
         return new NeighbouringFiles(store, index);
     }
 
-    FolderRoot.Stay stay() {
+    FolderRoot.DirectoryCacheScope stay() {
         return folder.stay();
     }
 

@@ -63,7 +63,7 @@ public final class OldContents {
         try (var _ = state.stay()) {
             state.forEachItem(history, item -> {
                 String name = item.name().toString();
-                Stamp stamp = KeptFiles.isContentName(name) ? state.stat(history.child(item.name())) : null;
+                Stamp stamp = StoredFiles.isContentName(name) ? state.stat(history.child(item.name())) : null;
                 if (stamp != null) {
                     action.accept(content(Digest.parse(name), stamp));
                 }

@@ -45,7 +45,7 @@ public final class PartialDownloads {
         state.forEachItem(staged, item -> {
             String name = item.isNameable() ? item.name().toString() : "";
             String digest = name.endsWith(BEGUN) ? name.substring(0, name.length() - BEGUN.length()) : "";
-            return !KeptFiles.isContentName(digest) || begun.add(Digest.parse(digest));
+            return !StoredFiles.isContentName(digest) || begun.add(Digest.parse(digest));
         });
         return begun;
     }

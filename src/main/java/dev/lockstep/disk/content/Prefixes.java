@@ -108,7 +108,7 @@ final class Prefixes {
             String name = item.name().toString();
             if (name.startsWith(SHARED)) {
                 files.add(history.child(item.name()));
-            } else if (name.endsWith(SUFFIX) && KeptFiles.isContentName(name.replace(SUFFIX, ""))) {
+            } else if (name.endsWith(SUFFIX) && StoredFiles.isContentName(name.replace(SUFFIX, ""))) {
                 visit(Digest.parse(name.replace(SUFFIX, "")), longestOfFile, action);
             }
             return true;

@@ -7,7 +7,7 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.read.OpenContent;
 import dev.lockstep.disk.content.read.OpenFile;
-import dev.lockstep.disk.content.space.LackOfRoom;
+import dev.lockstep.disk.content.space.InsufficientSpace;
 import dev.lockstep.disk.content.space.RefusedContents;
 import dev.lockstep.disk.content.space.Reservations;
 import dev.lockstep.disk.folder.FileHandle;
@@ -53,10 +53,10 @@ public final class Receiver implements AutoCloseable {
     private boolean isHandedOver;
 
     /// Thrown if all bytes were received, but their digest or size differs from the expected content.
-    public static final class OtherContent extends IOException {
+    public static final class DigestMismatch extends IOException {
         private static final long serialVersionUID = 1;
 
-        private OtherContent(Content.File expected) {
+        private DigestMismatch(Content.File expected) {
             super("the received bytes do not match the expected content " + expected.digest());
         }
     }
@@ -168,7 +168,7 @@ public final class Receiver implements AutoCloseable {
             onDisk(() -> putReclaimingSpace(block));
             reservation.written(newBytes);
         } catch (IOException refused) {
-            isWorthless = refused instanceof LackOfRoom
+            isWorthless = refused instanceof InsufficientSpace
                     || (refused.getCause() instanceof FolderException error && error.errno() == Errno.NO_SPACE);
             if (isWorthless && expected != null) {
                 reservation.markTooSmall(expected.digest());
@@ -182,7 +182,7 @@ public final class Receiver implements AutoCloseable {
             file.write(block.duplicate(), received);
         } catch (FolderException refused) {
             long missingBytes = expected == null ? block.remaining() : expected.sizeBytes() - received;
-            if (refused.errno() != Errno.NO_SPACE || !reservation.makeRoom(missingBytes)) {
+            if (refused.errno() != Errno.NO_SPACE || !reservation.reclaimSpace(missingBytes)) {
                 throw refused;
             }
             file.write(block, received);
@@ -286,7 +286,7 @@ public final class Receiver implements AutoCloseable {
         Content.File got = new Content.File(Digest.finish(digester), received);
         if (expected != null && !got.equals(expected)) {
             isWorthless = true;
-            throw new OtherContent(expected);
+            throw new DigestMismatch(expected);
         }
         verified = got.digest();
         reservation.close();

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class StagedContents {
     private final FolderRoot state;
     private final RelativePath staged;
-    private final KeptFiles files;
+    private final StoredFiles files;
     private final FolderContents inFolder;
     private final OldContents old;
     private final CopyLeases leases;
@@ -25,7 +25,7 @@ public final class StagedContents {
     StagedContents(
             FolderRoot state,
             RelativePath staged,
-            KeptFiles files,
+            StoredFiles files,
             FolderContents inFolder,
             OldContents old,
             CopyLeases leases) {

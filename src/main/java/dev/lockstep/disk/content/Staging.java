@@ -9,11 +9,11 @@ import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.disk.folder.EntryPermissions;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.RenameMode;
-import dev.lockstep.disk.folder.Rights;
 import dev.lockstep.disk.folder.metadata.KeptAttributes;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.FolderIndex;
@@ -367,7 +367,7 @@ public final class Staging {
 
     private Stamp give(Entry entry, Location at, Stamp like) throws IOException {
         Stamp now = stamp(at);
-        Rights permissions = at.root().rights(at.path(), now);
+        EntryPermissions permissions = at.root().rights(at.path(), now);
         if (!kept.isEmpty()) {
             permissions.setKept(kept);
         }
@@ -379,7 +379,8 @@ public final class Staging {
     private static Stamp stamp(Location at) throws IOException {
         Stamp stamp = at.root().statWithLists(at.path());
         if (stamp == null) {
-            throw new IOException("the staged file has disappeared: " + at.root().location() + "/" + at.path());
+            throw new IOException(
+                    "the staged file has disappeared: " + at.root().location() + "/" + at.path());
         }
         return stamp;
     }

@@ -49,8 +49,8 @@ public final class UndoneFiles {
     private final FolderRoot state;
     private final InstantSource clock;
     private final UndoneIndex index;
-    private final UnsentLines unsent;
-    private final UndoneUse use;
+    private final UnsentRecords unsent;
+    private final UndoneUsage use;
     private @Nullable RelativePath current;
 
     /// A file or symlink that an application has written.
@@ -77,16 +77,16 @@ public final class UndoneFiles {
         this.state = state;
         this.clock = clock;
         this.index = new UndoneIndex(state);
-        this.unsent = new UnsentLines(state);
-        this.use = new UndoneUse(state, index, contents);
+        this.unsent = new UnsentRecords(state);
+        this.use = new UndoneUsage(state, index, contents);
         contents.undone().readFrom(state, index);
     }
 
-    public UnsentLines unsent() {
+    public UnsentRecords unsent() {
         return unsent;
     }
 
-    public UndoneUse use() {
+    public UndoneUsage use() {
         return use;
     }
 

@@ -98,7 +98,7 @@ final class UndoneIndex {
     List<Digest> digests(RelativePath shard) throws IOException {
         return state.list(shard).stream()
                 .map(item -> item.name().toString())
-                .filter(KeptFiles::isContentName)
+                .filter(StoredFiles::isContentName)
                 .map(Digest::parse)
                 .toList();
     }

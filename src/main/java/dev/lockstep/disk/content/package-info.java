@@ -60,9 +60,9 @@
 ///
 /// 3. **Folder** (`FolderContents`). Applications write files here, and the materializer places committed
 ///    revisions. The store normally keeps no second copy of a current file, and finds the file through the folder
-///    index. When the materializer replaces or deletes a file, `TakenOut` moves the old file to the history. When
-///    a local application overwrites or deletes a file, the old content is not saved on this node. The other
-///    nodes move their copies to their history when they place that change.
+///    index. When the materializer replaces or deletes a file, `DisplacedFiles` moves the old file to the
+///    history. When a local application overwrites or deletes a file, the old content is not saved on this node.
+///    The other nodes move their copies to their history when they place that change.
 ///
 /// 4. **History** (`OldContents`, `history/DIGEST`). Contents arrive from the three locations above. In addition,
 ///    `Redundancy` fetches old contents that too few servers hold, and `UndoneKeeper` fetches the bases that
@@ -95,7 +95,7 @@
 ///   claims. `ErasableContents` removes them from locations 1, 2, 4 and 5, removes their partial downloads, and
 ///   truncates the shared prefix files. `LocalErasure` removes the affected copies of reverted files through
 ///   `ErasableCopies`.
-/// - **Corruption.** `KeptFiles` deletes a staged or history file that does not match its digest, so that the
+/// - **Corruption.** `StoredFiles` deletes a staged or history file that does not match its digest, so that the
 ///   content can be fetched again. It verifies files when they are looked up, and verifies all recently written
 ///   files after a power loss.
 ///

@@ -109,9 +109,7 @@ public final class Durability {
         try (FileHandle file = root.openRead(path)) {
             file.forgetCached();
         } catch (FolderException unreadable) {
-            log.atDebug()
-                    .addKeyValue("cause", unreadable.toString())
-                    .log("could not drop a file from the page cache");
+            log.atDebug().addKeyValue("cause", unreadable.toString()).log("could not drop a file from the page cache");
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 ///
 /// Every operation can throw [FolderException], for example with [Errno#DEVICE_FAILED] if the disk fails or with
 /// [Errno#NO_SPACE]. After [#close()], every operation throws [IllegalStateException].
-public interface FileHandle extends Rights, AutoCloseable {
+public interface FileHandle extends EntryPermissions, AutoCloseable {
     /// The path the file was opened at.
     RelativePath path();
 

@@ -94,13 +94,13 @@ public interface FolderRoot extends AutoCloseable {
     /// A scope in which recently used directories are kept open for the calling thread, which makes its calls
     /// faster. If such a directory is renamed during the scope, calls with the old path still act on that
     /// directory.
-    interface Stay extends AutoCloseable {
+    interface DirectoryCacheScope extends AutoCloseable {
         @Override
         void close();
     }
 
     /// Starts to keep directories open for the calling thread. Use this before making many calls in sequence.
-    default Stay stay() {
+    default DirectoryCacheScope stay() {
         return () -> {};
     }
 
@@ -255,7 +255,7 @@ public interface FolderRoot extends AutoCloseable {
     /// Returns an object that changes the owner and permissions of an entry. For a symlink, it changes the link
     /// and not its target. Set the owner and permissions before calling [#setMtime]. Every operation throws
     /// [Errno#NOT_FOUND] if the path no longer leads to the inode of `expected`.
-    Rights rights(RelativePath path, Stamp expected);
+    EntryPermissions rights(RelativePath path, Stamp expected);
 
     /// Sets the permission bits of a file or directory. The setuid, setgid and sticky bits are cleared on a file
     /// and preserved on a directory.

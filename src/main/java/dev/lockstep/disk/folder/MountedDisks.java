@@ -153,7 +153,7 @@ public final class MountedDisks {
     ///
     /// @param path the outermost missing directory on one file system
     /// @param change the change from that file system to the file system of the nearest existing ancestor
-    public boolean judgeAsDeletion(FolderRoot root, RelativePath path, MountChange change) throws FolderException {
+    public boolean treatAsDeletion(FolderRoot root, RelativePath path, MountChange change) throws FolderException {
         boolean isDeletion = change.before() == change.now()
                 || isAccepted(path, change)
                 || (change.before() < DiskNumbers.MADE && root.stat(path) == null);

@@ -111,9 +111,9 @@ final class NativeFileHandle implements FileHandle {
         int number = descriptor.acquire();
         Scratch scratch = scratches.take();
         try {
-            ListAttributes.Call get =
+            AclAttributes.Call get =
                     (name, value, size) -> NativeCalls.call(scratch, SystemCall.FGETXATTR, number, name, value, size);
-            return stamp.having(ListAttributes.read(scratch, Kind.FILE, get, path));
+            return stamp.having(AclAttributes.read(scratch, Kind.FILE, get, path));
         } finally {
             give(scratch);
         }
@@ -327,9 +327,9 @@ final class NativeFileHandle implements FileHandle {
         int number = descriptor.acquire();
         Scratch scratch = scratches.take();
         try {
-            ListAttributes.Call set = (name, value, size) ->
+            AclAttributes.Call set = (name, value, size) ->
                     NativeCalls.call(scratch, SystemCall.FSETXATTR, number, name, value, size, 0, 0);
-            return ListAttributes.write(scratch, Kind.FILE, mode, lists, set, path);
+            return AclAttributes.write(scratch, Kind.FILE, mode, lists, set, path);
         } finally {
             give(scratch);
         }

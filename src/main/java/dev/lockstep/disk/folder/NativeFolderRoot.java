@@ -3,7 +3,7 @@ package dev.lockstep.disk.folder;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.disk.folder.ClosedDirectories.Directory;
+import dev.lockstep.disk.folder.ReadOnlyDirectories.Directory;
 import dev.lockstep.disk.folder.metadata.DirectoryItem;
 import dev.lockstep.disk.folder.metadata.FreeSpace;
 import dev.lockstep.disk.folder.metadata.KeptAttributes;
@@ -155,7 +155,7 @@ public final class NativeFolderRoot implements FolderRoot {
     }
 
     @Override
-    public Stay stay() {
+    public DirectoryCacheScope stay() {
         OpenDirectories open = new OpenDirectories(scratches);
         kept.put(Thread.currentThread(), open);
         return () -> {
@@ -211,12 +211,12 @@ public final class NativeFolderRoot implements FolderRoot {
             return stamp;
         }
         return within(scratch -> {
-            ListAttributes.Call get = (name, value, size) -> atParent(
+            AclAttributes.Call get = (name, value, size) -> atParent(
                     scratch,
                     path,
                     parent -> NativeCalls.call(
                             scratch, SystemCall.LGETXATTR, scratch.putBelow(parent, path.name()), name, value, size));
-            return stamp.having(ListAttributes.read(scratch, stamp.kind(), get, path));
+            return stamp.having(AclAttributes.read(scratch, stamp.kind(), get, path));
         });
     }
 
@@ -442,7 +442,7 @@ public final class NativeFolderRoot implements FolderRoot {
             throws FolderException {
         NativeFolderRoot other = nativeRoot(to);
         // Moving a directory changes its `..` entry, so the moved directory itself must also be writable.
-        ClosedDirectories.pass(
+        ReadOnlyDirectories.pass(
                 () -> actOnTwo("rename", SystemCall.RENAMEAT2, source, other, target, mode.flags()),
                 () -> List.of(
                         Directory.above(this, source),
@@ -526,14 +526,14 @@ public final class NativeFolderRoot implements FolderRoot {
     // --- attributes ---
 
     @Override
-    public Rights rights(RelativePath path, Stamp expected) {
-        return new PathRights(this, path, expected);
+    public EntryPermissions rights(RelativePath path, Stamp expected) {
+        return new PathPermissions(this, path, expected);
     }
 
     @Override
     public void chmod(RelativePath path, int mode) throws FolderException {
         atPlace("set mode of", path, null, (scratch, place, stamp) -> {
-            PathRights.chmod(scratch, place, stamp, mode, path);
+            PathPermissions.chmod(scratch, place, stamp, mode, path);
             return true;
         });
     }
@@ -643,7 +643,7 @@ public final class NativeFolderRoot implements FolderRoot {
     }
 
     private void act(String operation, RelativePath path, Act act) throws FolderException {
-        ClosedDirectories.pass(
+        ReadOnlyDirectories.pass(
                 () -> within(scratch ->
                         require(atParent(scratch, path, parent -> act.on(scratch, parent)), operation, path)),
                 () -> List.of(Directory.above(this, path)));

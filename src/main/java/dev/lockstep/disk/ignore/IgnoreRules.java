@@ -164,8 +164,7 @@ public final class IgnoreRules implements IgnoredPaths {
             } else if (rule.matcher().isEmpty()) {
                 problems.add("line " + line + " is not a valid rule: " + shown(rule.bytes()));
             } else if (rules.size() >= RULES_MAX) {
-                problems.add("line " + line + " and all later lines are skipped: the limit is " + RULES_MAX
-                        + " rules");
+                problems.add("line " + line + " and all later lines are skipped: the limit is " + RULES_MAX + " rules");
                 break;
             } else {
                 rules.add(rule);

@@ -1,8 +1,8 @@
 package dev.lockstep.disk.owners;
 
 import dev.lockstep.base.model.Attributes;
+import dev.lockstep.disk.folder.EntryPermissions;
 import dev.lockstep.disk.folder.FolderException;
-import dev.lockstep.disk.folder.Rights;
 import dev.lockstep.disk.folder.metadata.AccessList;
 import dev.lockstep.disk.folder.metadata.AccessLists;
 import dev.lockstep.disk.folder.metadata.Kind;
@@ -198,7 +198,7 @@ public final class LocalUsers {
     ///
     /// @param like the stat data to copy from, including its access control lists
     /// @return false if `like` has an access list that could not be set
-    public static boolean allowLike(Stamp like, Rights rights) throws FolderException {
+    public static boolean allowLike(Stamp like, EntryPermissions rights) throws FolderException {
         int mode = like.mode() & Attributes.MODE_MASK;
         AccessLists lists = lists(like);
         if (rights.setLists(mode, lists.toString())) {

@@ -3,10 +3,10 @@ package dev.lockstep.disk.owners;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.EntryPermissions;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.Location;
-import dev.lockstep.disk.folder.Rights;
 import dev.lockstep.disk.folder.metadata.AccessList;
 import dev.lockstep.disk.folder.metadata.AccessLists;
 import dev.lockstep.disk.folder.metadata.Kind;
@@ -265,7 +265,7 @@ public final class Owners {
     /// @param now the current stat data of the entry, including its access control lists
     /// @param like the stat data of the replaced entry, or of the parent directory
     /// @return a copy of `now` with the new owner and permissions
-    public Stamp give(Attributes wanted, Stamp now, Stamp like, Rights rights) throws FolderException {
+    public Stamp give(Attributes wanted, Stamp now, Stamp like, EntryPermissions rights) throws FolderException {
         Stamp owned = giveAway(wanted, now, like, rights);
         if (now.kind() == Kind.SYMLINK) {
             return owned;
@@ -276,7 +276,7 @@ public final class Owners {
                 : allowed;
     }
 
-    private Stamp allow(Attributes wanted, Stamp owned, Rights rights) throws FolderException {
+    private Stamp allow(Attributes wanted, Stamp owned, EntryPermissions rights) throws FolderException {
         AccessLists agreed = AccessLists.in(wanted.group());
         boolean hasLists = owned.lists() != null && !owned.lists().isEmpty();
         if (hasLists || !agreed.isEmpty()) {
@@ -320,7 +320,8 @@ public final class Owners {
                 owner == Accounts.UNKNOWN ? like.owner() : owner, group == Accounts.UNKNOWN ? like.group() : group);
     }
 
-    private Stamp giveAway(Attributes wantedAttributes, Stamp now, Stamp like, Rights rights) throws FolderException {
+    private Stamp giveAway(Attributes wantedAttributes, Stamp now, Stamp like, EntryPermissions rights)
+            throws FolderException {
         Stamp wanted = owned(wantedAttributes, now, like);
         if (wanted.equals(now) || rights.chown(wanted.owner(), wanted.group())) {
             return wanted;

@@ -180,9 +180,10 @@ public final class Conflicts {
             for (int count = 1; ; count++) {
                 String mark = " (" + node + (count == 1 ? "" : " " + count) + ")";
                 byte[] stem = parts.stem().getBytes(StandardCharsets.ISO_8859_1);
-                int stemBytesMax = Name.BYTES_MAX - mark.length() - parts.extension().length();
-                String kept = new String(Arrays.copyOf(stem, Math.min(stem.length, stemBytesMax)),
-                        StandardCharsets.ISO_8859_1);
+                int stemBytesMax =
+                        Name.BYTES_MAX - mark.length() - parts.extension().length();
+                String kept = new String(
+                        Arrays.copyOf(stem, Math.min(stem.length, stemBytesMax)), StandardCharsets.ISO_8859_1);
                 RelativePath path = wanted.parent().child(name(kept + mark + parts.extension()));
                 if (view.find(path).isEmpty()) {
                     return path;

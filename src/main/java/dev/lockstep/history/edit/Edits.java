@@ -198,8 +198,8 @@ public final class Edits {
                             replica.propose(intent.paths(), intent.change(), inline, person), Polling.left(deadline))
                     .flatMap(decided);
             return result.isEmpty() && System.nanoTime() - deadline > 0
-                    ? Optional.of(new WriteResult.Refused(intent.paths().getFirst()
-                            + " kept changing until the request timed out; try again"))
+                    ? Optional.of(new WriteResult.Refused(
+                            intent.paths().getFirst() + " kept changing until the request timed out; try again"))
                     : result;
         } catch (TimeoutException late) {
             return Optional.of(new WriteResult.NotInTime(true));

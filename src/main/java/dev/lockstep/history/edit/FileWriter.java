@@ -65,7 +65,7 @@ public final class FileWriter {
         }
         Uploads.Received received = body.receive();
         if (received == null) {
-            return new WriteResult.NoRoom();
+            return new WriteResult.DiskFull();
         }
         WriteResult result;
         do {

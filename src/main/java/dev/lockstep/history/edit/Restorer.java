@@ -148,8 +148,8 @@ public final class Restorer {
                     Optional.of(new WriteResult.Refused(
                             path + " was changed during the restore, so the old revision was saved as "
                                     + catalog.<@Nullable RelativePath>read(view -> view.path(copy))));
-                case Outcome.Overruled(String reason) -> Optional.of(new WriteResult.Refused(
-                        "the restore was overruled by a concurrent change: " + reason));
+                case Outcome.Overruled(String reason) ->
+                    Optional.of(new WriteResult.Refused("the restore was overruled by a concurrent change: " + reason));
                 case Outcome.Accepted _, Outcome.Refused _ -> Edits.Edit.super.decided(outcome);
             };
         }

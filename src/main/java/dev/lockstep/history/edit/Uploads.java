@@ -64,8 +64,8 @@ public final class Uploads {
     public Body body(InputStream stream, String name, long offset, long length) {
         long received = receivedBytes(name);
         if (offset > received) {
-            throw new IllegalArgumentException("this node has only " + received
-                    + " bytes of the upload: resume at that offset");
+            throw new IllegalArgumentException(
+                    "this node has only " + received + " bytes of the upload: resume at that offset");
         }
         return new Body(stream, name, offset, length < 0 ? -1 : offset + length);
     }
@@ -246,7 +246,8 @@ public final class Uploads {
                     receiver.close();
                 }
             } catch (IOException leftBehind) {
-                log.atDebug().addKeyValue("cause", leftBehind.toString())
+                log.atDebug()
+                        .addKeyValue("cause", leftBehind.toString())
                         .log("a partial upload could not be deleted; it is kept until the next start");
             }
         }

@@ -28,7 +28,7 @@ public sealed interface WriteResult {
     record Refused(String reason) implements WriteResult {}
 
     /// This node's disk is full.
-    record NoRoom() implements WriteResult {}
+    record DiskFull() implements WriteResult {}
 
     /// The cluster did not decide in time.
     ///

@@ -66,7 +66,7 @@ public final class Changes {
 
     public sealed interface Answer {
         /// @param index with this answer, the client has received all selected changes up to this log index
-        record Told(long index, List<AgreedChange> changes) implements Answer {}
+        record ChangeBatch(long index, List<AgreedChange> changes) implements Answer {}
 
         /// The requested changes are not in the journal.
         ///
@@ -116,7 +116,8 @@ public final class Changes {
     /// Returns the newest changes between two log indexes (both exclusive), in log order.
     ///
     /// @param count the approximate number of changes to return, see [NewestLines]
-    public Answer.Told latest(long after, long before, int count, BiPredicate<Catalog.View, JournalLine> filter) {
+    public Answer.ChangeBatch latest(
+            long after, long before, int count, BiPredicate<Catalog.View, JournalLine> filter) {
         return catalog.walk(view -> {
             long first = Math.max(after, view.oldestMoment());
             List<JournalLine> found = List.of();
@@ -137,7 +138,7 @@ public final class Changes {
                 end = from + 1;
                 width = read < JournalPages.LINES ? width * 4 : SEARCHED_MIN;
             }
-            return new Answer.Told(
+            return new Answer.ChangeBatch(
                     view.appliedIndex(),
                     found.stream().map(line -> new AgreedChange(line, false)).toList());
         });
@@ -237,7 +238,7 @@ public final class Changes {
             told = page.last();
             if (!page.isFull()) {
                 if (!progress.await(told + 1, Polling.left(deadline))) {
-                    return new Answer.Told(told, List.of());
+                    return new Answer.ChangeBatch(told, List.of());
                 }
                 Thread.sleep(WAKE_MILLIS);
             }
@@ -277,17 +278,17 @@ public final class Changes {
 
     /// Returns the changes of the page that precede the first commit that is not in the folder yet. A commit that
     /// is older than [#PLACING_MAX] is returned even if it is not in the folder.
-    private Answer.Told told(Page page, Set<EntryId> lacking, boolean isPlaced) {
+    private Answer.ChangeBatch told(Page page, Set<EntryId> lacking, boolean isPlaced) {
         List<AgreedChange> changes = new ArrayList<>();
         for (JournalLine line : page.lines()) {
             boolean isLacking = lacking.contains(line.entry().id());
             if (isLacking && !progress.isOlder(line.logIndex(), PLACING_MAX)) {
                 changes.removeIf(change -> change.line().logIndex() == line.logIndex());
-                return new Answer.Told(line.logIndex() - 1, changes);
+                return new Answer.ChangeBatch(line.logIndex() - 1, changes);
             }
             changes.add(new AgreedChange(line, isPlaced && !isLacking));
         }
-        return new Answer.Told(page.last(), changes);
+        return new Answer.ChangeBatch(page.last(), changes);
     }
 
     private Set<EntryId> lacking(Set<EntryId> entries, long logIndex) throws InterruptedException {

@@ -2,7 +2,7 @@ package dev.lockstep.history.retention;
 
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Retention;
-import dev.lockstep.disk.content.space.Room;
+import dev.lockstep.disk.content.space.AvailableSpace;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.history.query.LogProgress;
 import dev.lockstep.replication.replica.FolderReplica;
@@ -84,7 +84,7 @@ public final class HistoryKeeper {
     }
 
     /// Returns the component that frees disk space by pruning old contents.
-    public Room.Maker roomMaker() {
+    public AvailableSpace.Reclaimer spaceReclaimer() {
         return pruner;
     }
 
@@ -115,11 +115,11 @@ public final class HistoryKeeper {
     /// @return how long to wait before the next call
     public Duration work() throws InterruptedException {
         try {
-            boolean isRoomBack = pruner.isRoomBack();
-            if (isRoomBack) {
-                redundancy.countAnew();
+            boolean hasFreeSpaceDoubled = pruner.hasFreeSpaceDoubled();
+            if (hasFreeSpaceDoubled) {
+                redundancy.restartCounting();
             }
-            if (isRoomBack || parts.clock().getAsLong() - pruneAtNanos >= 0 || pruner.isRoomShrinking()) {
+            if (hasFreeSpaceDoubled || parts.clock().getAsLong() - pruneAtNanos >= 0 || pruner.hasFreeSpaceHalved()) {
                 prune();
             }
             return redundancy.round() ? BEHIND_PAUSE : PAUSE;
@@ -132,7 +132,7 @@ public final class HistoryKeeper {
 
     private void prune() throws IOException {
         parts.store().partialDownloads().dropOld(age);
-        boolean _ = pruner.makeRoom(0);
+        boolean _ = pruner.reclaimSpace(0);
         Duration rest = pruner.count() > MANY ? PRUNE_MANY_EVERY : PRUNE_EVERY;
         pruneAtNanos = parts.clock().getAsLong() + rest.toNanos();
     }

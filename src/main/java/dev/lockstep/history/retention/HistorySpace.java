@@ -3,7 +3,7 @@ package dev.lockstep.history.retention;
 import dev.lockstep.base.model.Retention;
 import dev.lockstep.cluster.catalog.records.FolderSize;
 import dev.lockstep.disk.content.OldContent;
-import dev.lockstep.disk.content.space.Room;
+import dev.lockstep.disk.content.space.AvailableSpace;
 
 /// Computes the size limits of a node's history. By default, the history is large enough to undo the deletion or
 /// overwriting of the whole folder at its peak size, provided that the disk has enough free space.
@@ -27,7 +27,7 @@ record HistorySpace(Retention configured, FolderSize folder) {
     ///
     /// @param withoutHistory the space that would be free if the history were empty
     /// @param wantedBytes the space that is needed for a new content
-    Retention fitting(Room withoutHistory, long wantedBytes) {
+    Retention fitting(AvailableSpace withoutHistory, long wantedBytes) {
         long bytes = withoutHistory.bytes() - (wantedBytes > withoutHistory.bytes() ? 0 : wantedBytes);
         long files = withoutHistory.files();
         return new Retention(

@@ -7,7 +7,7 @@ import dev.lockstep.base.model.Retention;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.OldContent;
-import dev.lockstep.disk.content.space.Room;
+import dev.lockstep.disk.content.space.AvailableSpace;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.Workspace;
 import java.io.IOException;
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A content that this node still has to write to its folder is never removed. The content of a pending proposal
 /// is not affected either, because it remains staged for as long as its proposer claims it ([StagedSweep]).
-final class Pruner implements Room.Maker {
+final class Pruner implements AvailableSpace.Reclaimer {
     /// Contents that entered the history less than this long ago are kept, unless the disk needs the space.
     private static final Duration FRESH = Duration.ofMinutes(1);
     /// The maximum time by which file timestamps may lag behind the clock.
@@ -58,7 +58,7 @@ final class Pruner implements Room.Maker {
     /// While the history uses at most this fraction of its limits, it accepts a copy of any content.
     private static final double FULL = 0.8;
 
-    private static final Retention EVERYTHING = new Retention(Retention.FOR_EVER, Long.MAX_VALUE, Long.MAX_VALUE);
+    private static final Retention EVERYTHING = new Retention(Retention.UNLIMITED_AGE, Long.MAX_VALUE, Long.MAX_VALUE);
 
     private final Catalog catalog;
     private final ContentStore store;
@@ -88,7 +88,7 @@ final class Pruner implements Room.Maker {
     ///
     /// @param leastWorth the lowest rank among the contents that were kept when others had to be pruned. It is
     ///     [Long#MAX_VALUE] if no content was kept, and [RetentionRank#NONE] if nothing had to be pruned yet
-    private record Last(Use use, Retention bounds, Room room, long leastWorth) {}
+    private record Last(Use use, Retention bounds, AvailableSpace room, long leastWorth) {}
 
     /// The number of old contents and their disk usage.
     private record Use(long count, long bytes) {
@@ -130,7 +130,7 @@ final class Pruner implements Room.Maker {
         this.isSyncingFailing = holds.isSyncingFailing();
         this.clock = clock;
         this.age = age;
-        this.last = new Last(new Use(0, 0), configured.get(), new Room(0, 0, 0), RetentionRank.NONE);
+        this.last = new Last(new Use(0, 0), configured.get(), new AvailableSpace(0, 0, 0), RetentionRank.NONE);
     }
 
     long count() {
@@ -157,23 +157,23 @@ final class Pruner implements Room.Maker {
     // --- removing ---
 
     /// Returns whether the free space or the number of free inodes has halved since the last pass.
-    boolean isRoomShrinking() throws IOException {
-        Room now = store.room();
-        Room before = last.room();
+    boolean hasFreeSpaceHalved() throws IOException {
+        AvailableSpace now = store.room();
+        AvailableSpace before = last.room();
         return now.bytes() <= before.bytes() / 2 || now.files() <= before.files() / 2;
     }
 
     /// Returns whether the free space or the number of free inodes has doubled since the last pass. Contents that
     /// had to be pruned may then fit again.
-    boolean isRoomBack() throws IOException {
-        Room now = store.room();
-        Room before = last.room();
+    boolean hasFreeSpaceDoubled() throws IOException {
+        AvailableSpace now = store.room();
+        AvailableSpace before = last.room();
         return now.bytes() / 2 > before.bytes() || now.files() / 2 > before.files();
     }
 
     /// Runs one pruning pass that tries to make `bytes` of free space available. The periodic pass uses 0 bytes.
     @Override
-    public boolean makeRoom(long bytes) throws IOException {
+    public boolean reclaimSpace(long bytes) throws IOException {
         try (Workspace.Scope scope = workspace.scope()) {
             return awaited.awaitCatalog()
                     && (new Pass(scope).run(bytes) || store.room().bytes() >= bytes);
@@ -386,10 +386,10 @@ final class Pruner implements Room.Maker {
             return !mayBeProposed && since.compareTo(TICK) > 0;
         }
 
-        private Room spaceWithoutHistory() throws IOException {
-            Room room = store.room();
+        private AvailableSpace spaceWithoutHistory() throws IOException {
+            AvailableSpace room = store.room();
             long files = Math.min(room.files(), Long.MAX_VALUE - use.count()) + use.count();
-            return new Room(room.bytes() + use.bytes(), files, room.diskBytes());
+            return new AvailableSpace(room.bytes() + use.bytes(), files, room.diskBytes());
         }
     }
 

@@ -125,7 +125,7 @@ public final class Redundancy {
         return pass != null && pass.isIdle() && !parts.store().files().hasLost();
     }
 
-    void countAnew() {
+    void restartCounting() {
         pass = null;
     }
 

@@ -2,8 +2,8 @@ package dev.lockstep.history.retention;
 
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.disk.content.ContentStore;
-import dev.lockstep.disk.content.space.LackOfRoom;
-import dev.lockstep.disk.content.space.Room;
+import dev.lockstep.disk.content.space.AvailableSpace;
+import dev.lockstep.disk.content.space.InsufficientSpace;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// Every 15 s, the witness asks the servers which contents they have. It removes a content once both servers have
 /// had it for two rounds. It also removes a content after an hour in which the servers were up to date and no
 /// member claimed it. While a server is offline, the witness removes nothing, even if its disk is full.
-public final class WitnessStore implements Room.Maker {
+public final class WitnessStore implements AvailableSpace.Reclaimer {
     /// The disk space that is kept free for the log and small contents, so that a full witness can still vote.
     private static final long SPARE_BYTES = 128L << 20;
     /// The interval between rounds. It is longer than a server needs to make a written file durable.
@@ -63,7 +63,8 @@ public final class WitnessStore implements Room.Maker {
         try {
             round();
         } catch (IOException failed) {
-            log.atWarn().addKeyValue("cause", failed.toString())
+            log.atWarn()
+                    .addKeyValue("cause", failed.toString())
                     .log("the witness failed to remove contents that the servers already have");
         }
     }
@@ -94,7 +95,7 @@ public final class WitnessStore implements Room.Maker {
     /// Never frees any space, because each content on a witness may be the only copy besides the copy on one
     /// server.
     @Override
-    public boolean makeRoom(long bytes) {
+    public boolean reclaimSpace(long bytes) {
         return false;
     }
 
@@ -102,7 +103,7 @@ public final class WitnessStore implements Room.Maker {
     public void admit(long bytes) throws IOException {
         long lackingBytes = bytes + SPARE_BYTES - store.room().bytes();
         if (lackingBytes > 0) {
-            throw LackOfRoom.forBytes(lackingBytes);
+            throw InsufficientSpace.forBytes(lackingBytes);
         }
     }
 }

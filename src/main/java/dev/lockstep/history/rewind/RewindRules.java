@@ -44,7 +44,8 @@ final class RewindRules {
 
         /// Another entry has to change first.
         ///
-        /// @param blocker the entry that is in the way; null if a parent directory is missing, or if a directory
+        /// @param blocker the entry that is in the way; null if a parent directory is missing, or if a
+        directory
         ///     to be deleted is not empty
         record Waits(@Nullable EntryId blocker, String reason) implements Next {}
 

@@ -188,7 +188,8 @@ public final class Barrier {
             if (awaitOrCancel(replica.arrived(top, logIndex), deadline)) {
                 return List.of();
             }
-            List<String> lines = lines("written", replica.unplaced(top, logIndex).join());
+            List<String> lines =
+                    lines("written", replica.unplaced(top, logIndex).join());
             return lines.isEmpty() ? List.of(self + " is still catching up to log index " + logIndex) : lines;
         }
 

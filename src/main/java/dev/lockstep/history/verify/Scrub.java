@@ -130,8 +130,8 @@ public final class Scrub implements AutoCloseable {
                             && !(held.content() instanceof Content.File file
                                     && file.digest().equals(one.damaged())));
             isAllRepaired &= isRepaired;
-            damaged.add(new Problem(one.path(), isRepaired ? REPAIRED :
-                    "is damaged on disk and is waiting for an intact copy"));
+            damaged.add(new Problem(
+                    one.path(), isRepaired ? REPAIRED : "is damaged on disk and is waiting for an intact copy"));
         }
         return new Progress(
                 now != null && now.isAlive(),

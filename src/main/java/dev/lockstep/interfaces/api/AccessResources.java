@@ -20,12 +20,12 @@ import java.util.function.Supplier;
 final class AccessResources {
     private final FolderPage own;
     private final Access access;
-    private final FolderBoard board;
+    private final FolderRegistry board;
     private final Supplier<String> home;
     private final DashboardFiles dashboard;
 
     /// @param home supplies the URL at which browsers reach this node
-    AccessResources(FolderPage own, FolderBoard board, Supplier<String> home, DashboardFiles dashboard) {
+    AccessResources(FolderPage own, FolderRegistry board, Supplier<String> home, DashboardFiles dashboard) {
         this.own = own;
         this.access = own.access();
         this.board = board;

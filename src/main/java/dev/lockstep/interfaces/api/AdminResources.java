@@ -130,8 +130,7 @@ final class AdminResources {
             call.json(node.config().tuning().reload());
         } catch (InvalidConfiguration mistake) {
             call.error(
-                    HttpServletResponse.SC_UNPROCESSABLE_CONTENT,
-                    mistake.getMessage() + "; no settings were changed");
+                    HttpServletResponse.SC_UNPROCESSABLE_CONTENT, mistake.getMessage() + "; no settings were changed");
         }
     }
 
@@ -194,8 +193,8 @@ final class AdminResources {
         call.perform(() -> node.lines().survey().unpinLeader());
     }
 
-    void tryLines(ApiCall call) throws IOException, InterruptedException {
-        call.json(new Responses.Trials(node.lines().survey().tryLines()));
+    void measureLinks(ApiCall call) throws IOException, InterruptedException {
+        call.json(new Responses.Trials(node.lines().survey().measureLinks()));
     }
 
     private static NodeId member(String name) {

@@ -57,7 +57,7 @@ public final class ApiServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ApiServer.class);
 
     private final Server server;
-    private final FolderBoard board;
+    private final FolderRegistry board;
     private final FolderPage page;
     private final ClusterOverview overview;
     private final EventStream events;
@@ -68,7 +68,7 @@ public final class ApiServer implements AutoCloseable {
             ClusterOverview overview,
             EventStream events,
             Routes routes,
-            FolderBoard board,
+            FolderRegistry board,
             FolderPage page) {
         this.server = server;
         this.overview = overview;
@@ -84,14 +84,14 @@ public final class ApiServer implements AutoCloseable {
     /// @param https the HTTPS settings for access from other machines, or null to disable HTTPS
     /// @throws IOException if the server cannot listen on an address
     public static ApiServer start(Address address, @Nullable HttpsConfig https, Node node) throws IOException {
-        return start(address, https, node, true, FolderBoard.ofOne());
+        return start(address, https, node, true, FolderRegistry.ofOne());
     }
 
     /// Starts the server for one of the folders of this process.
     ///
     /// @param isFirst whether the node serves the first folder of this process
     public static ApiServer start(
-            Address address, @Nullable HttpsConfig https, Node node, boolean isFirst, FolderBoard board)
+            Address address, @Nullable HttpsConfig https, Node node, boolean isFirst, FolderRegistry board)
             throws IOException {
         QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, 2);
         threads.setName("http");

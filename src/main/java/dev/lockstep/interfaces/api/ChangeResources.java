@@ -15,7 +15,7 @@ import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.AdmissionControl;
 import dev.lockstep.interfaces.api.request.ApiCall;
 import dev.lockstep.interfaces.api.request.Clearance;
-import dev.lockstep.interfaces.api.request.MomentParameter;
+import dev.lockstep.interfaces.api.request.PointInTimeParameter;
 import dev.lockstep.interfaces.node.ChangeFilter;
 import dev.lockstep.interfaces.node.Node;
 import jakarta.servlet.http.HttpServletResponse;
@@ -58,7 +58,7 @@ final class ChangeResources {
         if (call.request().getParameter("last") != null) {
             int count = (int) call.number("last", 0, 1, LIMIT_MAX);
             call.load().awaitTurn();
-            Answer.Told latest = changes.latest(0, Long.MAX_VALUE, count, filter);
+            Answer.ChangeBatch latest = changes.latest(0, Long.MAX_VALUE, count, filter);
             call.json(new Responses.ChangePage(latest.index(), shown(call, latest.changes())));
             return;
         }
@@ -67,13 +67,13 @@ final class ChangeResources {
             call.json(new Responses.KnownRange(known.last(), known.first()));
             return;
         }
-        OptionalLong index = MomentParameter.logIndex(changes, "since", since);
+        OptionalLong index = PointInTimeParameter.logIndex(changes, "since", since);
         if (index.isEmpty()) {
             unknown(changes.known().first(), call);
             return;
         }
         switch (after(call, index.getAsLong(), filter)) {
-            case Answer.Told(long last, List<Changes.AgreedChange> found) ->
+            case Answer.ChangeBatch(long last, List<Changes.AgreedChange> found) ->
                 call.json(new Responses.ChangePage(last, shown(call, found)));
             case Answer.Unknown(long first) -> unknown(first, call);
             case Answer.NoQuorum() ->
@@ -92,7 +92,7 @@ final class ChangeResources {
         Duration patience = Duration.ofSeconds(call.number("wait", 0, 0, WAIT_SECONDS_MAX));
         Answer first = changes.after(new Changes.Question(index, filter, isAgreed, Math.min(limit, LIMIT), patience));
         if (limit <= LIMIT
-                || !(first instanceof Answer.Told found)
+                || !(first instanceof Answer.ChangeBatch found)
                 || found.changes().isEmpty()) {
             return first;
         }

@@ -9,7 +9,7 @@ import dev.lockstep.history.query.ReadResult;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.ApiCall;
-import dev.lockstep.interfaces.api.request.MomentParameter;
+import dev.lockstep.interfaces.api.request.PointInTimeParameter;
 import dev.lockstep.interfaces.node.Node;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -58,7 +58,7 @@ final class EraseResources {
     private long untilIndex(@Nullable String olderThan) {
         return olderThan == null
                 ? Long.MAX_VALUE
-                : MomentParameter.logIndex(changes, "olderThan", olderThan)
+                : PointInTimeParameter.logIndex(changes, "olderThan", olderThan)
                         .orElseGet(() -> eraser.supersededBefore(Instant.parse(olderThan)));
     }
 

@@ -14,8 +14,8 @@ import dev.lockstep.history.query.UsageReport;
 import dev.lockstep.interfaces.api.request.AdmissionControl;
 import dev.lockstep.interfaces.api.request.ApiCall;
 import dev.lockstep.interfaces.api.request.Clearance;
-import dev.lockstep.interfaces.api.request.MomentParameter;
 import dev.lockstep.interfaces.api.request.PathParameter;
+import dev.lockstep.interfaces.api.request.PointInTimeParameter;
 import dev.lockstep.interfaces.node.Node;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -52,7 +52,7 @@ final class HistoryResources {
     /// Returns the log index for the `at` parameter, or -1 if the history does not reach back to that time.
     private Optional<Long> at(ApiCall call) {
         return call.parameter("at")
-                .map(text -> MomentParameter.logIndex(changes, "at", text).orElse(-1));
+                .map(text -> PointInTimeParameter.logIndex(changes, "at", text).orElse(-1));
     }
 
     /// Returns a successful result. For any other result, sends an error response and returns null.
@@ -76,7 +76,8 @@ final class HistoryResources {
     private static boolean refuseIfMoved(ApiCall call) throws IOException {
         boolean isMoved = !call.clearance().isAsChecked();
         if (isMoved) {
-            call.error(HttpServletResponse.SC_CONFLICT,
+            call.error(
+                    HttpServletResponse.SC_CONFLICT,
                     "the path changed while the request was being processed; try again");
         }
         return isMoved;
@@ -92,7 +93,7 @@ final class HistoryResources {
                 call);
         if (found != null && !refuseIfMoved(call)) {
             try (FileRevision file = found.value()) {
-                FileAnswer.send(file, call);
+                FileResponse.send(file, call);
             }
         }
     }

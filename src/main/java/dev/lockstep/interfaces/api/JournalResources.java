@@ -7,7 +7,7 @@ import dev.lockstep.history.query.Changes;
 import dev.lockstep.history.query.Timeline;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.ApiCall;
-import dev.lockstep.interfaces.api.request.MomentParameter;
+import dev.lockstep.interfaces.api.request.PointInTimeParameter;
 import dev.lockstep.interfaces.node.ChangeFilter;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,7 +40,7 @@ final class JournalResources {
         long after = logIndex(call, "since", 0);
         long before = logIndex(call, "before", Long.MAX_VALUE);
         int limit = (int) call.number("limit", LIMIT, 1, ChangeResources.LIMIT_MAX);
-        Changes.Answer.Told found = changes.latest(after, before, limit, filter(call));
+        Changes.Answer.ChangeBatch found = changes.latest(after, before, limit, filter(call));
         List<JournalLine> lines =
                 found.changes().stream().map(Changes.AgreedChange::line).toList();
         // If the page is full, it includes erasures only back to its oldest change. Older erasures are on later
@@ -121,7 +121,7 @@ final class JournalResources {
         String given = call.request().getParameter(name);
         return given == null
                 ? usual
-                : MomentParameter.logIndex(changes, name, given).orElse(0);
+                : PointInTimeParameter.logIndex(changes, name, given).orElse(0);
     }
 
     private static BiPredicate<Catalog.View, JournalLine> filter(ApiCall call) {

@@ -43,7 +43,7 @@ final class MetricsText {
             List<StageTime> times,
             Duration longestTask,
             long streamFallbacks,
-            List<FolderBoard.Row> folders)
+            List<FolderRegistry.Row> folders)
             throws IOException {
         List<Figure> figures = figures(status);
         figures.add(gauge(
@@ -67,7 +67,7 @@ final class MetricsText {
                 "Number of file transfers since startup that fell back to remote procedure calls"
                         + " because their connection failed",
                 streamFallbacks));
-        for (FolderBoard.Row row : folders) {
+        for (FolderRegistry.Row row : folders) {
             List<Figure> own = row.status() == null ? new ArrayList<>() : figures(row.status());
             own.add(flag("lockstep_up", "1 while the node of this folder is up and responds", row.status() != null));
             own.add(flag("lockstep_stopped", "1 if an administrator has stopped this folder", row.isStopped()));
@@ -92,7 +92,10 @@ final class MetricsText {
 
     private static List<Figure> log(NodeStatus status) {
         return List.of(
-                flag("lockstep_leader", "1 while this node is the leader", status.role().equals("leader")),
+                flag(
+                        "lockstep_leader",
+                        "1 while this node is the leader",
+                        status.role().equals("leader")),
                 flag("lockstep_quorum", "1 while this node can reach a majority of the voters", status.hasQuorum()),
                 gauge("lockstep_term", "Current Raft term", status.term()),
                 gauge("lockstep_commit_index", "Log index of the last committed change", status.commitIndex()),

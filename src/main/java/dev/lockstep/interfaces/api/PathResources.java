@@ -9,8 +9,8 @@ import dev.lockstep.history.edit.WriteResult;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.request.ApiCall;
 import dev.lockstep.interfaces.api.request.ETags;
-import dev.lockstep.interfaces.api.request.MomentParameter;
 import dev.lockstep.interfaces.api.request.PathParameter;
+import dev.lockstep.interfaces.api.request.PointInTimeParameter;
 import dev.lockstep.interfaces.node.Node;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -69,7 +69,7 @@ final class PathResources {
         String given = call.request().getParameter("until");
         long until = given == null
                 ? node.read(Catalog.View::appliedIndex)
-                : MomentParameter.logIndex(node.queries().changes(), "until", given)
+                : PointInTimeParameter.logIndex(node.queries().changes(), "until", given)
                         .orElse(0);
         Optional<WriteResult> result =
                 edits(call).deleteDirectory(directory, ETags.condition(call.request()), until, DELETES_FOR);

@@ -44,8 +44,8 @@ final class PlacedResource {
                 .map(path -> path.isEmpty() ? RelativePath.ROOT : PathParameter.shown(path))
                 .toList();
         if (paths.size() > PATHS_MAX) {
-            throw new IllegalArgumentException("at most " + PATHS_MAX
-                    + " paths are allowed; specify their parent directory instead");
+            throw new IllegalArgumentException(
+                    "at most " + PATHS_MAX + " paths are allowed; specify their parent directory instead");
         }
         long deadline = System.nanoTime()
                 + TimeUnit.SECONDS.toNanos(call.number("wait", 0, 0, ChangeResources.WAIT_SECONDS_MAX));
@@ -58,8 +58,10 @@ final class PlacedResource {
         } else {
             call.error(
                     HttpServletResponse.SC_GATEWAY_TIMEOUT,
-                    call.clearance().isGuest() ? "some changes are not written to the folder yet; the request needs"
-                            + " log index " + index : missing.get());
+                    call.clearance().isGuest()
+                            ? "some changes are not written to the folder yet; the request needs" + " log index "
+                                    + index
+                            : missing.get());
         }
     }
 

@@ -11,7 +11,7 @@ import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.ApiCall;
-import dev.lockstep.interfaces.api.request.MomentParameter;
+import dev.lockstep.interfaces.api.request.PointInTimeParameter;
 import dev.lockstep.interfaces.node.Node;
 import dev.lockstep.interfaces.overview.ClusterOverview;
 import dev.lockstep.interfaces.overview.ClusterView;
@@ -49,7 +49,8 @@ final class RewindResources {
         RequestBodies.Revert asked = call.body(RequestBodies.Revert.class);
         String to = asked.to();
         boolean isDeletion = to.equals(DELETION);
-        OptionalLong moment = isDeletion ? changes.beforeDeletion(path) : MomentParameter.logIndex(changes, "to", to);
+        OptionalLong moment =
+                isDeletion ? changes.beforeDeletion(path) : PointInTimeParameter.logIndex(changes, "to", to);
         if (moment.isEmpty()) {
             call.error(
                     isDeletion ? HttpServletResponse.SC_NOT_FOUND : HttpServletResponse.SC_GONE,

@@ -76,7 +76,7 @@ final class Routes {
     private final List<Route> page = List.of(new Route("GET", "/", ANYBODY, NOTHING, ALLOWED, dashboard::send));
     private final Map<String, List<Route>> byPath = new LinkedHashMap<>();
 
-    Routes(Node node, ClusterOverview overview, EventStream events, FolderPage own, FolderBoard board) {
+    Routes(Node node, ClusterOverview overview, EventStream events, FolderPage own, FolderRegistry board) {
         files(new HistoryResources(node), new WriteResources(node.editing()), new PathResources(node));
         changes(node, overview);
         state(new StateResources(node, overview, events, board));
@@ -155,7 +155,7 @@ final class Routes {
         add("GET", "/v1/owners", READ, NOTHING, allowed("owners"), admin::owners);
         add("POST", "/v1/owners/numbers", ADMIN, WRITER, REFUSED, admin::useOwnerNumbers);
         add("POST", "/v1/reload", ADMIN, NOTHING, REFUSED, admin::reload);
-        add("POST", "/v1/lines", ADMIN, NOTHING, REFUSED, admin::tryLines);
+        add("POST", "/v1/lines", ADMIN, NOTHING, REFUSED, admin::measureLinks);
         add("POST", "/v1/hooks", ADMIN, NOTHING, REFUSED, admin::hooks);
         add("GET", "/v1/access", READ, NOTHING, REFUSED, access::list);
         add("POST", "/v1/access/add", ADMIN, NOTHING, REFUSED, access::add);

@@ -36,8 +36,8 @@ final class SearchResources {
                     "the parameter 'q' is missing; set it to a part of a file name, as in /v1/search?q=price");
         }
         if (text.length() > Limits.PATH_BYTES_MAX) {
-            throw new IllegalArgumentException("the parameter 'q' must not be longer than " + Limits.PATH_BYTES_MAX
-                    + " characters");
+            throw new IllegalArgumentException(
+                    "the parameter 'q' must not be longer than " + Limits.PATH_BYTES_MAX + " characters");
         }
         int limit = (int) call.number("limit", LIMIT, 1, LIMIT_MAX);
         Clearance sender = call.clearance();

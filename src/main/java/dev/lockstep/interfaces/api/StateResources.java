@@ -32,9 +32,9 @@ final class StateResources {
     private final Node node;
     private final ClusterOverview overview;
     private final EventStream events;
-    private final FolderBoard board;
+    private final FolderRegistry board;
 
-    StateResources(Node node, ClusterOverview overview, EventStream events, FolderBoard board) {
+    StateResources(Node node, ClusterOverview overview, EventStream events, FolderRegistry board) {
         this.node = node;
         this.overview = overview;
         this.events = events;
@@ -92,7 +92,8 @@ final class StateResources {
         try (EventStream.Subscription subscription = events.subscribe(
                 ApiCall.isNumber(last) ? OptionalLong.of(Long.parseLong(last)) : OptionalLong.empty())) {
             if (subscription == null) {
-                call.error(HttpServletResponse.SC_SERVICE_UNAVAILABLE,
+                call.error(
+                        HttpServletResponse.SC_SERVICE_UNAVAILABLE,
                         "too many clients are subscribed to events; try again later");
             } else if (call.beginStream("text/event-stream;charset=utf-8")) {
                 for (EventStream.Message next = subscription.next(); next != null; next = subscription.next()) {
@@ -166,7 +167,8 @@ final class StateResources {
     void path(ApiCall call) throws IOException, InterruptedException {
         RelativePath path = call.path();
         if (path.isRoot()) {
-            call.error(HttpServletResponse.SC_BAD_REQUEST,
+            call.error(
+                    HttpServletResponse.SC_BAD_REQUEST,
                     "the path is missing; specify a file or directory in the folder");
             return;
         }

@@ -188,12 +188,12 @@ final class WriteResources {
             case WriteResult.Stale(RelativePath path, Optional<Revision> current) ->
                 call.error(
                         HttpServletResponse.SC_PRECONDITION_FAILED,
-                        current.map(revision -> path + " has revision " + revision
-                                + ", which is not what the request expected")
+                        current.map(revision ->
+                                        path + " has revision " + revision + ", which is not what the request expected")
                                 .orElse(path + " does not exist, but the request expected an existing file"));
             case WriteResult.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
             case WriteResult.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
-            case WriteResult.NoRoom() ->
+            case WriteResult.DiskFull() ->
                 call.error(INSUFFICIENT_STORAGE, "this node does not have enough free disk space for the file");
             case WriteResult.NotInTime(boolean mayHappen) ->
                 call.error(

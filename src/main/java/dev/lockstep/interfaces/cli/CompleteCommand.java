@@ -4,8 +4,8 @@ import dev.lockstep.history.query.Listing;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.Marks;
-import dev.lockstep.interfaces.cli.client.MeantPath;
 import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.files.ConflictsCommand;
 import dev.lockstep.interfaces.cli.files.JournalCommand;
 import dev.lockstep.interfaces.cli.text.ExitCode;
@@ -144,7 +144,7 @@ final class CompleteCommand implements Callable<Integer> {
     private static List<String> paths(ApiClient client, String typed, boolean withDeleted) throws IOException {
         String directory = typed.substring(0, typed.lastIndexOf('/') + 1);
         String start = typed.substring(directory.length());
-        String top = MeantPath.find(directory, Path.of(""), client);
+        String top = PathResolver.find(directory, Path.of(""), client);
         // The node lists names in sorted order, so the request can skip the names that sort before the typed
         // prefix.
         String after = start.length() < 2 ? "" : start.substring(0, start.offsetByCodePoints(start.length(), -1));

@@ -64,10 +64,10 @@ record ContentUpkeep(Redundancy.Sources sources, HistoryKeeper history, HolderSu
         if (run.terms().isWitness()) {
             WitnessStore store =
                     new WitnessStore(contents, new WitnessedServers(agreement.questions(), search, storage.catalog()));
-            contents.makesRoom(store);
+            contents.setReclaimer(store);
             life.every("deposit", WitnessStore.ROUND, store::tryRound);
         } else {
-            contents.makesRoom(history.roomMaker());
+            contents.setReclaimer(history.spaceReclaimer());
 
             StagedSweep sweep = new StagedSweep(sources, new StagedSweep.Log(consensus::readIndex, consensus::propose));
             life.every("staged", StagedSweep.ROUND, sweep::tryRound);

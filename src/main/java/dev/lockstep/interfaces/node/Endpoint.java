@@ -2,7 +2,7 @@ package dev.lockstep.interfaces.node;
 
 import dev.lockstep.base.model.Member;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.cluster.members.FoundingAnswers;
 import dev.lockstep.cluster.members.Identity;
 import dev.lockstep.cluster.members.LocalStore;
@@ -20,7 +20,7 @@ record Endpoint(
         Identity identity,
         PeerPort port,
         MemberAddresses addresses,
-        PeerLines lines,
+        NetworkLinks lines,
         FoundingAnswers answers) {
 
     /// Opens the peer port. If the cluster has not been founded yet, waits indefinitely for the other founding
@@ -31,7 +31,7 @@ record Endpoint(
         MemberAddresses addresses = MemberAddresses.open(new DurableFiles(), config.state());
         Member self = new Member(config.node(), own.id(), config.address());
         addresses.requireReachable(self);
-        PeerLines lines = NodeLines.real();
+        NetworkLinks lines = NodeLinks.real();
         PeerPort port =
                 run.life().add(new PeerPort(self, config.bound(), own.key().orElse(null), addresses.book(), lines));
         addresses.requireNoOriginal(self, port);

@@ -9,7 +9,7 @@ import dev.lockstep.cluster.members.JoinTerms;
 import dev.lockstep.cluster.members.MemberAddresses;
 import dev.lockstep.cluster.members.PeerQuestions;
 import dev.lockstep.cluster.members.Promotion;
-import dev.lockstep.cluster.members.Seats;
+import dev.lockstep.cluster.members.VoterSlots;
 import dev.lockstep.cluster.members.setup.BootstrapAnswers;
 import dev.lockstep.cluster.members.setup.Secret;
 import dev.lockstep.interfaces.node.config.NodeConfig;
@@ -76,23 +76,25 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
     private Periodic.Round seat(BootstrapAnswers answers, Promotion promotion) {
         NodeConfig config = run.config();
         PeerPort port = endpoint.port();
-        Seats seats = new Seats(endpoint.self(), agreement.consensus(), port);
+        VoterSlots seats = new VoterSlots(endpoint.self(), agreement.consensus(), port);
         if (config.hasKeys()) {
 
             port.serve(BootstrapAnswers.PREFIX, answers.service(config.secret(), port));
-            port.serve(Seats.ASK, (caller, _, _) -> seats.answer(caller.store().orElseThrow()));
+            port.serve(
+                    VoterSlots.ASK,
+                    (caller, _, _) -> seats.answer(caller.store().orElseThrow()));
         }
         if (config.secret().isEmpty() || run.terms().duty() != JoinTerms.Duty.WRITING_READER) {
             return Optional::empty;
         }
-        Seats.Applicant applicant = new Seats.Applicant() {
+        VoterSlots.Applicant applicant = new VoterSlots.Applicant() {
             @Override
             public boolean hasJoined() {
                 return promotion.hasJoined();
             }
 
             @Override
-            public void seated() throws IOException {
+            public void becameVoter() throws IOException {
                 JoinTerms.USUAL.write(config.home());
             }
         };

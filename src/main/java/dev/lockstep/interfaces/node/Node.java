@@ -21,7 +21,7 @@ import dev.lockstep.history.edit.CopyRemoval;
 import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.interfaces.node.checks.FolderAccess;
 import dev.lockstep.interfaces.node.checks.IgnoreCheck;
-import dev.lockstep.interfaces.node.checks.LeaseRight;
+import dev.lockstep.interfaces.node.checks.LeasePermission;
 import dev.lockstep.interfaces.node.config.NodeConfig;
 import dev.lockstep.interfaces.node.status.CatchUpProgress;
 import dev.lockstep.interfaces.node.status.CatchUpStatus;
@@ -72,7 +72,7 @@ public final class Node implements AutoCloseable {
     private final Readiness readiness = new Readiness(System::nanoTime);
     private final FolderCatchUp catchUp;
     private final CatchUpProgress progress = new CatchUpProgress(System::nanoTime);
-    /// A warning if this process cannot take the kernel's file leases; see [LeaseRight#lack].
+    /// A warning if this process cannot take the kernel's file leases; see [LeasePermission#lack].
     private final Optional<String> noLeases;
 
     /// Starts a node, and returns when the node takes part in the cluster. If the cluster has not been founded
@@ -110,8 +110,9 @@ public final class Node implements AutoCloseable {
         this.folderAccess = life.add(new FolderAccess(config.folder(), storage.catalog()));
         this.ignoreCheck = new IgnoreCheck(storage.folder(), storage.catalog());
         this.verification = new Verification(run, endpoint, storage, agreement, replication, ignoreCheck);
-        this.noLeases =
-                isWitness() ? Optional.empty() : new LeaseRight(Machine.real().proc()).lack(config.folder());
+        this.noLeases = isWitness()
+                ? Optional.empty()
+                : new LeasePermission(Machine.real().proc()).lack(config.folder());
         noLeases.ifPresent(why -> life.tell("warning: " + why));
 
         replication.begin(run, storage, agreement.driver());
@@ -175,7 +176,7 @@ public final class Node implements AutoCloseable {
 
     // --- calls between members ---
 
-    public NodeLines lines() {
+    public NodeLinks lines() {
         return replication.lines();
     }
 

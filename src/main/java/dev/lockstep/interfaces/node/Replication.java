@@ -7,7 +7,7 @@ import dev.lockstep.cluster.members.CatchUp;
 import dev.lockstep.cluster.members.MarkerKeeper;
 import dev.lockstep.cluster.members.Members;
 import dev.lockstep.cluster.members.PeerQuestions;
-import dev.lockstep.cluster.members.survey.LineSurvey;
+import dev.lockstep.cluster.members.survey.LinkSurvey;
 import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.replication.propose.Proposer;
 import dev.lockstep.replication.replica.FolderReplica;
@@ -35,7 +35,7 @@ record Replication(
         FolderWatch watch,
         Transfer transfer,
         ContentSearch search,
-        NodeLines lines,
+        NodeLinks lines,
         CatchUp catchUp,
         long start) {
 
@@ -54,16 +54,16 @@ record Replication(
                 Optional.of(peer -> port.streams().open(questions.target(peer))),
                 storage.contents(),
                 Transfer.Threads.virtual()));
-        LineSurvey survey = new LineSurvey(
+        LinkSurvey survey = new LinkSurvey(
                 run.node(),
                 members,
                 agreement.consensus(),
                 questions,
                 endpoint.lines(),
                 run.config().state());
-        NodeLines lines = new NodeLines(
+        NodeLinks lines = new NodeLinks(
                 endpoint.lines(), survey, members, transfer, run.config().tuning()::rates);
-        port.serve(LineSurvey.PREFIX, (_, method, request) -> survey.serve(method, request));
+        port.serve(LinkSurvey.PREFIX, (_, method, request) -> survey.serve(method, request));
         life.paced("lines", lines::round);
         transfer.shareWith(() -> members.readers().stream().map(Member::node).toList());
         port.streams().serve(transfer::serve);

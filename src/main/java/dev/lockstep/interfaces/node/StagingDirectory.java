@@ -63,7 +63,7 @@ record StagingDirectory(FolderRoot root, RelativePath directory) {
     }
 
     /// Prints a warning if the file system of the folder cannot exchange two files atomically.
-    void tellWeakness(FolderRoot folder, Consumer<String> tell) throws IOException {
+    void warnIfNotAtomic(FolderRoot folder, Consumer<String> tell) throws IOException {
         if (RenameSupport.of(root, staged(), folder) == RenameSupport.PLAIN) {
             tell.accept("the file system of " + folder.location() + " cannot exchange two files atomically: a file"
                     + " that another node has changed is briefly missing while it is replaced");

@@ -36,7 +36,7 @@ record Storage(FolderStores stores, NativeFolderRoot folder, StagingDirectory st
         MarkerKeeper keeper = new MarkerKeeper(marker, folder, staging.root(), staging.directories());
         keeper.restore();
         staging.takeFrom(home);
-        staging.tellWeakness(folder, life::tell);
+        staging.warnIfNotAtomic(folder, life::tell);
         Durability durability = lastRun.durability(folder, home, life::fail);
         Stores stores = new Stores(directory, lastRun.powerLoss().isPresent(), life::tell);
         Catalog catalog = life.add(stores.catalog());

@@ -57,7 +57,7 @@ record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<Strin
                     + "): it will be rebuilt from the folder; the damaged index was moved to " + aside(path));
             return RocksIndexStore.open(path);
         }
-        if (!FirstIndex.isIn(opened)) {
+        if (!LegacyIndex.isIn(opened)) {
             return opened;
         }
         opened.close();
@@ -69,7 +69,7 @@ record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<Strin
         RocksIndexStore store = RocksIndexStore.open(path);
         try (RocksIndexStore old = RocksIndexStore.open(first);
                 FolderIndex index = new FolderIndex(store)) {
-            FirstIndex.copy(old, folder, index);
+            LegacyIndex.copy(old, folder, index);
         }
         store.flush();
         // The old index is renamed before it is deleted. Otherwise a crash could leave a partly deleted index,

@@ -2,7 +2,7 @@ package dev.lockstep.interfaces.node;
 
 import dev.lockstep.base.model.Content;
 import dev.lockstep.disk.content.UndoneFiles;
-import dev.lockstep.disk.content.UndoneUse;
+import dev.lockstep.disk.content.UndoneUsage;
 import dev.lockstep.disk.state.RunningTime;
 import dev.lockstep.interfaces.node.config.NodeConfig;
 import dev.lockstep.interfaces.node.status.UndoneStatus;
@@ -96,8 +96,8 @@ final class UndoneKeeper {
 
     /// Returns the current statistics about reverted changes. Thread-safe.
     UndoneStatus status() {
-        UndoneUse.UndoneChanges changes = undone.use().changes();
-        UndoneUse.Size size = undone.use().size();
+        UndoneUsage.UndoneChanges changes = undone.use().changes();
+        UndoneUsage.Size size = undone.use().size();
         return new UndoneStatus(
                 changes.count(),
                 Objects.toString(changes.lastWritten(), null),

@@ -31,7 +31,7 @@ public final class Verification {
     private final CatalogComparison catalogs;
     private final EditTrace trace;
     private final PathReport paths;
-    private final OwnChecks own;
+    private final SelfCheckRunner own;
 
     Verification(
             ThisRun run,
@@ -66,7 +66,7 @@ public final class Verification {
                 withFolder,
                 new PathReport.Surroundings(
                         rules, () -> agreement.consensus().status().hasQuorum(), replication.transfer()::receiving));
-        this.own = new OwnChecks(
+        this.own = new SelfCheckRunner(
                 run,
                 storage.stores(),
                 replica,

@@ -131,7 +131,7 @@ public final class ClusterOverview implements AutoCloseable {
     private Wire.NodeReport ownReport(NodeStatus status) {
         return OwnReport.of(status, failingHooks()).toBuilder()
                 .setFetchedBytes(node.lines().fetchedBytes())
-                .setIsCallingInVain(node.lines().isCallingInVain())
+                .setIsCallingInVain(node.lines().hasRecentCallTimeout())
                 .build();
     }
 

@@ -110,8 +110,8 @@ final class CommitFeed {
             case MOVED -> "moved";
             case CONFLICT_COPY -> "conflict";
             case DELETED, RELEASED -> "deleted";
-            case DROPPED, UNDONE -> throw new IllegalStateException(
-                    "a dropped or reverted change cannot have modified an entry: " + line);
+            case DROPPED, UNDONE ->
+                throw new IllegalStateException("a dropped or reverted change cannot have modified an entry: " + line);
         };
         return new Happening(
                 line.by().clockMillis(),

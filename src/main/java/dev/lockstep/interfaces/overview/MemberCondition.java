@@ -63,7 +63,7 @@ record MemberCondition(Severity tone, String why, @Nullable String note) {
             return new MemberCondition(
                     Severity.LATER, entries(report.getRefused()) + " cannot be written", report.getRefusal());
         }
-        if (member.hearsLate()) {
+        if (member.hasWatchProblem()) {
             return new MemberCondition(Severity.LATER, "detects some changes late", report.getWatchProblem());
         }
         if (report.getFailingHooksCount() > 0) {

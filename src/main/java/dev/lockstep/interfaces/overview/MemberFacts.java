@@ -105,7 +105,7 @@ record MemberFacts(
         return isAnswering && !report.getIsDiskFull() && report.getRefused() > 0;
     }
 
-    boolean hearsLate() {
+    boolean hasWatchProblem() {
         return isAnswering && !report.getWatchProblem().isEmpty();
     }
 

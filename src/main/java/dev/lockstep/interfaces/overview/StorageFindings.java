@@ -35,8 +35,8 @@ final class StorageFindings {
                 "The data was stored only on servers that have left the cluster. All other files are replicated as"
                         + " usual.");
         draft.node = member.node();
-        draft.steps.add(new Advice("To list the affected files, run this on " + member.node() + ":",
-                "lockstep status", null));
+        draft.steps.add(
+                new Advice("To list the affected files, run this on " + member.node() + ":", "lockstep status", null));
         draft.steps.add(
                 Advice.of("Copy each file from the folder of a former server, restore an older version, or delete"
                         + " the file."));
@@ -75,9 +75,8 @@ final class StorageFindings {
                 "A file is not replicated until a majority of the servers can store it. Reason: "
                         + member.report().getNoRoomReason() + ".");
         draft.node = member.node();
-        draft.steps.add(
-                Advice.of("Free some disk space, or move the file out of the folder. Replication resumes"
-                        + " automatically within seconds."));
+        draft.steps.add(Advice.of("Free some disk space, or move the file out of the folder. Replication resumes"
+                + " automatically within seconds."));
         return draft;
     }
 
@@ -91,8 +90,8 @@ final class StorageFindings {
                         + " cannot be written to that disk. The other nodes have these entries, and " + member.node()
                         + " still takes part in the cluster.");
         draft.node = member.node();
-        draft.steps.add(Advice.of("Free some disk space on " + member.node()
-                + ". Replication resumes automatically within seconds."));
+        draft.steps.add(Advice.of(
+                "Free some disk space on " + member.node() + ". Replication resumes automatically within seconds."));
         return draft;
     }
 

@@ -84,7 +84,7 @@ public record Verdict(
         facts.those(member -> member.isRefused()
                         && member.report().getRefused() > member.report().getNoHolders())
                 .forEach(member -> found.add(refused(member)));
-        facts.those(MemberFacts::hearsLate).forEach(member -> found.add(hearsLate(member, facts)));
+        facts.those(MemberFacts::hasWatchProblem).forEach(member -> found.add(hasWatchProblem(member, facts)));
         facts.those(facts::isStalled).forEach(member -> found.add(stalled(member, facts)));
         working(facts, found);
         facts.those(MemberFacts::hasChangingFiles).forEach(member -> found.add(changing(member)));
@@ -129,8 +129,8 @@ public record Verdict(
         draft.node = away.node();
         draft.since = away.heardMillis();
         draft.steps.add(start("Check that the machine is running and reachable. If it is, start Lockstep on it", away));
-        draft.steps.add(Advice.of(
-                "If it will be offline for weeks, continue with one server (see docs/two-servers.md)."));
+        draft.steps.add(
+                Advice.of("If it will be offline for weeks, continue with one server (see docs/two-servers.md)."));
         return draft;
     }
 
@@ -150,9 +150,8 @@ public record Verdict(
         draft.since = silent.stream().mapToLong(MemberFacts::heardMillis).max().orElse(facts.nowMillis());
         long first = silent.stream().mapToLong(MemberFacts::heardMillis).min().orElse(0);
         if (silent.size() > 1 && draft.since - first < SAME_MOMENT_MILLIS) {
-            draft.steps.add(
-                    Advice.of(Words.list(names(silent))
-                            + " stopped responding at the same time. Check the network first."));
+            draft.steps.add(Advice.of(
+                    Words.list(names(silent)) + " stopped responding at the same time. Check the network first."));
         }
         String which = silent.size() == 1
                 ? silent.getFirst().node()
@@ -292,12 +291,12 @@ public record Verdict(
                 MemberCondition.entries(report.getRefused()) + " cannot be written on " + member.node() + ".",
                 "The other nodes have these entries. Reason: " + report.getRefusal() + ".");
         draft.node = member.node();
-        draft.steps.add(Advice.of("Fix the cause on " + member.node()
-                + ". Replication resumes automatically within seconds."));
+        draft.steps.add(
+                Advice.of("Fix the cause on " + member.node() + ". Replication resumes automatically within seconds."));
         return draft;
     }
 
-    private static Finding hearsLate(MemberFacts member, ClusterFacts facts) {
+    private static Finding hasWatchProblem(MemberFacts member, ClusterFacts facts) {
         String problem = member.report().getWatchProblem();
         Finding draft = new Finding(
                 "watch",
@@ -311,8 +310,10 @@ public record Verdict(
                 : "fs.inotify.max_user_watches=1048576";
         draft.steps.add(
                 problem.contains("fs.inotify")
-                        ? new Advice("Raise the inotify limit on that machine:", on(member, facts, "sysctl -w "
-                                + limit), null)
+                        ? new Advice(
+                                "Raise the inotify limit on that machine:",
+                                on(member, facts, "sysctl -w " + limit),
+                                null)
                         : Advice.of("Reason: " + problem + "."));
         return draft;
     }
@@ -446,7 +447,8 @@ public record Verdict(
                 : "is missing " + Words.digits(lacking) + " of " + Words.count(facts.committed(), "change");
         String time = last.pace().commits() == 0 || lacking == 0
                 ? "."
-                : ". Catching up will take about " + Words.duration(1000 * lacking / last.pace().commits()) + ".";
+                : ". Catching up will take about "
+                        + Words.duration(1000 * lacking / last.pace().commits()) + ".";
         Finding draft = new Finding(
                 "behind",
                 Severity.BUSY,

@@ -24,7 +24,7 @@ public final class Mounts {
     private final Volumes volumes;
     private final NodeApi node;
     private final VolumeRecords records;
-    private final HeldFile file;
+    private final LocalUsesFile file;
 
     /// One use of a volume on this machine; see [Use].
     public record Held(VolumeName name, String id, String user) {}
@@ -34,7 +34,7 @@ public final class Mounts {
         this.volumes = volumes;
         this.node = volumes.node();
         this.records = volumes.records();
-        this.file = new HeldFile(local);
+        this.file = new LocalUsesFile(local);
     }
 
     /// Records a use of a volume, and waits until this machine has the files that all reachable machines have

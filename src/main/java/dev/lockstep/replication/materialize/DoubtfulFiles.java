@@ -48,7 +48,7 @@ public final class DoubtfulFiles {
     private static final int READS_MAX = 4;
     private static final Logger log = LoggerFactory.getLogger(DoubtfulFiles.class);
 
-    private final TakenOut takenOut;
+    private final DisplacedFiles takenOut;
     private final FolderIndex index;
     private final Locations locations;
     private final Background background;
@@ -79,7 +79,7 @@ public final class DoubtfulFiles {
     /// @param compare is called with the path of each file that was returned to the folder, so that the file is
     ///     scanned
     public DoubtfulFiles(
-            TakenOut takenOut,
+            DisplacedFiles takenOut,
             FolderIndex index,
             Locations locations,
             Background background,
@@ -93,7 +93,7 @@ public final class DoubtfulFiles {
         this.compare = compare;
     }
 
-    TakenOut takenOut() {
+    DisplacedFiles takenOut() {
         return takenOut;
     }
 

@@ -51,7 +51,7 @@ public final class Materializer {
     private final Owners owners;
     private final Locations locations;
     private final Staging staging;
-    private final TakenOut takenOut;
+    private final DisplacedFiles takenOut;
 
     private final Appends appends;
     private final Moves moves;

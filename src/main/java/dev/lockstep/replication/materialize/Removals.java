@@ -38,7 +38,7 @@ public final class Removals {
     private final Locations locations;
     private final Staging staging;
     private final DoubtfulFiles doubtful;
-    private final TakenOut takenOut;
+    private final DisplacedFiles takenOut;
     private final Materializer.IgnoredContents ignored;
     private long removed;
 
@@ -138,8 +138,8 @@ public final class Removals {
             }
             if (!ignored.isHeldBy(at.path())) {
                 return Locations.holdsUnsupportedOnly(at)
-                        ? new StepResult.Refused(at.path(),
-                                "it contains files that cannot be replicated, such as sockets")
+                        ? new StepResult.Refused(
+                                at.path(), "it contains files that cannot be replicated, such as sockets")
                         : changed(at);
             }
             // The directory stays on disk with its ignored files, and is itself ignored from now on.

@@ -159,7 +159,7 @@ public enum HoldReason {
     }
 
     /// Returns whether this reason says only that the plan has no step for the change.
-    public boolean isOfThePlan() {
+    public boolean meansNoStep() {
         return this == NOT_PLANNED || this == STUCK || this == LATER_FILES;
     }
 

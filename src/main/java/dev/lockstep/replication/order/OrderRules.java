@@ -51,7 +51,7 @@ public final class OrderRules {
         // A change often has no step only because it was left out of the plan to wait for an earlier change. That
         // earlier change is then the more useful explanation.
         Optional<Hold> hold =
-                own == null || own.reason().isOfThePlan() ? byOrder(change, earlier, nowNanos) : Optional.empty();
+                own == null || own.reason().meansNoStep() ? byOrder(change, earlier, nowNanos) : Optional.empty();
         if (hold.isPresent()) {
             return hold.get();
         }

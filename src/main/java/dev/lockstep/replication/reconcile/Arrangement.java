@@ -94,7 +94,7 @@ final class Arrangement {
             used.add(item.inode());
             steps.add(new Step.Move(item, target));
         } else if (trees.isWithin(item.diskName(), occupant)) {
-            if (trees.isPlaceAgreed(occupant)) {
+            if (trees.isNameAgreed(occupant)) {
                 setAside(item, occupant);
             }
         } else if (trees.isUntouched(occupant)
@@ -174,7 +174,7 @@ final class Arrangement {
                 && next != null
                 && !next.diskName().equals(diskName)
                 && (occupant == null || mayTakeNameOf(next, occupant))
-                && trees.isPlaceAgreed(next)
+                && trees.isNameAgreed(next)
                 && (!next.isRead() || next.content().equals(record.content()));
     }
 
@@ -185,7 +185,7 @@ final class Arrangement {
     void change(Item item, Entry to, boolean isGrown) {
         // If a user has renamed the file, the rename has to be committed first. Otherwise the replacement would
         // get the old name.
-        if (!trees.isPlaceAgreed(item) || !used.add(item.inode())) {
+        if (!trees.isNameAgreed(item) || !used.add(item.inode())) {
             return;
         }
         // Setting the attributes of a file with several hard links would change the other links too, so such a

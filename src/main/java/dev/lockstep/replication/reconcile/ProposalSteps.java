@@ -215,7 +215,7 @@ final class ProposalSteps {
 
     private boolean isInItsPlace(Inode directory) {
         Item item = trees.disk().item(directory);
-        return item == null ? directory.equals(Inode.ROOT) : trees.isPlaceAgreed(item);
+        return item == null ? directory.equals(Inode.ROOT) : trees.isNameAgreed(item);
     }
 
     /// Returns whether the file was deleted from a directory that was renamed and then replaced by another one.

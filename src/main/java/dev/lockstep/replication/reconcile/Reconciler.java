@@ -369,7 +369,7 @@ public final class Reconciler {
                 || (item != null
                         && written != null
                         && !isIntended
-                        && (trees.isPlaceAgreed(item) || isIndependentMove(written, item))
+                        && (trees.isNameAgreed(item) || isIndependentMove(written, item))
                         && trees.isReachable(item.diskName()));
         if (written == null || trees.undecided().contains(file) || !isCertain) {
             return;
@@ -413,7 +413,7 @@ public final class Reconciler {
                 && trees.disk().at(written.diskName()) == null
                 && trees.above(item.diskName()).stream().allMatch(directory -> {
                     Item above = trees.disk().item(directory);
-                    return above == null ? directory.equals(Inode.ROOT) : trees.isPlaceAgreed(above);
+                    return above == null ? directory.equals(Inode.ROOT) : trees.isNameAgreed(above);
                 });
     }
 

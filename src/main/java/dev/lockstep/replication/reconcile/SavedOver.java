@@ -48,7 +48,7 @@ record SavedOver(Trees trees) {
         return own == null
                 || (!item.content().isDirectory()
                         && trees.disk().item(before.inode()) == null
-                        && !trees.isPlaceAgreed(item)
+                        && !trees.isNameAgreed(item)
                         && !Rotation.is(own.diskName().name(), item.diskName().name())
                         && trees.disk().at(own.diskName()) == null
                         && agreed != null

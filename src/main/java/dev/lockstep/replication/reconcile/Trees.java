@@ -94,7 +94,7 @@ record Trees(
 
     /// Returns whether the item is at its recorded name and has no pending proposal, which means that no local
     /// rename is waiting to be committed.
-    boolean isPlaceAgreed(Item item) {
+    boolean isNameAgreed(Item item) {
         IndexRecord record = index.record(item.inode());
         return record != null
                 && !undecided.contains(item.inode())
@@ -107,7 +107,7 @@ record Trees(
         IndexRecord record = index.record(item.inode());
         return record != null
                 && item.isRead()
-                && isPlaceAgreed(item)
+                && isNameAgreed(item)
                 && record.content().equals(item.content())
                 && resumed(record, item).attributes().equals(item.attributes());
     }

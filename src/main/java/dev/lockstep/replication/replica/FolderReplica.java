@@ -13,9 +13,9 @@ import dev.lockstep.cluster.catalog.Applied;
 import dev.lockstep.disk.content.Staging;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.replication.materialize.DisplacedFiles;
 import dev.lockstep.replication.materialize.DoubtfulFiles;
 import dev.lockstep.replication.materialize.Materializer;
-import dev.lockstep.replication.materialize.TakenOut;
 import dev.lockstep.replication.propose.Proposer;
 import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
 import dev.lockstep.replication.replica.core.AgreedPaths;
@@ -44,7 +44,7 @@ import dev.lockstep.replication.replica.outbound.ProposalChecks;
 import dev.lockstep.replication.replica.outbound.ProposalGate;
 import dev.lockstep.replication.replica.outbound.ProposedContents;
 import dev.lockstep.replication.replica.outbound.Requested;
-import dev.lockstep.replication.replica.outbound.UndoneLines;
+import dev.lockstep.replication.replica.outbound.UndoneSender;
 import dev.lockstep.replication.replica.recovery.AfterPowerLoss;
 import dev.lockstep.replication.replica.recovery.FirstTurn;
 import dev.lockstep.replication.replica.recovery.FolderAge;
@@ -244,7 +244,7 @@ public final class FolderReplica implements AutoCloseable {
                 // The last two parts retry failed reverts and send the history records of reverted files. The
                 // other parts see the results in a later turn, so the position of these two does not matter.
                 proposing.localChanges(),
-                new UndoneLines(stores, cluster, proposals, background, clock));
+                new UndoneSender(stores, cluster, proposals, background, clock));
     }
 
     private Detection detection(ObservedFolder disk) {
@@ -271,7 +271,8 @@ public final class FolderReplica implements AutoCloseable {
 
     private Upkeep upkeep(StampProof proof, DirtySet dirty, Duration rescanEvery) {
         LongSupplier clock = scheduling.clock();
-        TakenOut takenOut = new TakenOut(stores.root(), stores.staged(), stores.contents(), scheduling.workers());
+        DisplacedFiles takenOut =
+                new DisplacedFiles(stores.root(), stores.staged(), stores.contents(), scheduling.workers());
         DoubtfulFiles doubtful =
                 new DoubtfulFiles(takenOut, stores.index(), trees.locations(), background, clock, this::compare);
         Leftovers leftovers = new Leftovers(stores, trees.disk(), scans, takenOut, doubtful);
@@ -439,7 +440,7 @@ public final class FolderReplica implements AutoCloseable {
         upkeep.recovery().after(before);
         if (!before.wasKilled()
                 && before.powerLoss().isEmpty()
-                && proposing.localChanges().isOfTheLog()) {
+                && proposing.localChanges().followsLogOrder()) {
             first.limitWait(before, scheduling.clock().getAsLong());
         }
         loop.start();
@@ -636,7 +637,7 @@ public final class FolderReplica implements AutoCloseable {
                 backlog.toPlace(),
                 placing.steps().done(),
                 unplaceable(),
-                proposals.copies().lackingRoom(PROBLEMS_SHOWN),
+                proposals.copies().lackingFreeSpace(PROBLEMS_SHOWN),
                 scans.unreadable().some(PROBLEMS_SHOWN),
                 scans.changing().all(),
                 scans.unsupported().some(PROBLEMS_SHOWN),

@@ -227,7 +227,7 @@ final class LocalBarriers implements TurnTaker {
                 Stream.concat(
                         scans.some(scans.size()).stream().filter(subtree::contains),
                         paths(files.changed(subtree).stream(), subtree)),
-                Stream.concat(obstacles(subtree), in(subtree, proposals.copies().lackingRoom(Integer.MAX_VALUE))));
+                Stream.concat(obstacles(subtree), in(subtree, proposals.copies().lackingFreeSpace(Integer.MAX_VALUE))));
     }
 
     AwaitedPaths unplaced(Subtree subtree, long logIndex) {

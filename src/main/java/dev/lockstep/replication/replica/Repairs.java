@@ -123,11 +123,11 @@ public final class Repairs {
         loop.execute(() -> {
             // The folder must not count as up to date until it has been compared with the catalog again.
             backlog.expectComparison();
-            forget(new ForgottenRecords(index, observation));
+            forget(new MissingRecordRemoval(index, observation));
         });
     }
 
-    private void forget(ForgottenRecords records) {
+    private void forget(MissingRecordRemoval records) {
         if (records.step()) {
             loop.execute(() -> forget(records));
         } else {

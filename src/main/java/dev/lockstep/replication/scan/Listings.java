@@ -133,8 +133,7 @@ final class Listings {
                 listing.map(one -> lister.toCompare(one.names(), directory))
                         .orElseGet(() -> new PendingNames(lister.observation().bounds())));
         listing.flatMap(ListedNames::unnameable)
-                .ifPresent(
-                        name -> unsupported.put(
-                                path, "contains a name that cannot be replicated: " + Escaped.of(name)));
+                .ifPresent(name ->
+                        unsupported.put(path, "contains a name that cannot be replicated: " + Escaped.of(name)));
     }
 }

@@ -163,7 +163,7 @@ final class ScanQueue {
 
     /// Returns files from directories in which few files are queued, such as a document that is saved while a
     /// tree is copied elsewhere. Directories closer to the root come first.
-    List<Queued> besideFlood(int limit) {
+    List<Queued> outsideBulkCopy(int limit) {
         List<Queued> found = new ArrayList<>();
         Deque<Branch> open = new ArrayDeque<>();
         Optional.ofNullable(branches.get(RelativePath.ROOT)).ifPresent(open::add);

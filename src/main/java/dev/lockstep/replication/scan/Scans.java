@@ -352,7 +352,7 @@ public final class Scans {
         if (capacity != Capacity.NONE && order.queue().size() > 0 && clock.getAsLong() - aheadNanos >= 0) {
             aheadNanos = clock.getAsLong() + AHEAD_EVERY_NANOS;
             isAny |= compareClosed(
-                    order.queue().besideFlood(AHEAD_AT_ONCE).stream()
+                    order.queue().outsideBulkCopy(AHEAD_AT_ONCE).stream()
                             .filter(order::mayCompare)
                             .toList(),
                     true);

@@ -61,7 +61,7 @@ public final class UnscannedFiles {
     /// Like [#isAnyBefore] for the whole folder, but ignores the files that belong to the bulk copy.
     public boolean isAnyBesideBulkCopyBefore(Completion change, long horizon) {
         if (firstBesideBulkCopy == null) {
-            firstBesideBulkCopy = queue.besideFlood(BULK_FILES_MIN).stream()
+            firstBesideBulkCopy = queue.outsideBulkCopy(BULK_FILES_MIN).stream()
                     .filter(one -> !one.closing().isListed() || !progress.isWalkLong())
                     .filter(one -> nowNanos - one.sinceNanos() < OrderRules.PATIENCE_NANOS)
                     .map(ScanQueue.Queued::closing)

@@ -8,7 +8,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.disk.content.ContentCheck;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.NeighbouringFiles;
@@ -39,7 +39,7 @@ final class ContentCalls {
 
     private final ContentStore store;
     private final SendPermits permits;
-    private final PeerLines lines;
+    private final NetworkLinks lines;
 
     private final Downloads downloads;
     private final Predicate<Digest> isClaimed;
@@ -53,7 +53,7 @@ final class ContentCalls {
     ContentCalls(
             ContentStore store,
             SendPermits permits,
-            PeerLines lines,
+            NetworkLinks lines,
             Downloads downloads,
             Predicate<Digest> isClaimed) {
         this.isClaimed = isClaimed;

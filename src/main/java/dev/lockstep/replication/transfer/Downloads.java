@@ -7,8 +7,8 @@ import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
-import dev.lockstep.cluster.link.PeerLine;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLink;
+import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.Receiver;
 import dev.lockstep.disk.content.chunks.Chunk;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// has grown, or uses a [DeltaFetch].
 final class Downloads {
     private final PeerLink link;
-    private final PeerLines lines;
+    private final NetworkLinks lines;
     private final ContentStore store;
     private final SourceChoice sources;
     private final Pulls pulls;
@@ -175,7 +175,7 @@ final class Downloads {
     private void review(NodeId source, Content.File content, boolean isLate) throws Overtaken {
         Optional<NodeId> better = sources.betterThan(source, content, isLate);
         if (better.isPresent()) {
-            PeerLine line = lines.to(source);
+            NetworkLink line = lines.to(source);
             if (!line.isFar() || line.contents().isStalled()) {
                 line.markSlow();
             }
@@ -214,7 +214,7 @@ final class Downloads {
                 complete(resumed, pull, chunksOf(content));
                 return;
             }
-        } catch (Receiver.OtherContent damaged) {
+        } catch (Receiver.DigestMismatch damaged) {
             // The partial download was corrupt and has been removed. Fetch the whole content.
         }
         OpenContent before =
@@ -223,7 +223,7 @@ final class Downloads {
             try (DeltaFetch own = new DeltaFetch(before, content.sizeBytes(), from -> cut(source, content, from))) {
                 stageFrom(pull, own);
                 return;
-            } catch (Receiver.OtherContent sameSums) {
+            } catch (Receiver.DigestMismatch sameSums) {
                 // Two different chunks had the same checksum. Fetch the whole content.
             }
         }

@@ -37,12 +37,12 @@ public interface PeerContents {
     CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents);
 
     /// Returns the throughput of the link that [#makeDurable] needs to reach a majority.
-    default LineSpeed sendingSpeed() {
-        return LineSpeed.NEAR;
+    default LinkSpeed sendingSpeed() {
+        return LinkSpeed.NEAR;
     }
 
     /// Returns the throughput of the link that limits how fast this node can fetch contents.
-    default LineSpeed fetchingSpeed() {
-        return LineSpeed.NEAR;
+    default LinkSpeed fetchingSpeed() {
+        return LinkSpeed.NEAR;
     }
 }

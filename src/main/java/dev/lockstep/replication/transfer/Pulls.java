@@ -7,8 +7,8 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
-import dev.lockstep.cluster.link.PeerLine;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLink;
+import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.disk.content.Receiver;
 import dev.lockstep.disk.content.read.OpenContent;
 import java.io.IOException;
@@ -45,14 +45,14 @@ final class Pulls {
     private static final int LARGE_RANGES_MAX = 2 * WINDOW_RANGES;
 
     private final PeerLink link;
-    private final PeerLines lines;
+    private final NetworkLinks lines;
     private final ContentStreams streams;
     private final Semaphore ranges = new Semaphore(RANGES_MAX, true);
     private final Semaphore largeRanges = new Semaphore(LARGE_RANGES_MAX, true);
     private final Map<NodeId, FetchQueue> queues = new ConcurrentHashMap<>();
     private final AtomicLong receivedBytes = new AtomicLong();
 
-    Pulls(PeerLink link, PeerLines lines, ContentStreams streams) {
+    Pulls(PeerLink link, NetworkLinks lines, ContentStreams streams) {
         this.link = link;
         this.lines = lines;
         this.streams = streams;
@@ -119,7 +119,7 @@ final class Pulls {
     private record Asked(RangeSource.Answer answer, int bytes) {}
 
     void pull(Range range, Chunks chunks, OpenContent.Sink sink, Hedge hedge) throws IOException {
-        PeerLine line = lines.to(range.source());
+        NetworkLink line = lines.to(range.source());
         boolean isFar = line.isFar();
         Deque<Asked> ahead = new ArrayDeque<>();
         Reviews reviews = new Reviews(hedge);
@@ -269,7 +269,7 @@ final class Pulls {
     ///
     /// @param found the map to which the received contents are added
     void pullTogether(NodeId source, List<Content.File> contents, Map<Digest, Bytes> found) throws IOException {
-        PeerLine line = lines.to(source);
+        NetworkLink line = lines.to(source);
         if (!line.isFar()) {
             take(together(source, contents), found);
             return;

@@ -5,8 +5,8 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.cluster.link.PeerLine;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLink;
+import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.space.WriteRefused;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class QuorumWrites {
     private final Supplier<List<NodeId>> voters;
     private final Supplier<Optional<NodeId>> witness;
     private final PeerLink link;
-    private final PeerLines lines;
+    private final NetworkLinks lines;
     private final ContentStore store;
     private final Batches batches;
     private final Transfer.Threads threads;
@@ -112,24 +112,24 @@ final class QuorumWrites {
     }
 
     /// Returns the throughput of the link that is needed to reach a majority. See [PeerContents#sendingSpeed].
-    LineSpeed sendingSpeed() {
+    LinkSpeed sendingSpeed() {
         return 2 * far().size() < voters.get().size()
-                ? LineSpeed.NEAR
-                : LineSpeed.far(far().stream().map(PeerLine::peersRate));
+                ? LinkSpeed.NEAR
+                : LinkSpeed.far(far().stream().map(NetworkLink::peersRate));
     }
 
     /// Returns the throughput of the link that limits fetching. See [PeerContents#fetchingSpeed].
-    LineSpeed fetchingSpeed() {
+    LinkSpeed fetchingSpeed() {
         return far().isEmpty()
-                ? LineSpeed.NEAR
-                : LineSpeed.far(far().stream().map(line -> line.contents().rate()));
+                ? LinkSpeed.NEAR
+                : LinkSpeed.far(far().stream().map(line -> line.contents().rate()));
     }
 
-    private List<PeerLine> far() {
+    private List<NetworkLink> far() {
         return voters.get().stream()
                 .filter(one -> !one.equals(self))
                 .map(lines::to)
-                .filter(PeerLine::isFar)
+                .filter(NetworkLink::isFar)
                 .toList();
     }
 
@@ -193,7 +193,7 @@ final class QuorumWrites {
         }
 
         private void send(NodeId peer) {
-            PeerLine line = lines.to(peer);
+            NetworkLink line = lines.to(peer);
             Runnable call =
                     () -> ask(peer, () -> new StageCall(link, content, path, self).sendTo(peer, line::peerReceives));
             if (!line.isFar()

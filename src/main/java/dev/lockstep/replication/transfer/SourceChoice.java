@@ -6,8 +6,8 @@ import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
-import dev.lockstep.cluster.link.PeerLine;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLink;
+import dev.lockstep.cluster.link.NetworkLinks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ record SourceChoice(
         Supplier<Optional<NodeId>> witness,
         Supplier<List<NodeId>> readers,
         PeerLink link,
-        PeerLines lines,
+        NetworkLinks lines,
         SendPermits permits) {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
@@ -95,7 +95,7 @@ record SourceChoice(
                 .filter(gateway -> isStagedAt(gateway, content, path, farSource));
     }
 
-    private static boolean isNeighbour(PeerLine line) {
+    private static boolean isNeighbour(NetworkLink line) {
         return line.roundTrip().isPresent() && !line.isFar() && !line.isSlow();
     }
 
@@ -131,7 +131,7 @@ record SourceChoice(
                 .map(peer -> link.call(peer, Transfer.HAS, question, ASK_TIMEOUT))
                 .toList();
         for (int i = 0; i < peers.size(); i++) {
-            PeerLine line = lines.to(peers.get(i));
+            NetworkLink line = lines.to(peers.get(i));
             try {
                 Bytes answer = Transfer.await(answers.get(i), ASK_TIMEOUT.plus(line.allowance(0)));
                 if (Messages.decode(Wire.HasAnswer.parser(), answer)

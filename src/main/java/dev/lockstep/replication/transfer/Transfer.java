@@ -8,7 +8,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.cluster.stream.Stream;
 import dev.lockstep.disk.content.ContentStore;
 import java.io.IOException;
@@ -92,7 +92,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
     /// @param voters all voting nodes, including this one
     /// @param witness the voter that receives a content only if a server cannot store it
     public record Reach(
-            Supplier<List<NodeId>> voters, Supplier<Optional<NodeId>> witness, PeerLink link, PeerLines lines) {}
+            Supplier<List<NodeId>> voters, Supplier<Optional<NodeId>> witness, PeerLink link, NetworkLinks lines) {}
 
     /// @param streamLink opens streams to peers; if it is empty, all bytes are transferred by calls
     public Transfer(
@@ -104,7 +104,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
         this.voters = reach.voters();
         this.link = reach.link();
         this.store = store;
-        PeerLines lines = reach.lines();
+        NetworkLinks lines = reach.lines();
         Map<Digest, CompletableFuture<Void>> underWay = new ConcurrentHashMap<>();
         SendPermits permits = new SendPermits(link, System::nanoTime);
         this.streams = new ContentStreams(opener, store, new BatchReceiver(store, underWay), permits);
@@ -135,12 +135,12 @@ public final class Transfer implements PeerContents, AutoCloseable {
     }
 
     @Override
-    public LineSpeed sendingSpeed() {
+    public LinkSpeed sendingSpeed() {
         return quorumWrites.sendingSpeed();
     }
 
     @Override
-    public LineSpeed fetchingSpeed() {
+    public LinkSpeed fetchingSpeed() {
         return quorumWrites.fetchingSpeed();
     }
 

@@ -76,7 +76,7 @@ public final class InotifyWatcher implements FolderWatch {
     /// The path of the last event if that event moved a file into the folder; otherwise null.
     private @Nullable RelativePath movedIn;
 
-    private final Flood bursts = new Flood();
+    private final BurstDetector bursts = new BurstDetector();
     /// The subtrees for which watches were added while the event of a rename may still have been queued.
     private final RecentPaths recent = new RecentPaths();
     /// The last time at which the kernel's event queue was found empty.
@@ -228,7 +228,9 @@ public final class InotifyWatcher implements FolderWatch {
 
     private void noteIfEmpty() {
         long nowNanos = System.nanoTime();
-        if (recent.isAnySince(emptyNanos) && unpairedRenames.isEmpty() && at.inotify().isEmpty()) {
+        if (recent.isAnySince(emptyNanos)
+                && unpairedRenames.isEmpty()
+                && at.inotify().isEmpty()) {
             emptyNanos = nowNanos;
         }
     }

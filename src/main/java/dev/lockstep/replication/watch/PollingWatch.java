@@ -15,8 +15,8 @@ final class PollingWatch implements FolderWatch {
     private final Periodic polling;
 
     PollingWatch(String reason, Consumer<Hint> sink, Consumer<Throwable> failed) {
-        String what = reason + " and restart the node; until then the folder is scanned every " + EVERY.toSeconds()
-                + " s";
+        String what =
+                reason + " and restart the node; until then the folder is scanned every " + EVERY.toSeconds() + " s";
         this.state = new WatchState(0, what);
         this.polling = Periodic.every("polling", EVERY, () -> sink.accept(new Hint.Unwatched()), failed);
     }

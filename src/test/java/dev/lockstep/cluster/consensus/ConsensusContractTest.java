@@ -252,7 +252,8 @@ public abstract class ConsensusContractTest {
         assertThat(cluster.ended("the proposal", proposal)).isCompletedExceptionally();
         assertThat(cluster.ended("the read", read)).isCompletedExceptionally();
         cluster.await(
-                "the isolated node reports that it has no quorum", () -> !cluster.log(alone).status().hasQuorum());
+                "the isolated node reports that it has no quorum",
+                () -> !cluster.log(alone).status().hasQuorum());
         assertThat(cluster.state(alone).tape()).isEqualTo(before);
 
         for (Member other : cluster.founders()) {

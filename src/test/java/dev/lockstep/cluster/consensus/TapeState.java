@@ -178,8 +178,8 @@ public final class TapeState implements ReplicatedState {
     @Override
     public synchronized CompletableFuture<Void> syncPoint(long logIndex) {
         if (logIndex < pinnedIndex) {
-            failures.add(new IllegalStateException("the state at index " + pinnedIndex
-                    + " was used for a snapshot of index " + logIndex));
+            failures.add(new IllegalStateException(
+                    "the state at index " + pinnedIndex + " was used for a snapshot of index " + logIndex));
         }
         return refusesSyncPoints ? CompletableFuture.failedFuture(new IOException("no sync point")) : syncPoints;
     }

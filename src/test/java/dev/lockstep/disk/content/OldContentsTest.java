@@ -21,12 +21,12 @@ final class OldContentsTest {
     @TempDir
     Path directory;
 
-    private StoreScene scene;
+    private StoreFixture scene;
     private ContentStore store;
 
     @BeforeEach
     void open() throws IOException {
-        scene = new StoreScene(directory, root -> root);
+        scene = new StoreFixture(directory, root -> root);
         store = scene.store;
     }
 

@@ -28,12 +28,12 @@ final class PrefixesTest {
     @TempDir
     private Path home;
 
-    private StoreScene scene;
+    private StoreFixture scene;
     private Path shared;
 
     @BeforeEach
     void grow() throws IOException {
-        scene = new StoreScene(home, root -> root);
+        scene = new StoreFixture(home, root -> root);
         Files.writeString(home.resolve("state/copy"), "abc");
         try (NativeFolderRoot state = NativeFolderRoot.open(home.resolve("state"))) {
             RelativePath copy = RelativePath.of("copy");

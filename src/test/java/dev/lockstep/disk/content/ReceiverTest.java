@@ -26,12 +26,12 @@ final class ReceiverTest {
     Path directory;
 
     private final List<String> calls = new ArrayList<>();
-    private StoreScene scene;
+    private StoreFixture scene;
     private ContentStore store;
 
     @BeforeEach
     void open() throws IOException {
-        scene = new StoreScene(directory, root -> RecordedCalls.of(root, calls));
+        scene = new StoreFixture(directory, root -> RecordedCalls.of(root, calls));
         store = scene.store;
     }
 

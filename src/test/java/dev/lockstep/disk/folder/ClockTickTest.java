@@ -19,7 +19,9 @@ final class ClockTickTest {
         try (NativeFolderRoot root = NativeFolderRoot.open(dir)) {
             long tickNanos = root.clockTickNanos(RelativePath.ROOT);
             assertThat(tickNanos).isBetween(0L, 2_000_000_000L);
-            assertThat(root.list(RelativePath.ROOT)).as("the probe file is removed").isEmpty();
+            assertThat(root.list(RelativePath.ROOT))
+                    .as("the probe file is removed")
+                    .isEmpty();
             try (FileHandle file = root.createExclusive(RelativePath.of("f"), 0600)) {
                 for (int round = 0; round < (tickNanos == 0 ? 1000 : 2); round++) {
                     long before = file.stamp().ctimeNanos();

@@ -10,7 +10,7 @@ import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.Retention;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.Receiver;
-import dev.lockstep.disk.content.space.LackOfRoom;
+import dev.lockstep.disk.content.space.InsufficientSpace;
 import dev.lockstep.disk.folder.NativeFolderRoot;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.rocksdb.RocksIndexStore;
@@ -98,7 +98,7 @@ final class PrunerTest {
                         contents -> isOnlyHolder ? Set.copyOf(contents) : Set.of()),
                 () -> Instant.now().plus(later),
                 sinceNanos -> age.apply(sinceNanos));
-        store.makesRoom(pruner);
+        store.setReclaimer(pruner);
         return pruner;
     }
 
@@ -128,9 +128,9 @@ final class PrunerTest {
         change("a", 5);
         disk.sizeBytes = 0;
         Pruner pruner = pruner(ALL);
-        pruner.makeRoom(0);
+        pruner.reclaimSpace(0);
         assertThat(store.old().after(null, 10_000)).hasSize(5);
-        assertThat(pruner.isRoomShrinking()).isFalse();
+        assertThat(pruner.hasFreeSpaceHalved()).isFalse();
     }
 
     private void delete(String name, int last) throws IOException {
@@ -149,7 +149,7 @@ final class PrunerTest {
     void nothingIsPrunedWithinTheLimits() throws IOException {
         change("file", 5);
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 5 * BLOCK, 5));
-        pruner.makeRoom(0);
+        pruner.reclaimSpace(0);
 
         assertThat(kept("file", 5)).hasSize(5);
         assertThat(pruner.count()).isEqualTo(5);
@@ -161,7 +161,7 @@ final class PrunerTest {
         change("contract", 0);
         delete("contract", 0);
         change("log", 200);
-        pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).makeRoom(0);
+        pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).reclaimSpace(0);
 
         assertThat(kept("contract", 1)).containsExactly(0);
         assertThat(kept("log", 200)).hasSize(19).contains(0, 199);
@@ -176,7 +176,7 @@ final class PrunerTest {
         change("log", 50);
         later = Duration.ofSeconds(10);
         disk.old = Name.of(Edited.digest(text("contract", 0)).toString());
-        pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).makeRoom(0);
+        pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).reclaimSpace(0);
         assertThat(kept("log", 50)).hasSize(50);
         assertThat(kept("contract", 1)).containsExactly(0);
     }
@@ -197,14 +197,14 @@ final class PrunerTest {
                 folder,
                 new FolderIndex(index),
                 () -> Instant.now().plus(later));
-        pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).makeRoom(0);
+        pruner(new Retention(Duration.ofDays(1), 20 * BLOCK, 1_000)).reclaimSpace(0);
         assertThat(kept("contract", 1)).containsExactly(0);
     }
 
     @Test
     void numberOfOldVersionsIsLimited() throws IOException {
         change("log", 30);
-        pruner(new Retention(Duration.ofDays(1), 1L << 40, 7)).makeRoom(0);
+        pruner(new Retention(Duration.ofDays(1), 1L << 40, 7)).reclaimSpace(0);
         assertThat(kept("log", 30)).hasSize(7).contains(29);
     }
 
@@ -215,7 +215,7 @@ final class PrunerTest {
         edited.write("film", large, nextMillis());
         edited.delete("film", nextMillis());
         store.keepHistory(Edited.digest(large), Edited.bytes(large));
-        pruner(new Retention(Duration.ofDays(1), 8 * BLOCK, 100)).makeRoom(0);
+        pruner(new Retention(Duration.ofDays(1), 8 * BLOCK, 100)).reclaimSpace(0);
 
         assertThat(kept("file", 3)).hasSize(3);
         assertThat(store.has(Edited.digest(large))).isFalse();
@@ -225,7 +225,7 @@ final class PrunerTest {
     void expiredVersionsArePrunedRegardlessOfRank() throws IOException {
         change("file", 2);
         later = Duration.ofDays(2);
-        pruner(ALL).makeRoom(0);
+        pruner(ALL).reclaimSpace(0);
         assertThat(kept("file", 2)).isEmpty();
     }
 
@@ -240,7 +240,7 @@ final class PrunerTest {
         try (RunningTime time = RunningTime.open(
                 directory, files, System::nanoTime, () -> Instant.now().plus(later))) {
             age = time::since;
-            pruner(ALL).makeRoom(0);
+            pruner(ALL).reclaimSpace(0);
         }
         assertThat(kept("file", 3)).hasSize(3);
     }
@@ -249,7 +249,7 @@ final class PrunerTest {
     void versionsYoungerThanAMinuteAreKept() throws IOException {
         change("file", 3);
         later = Duration.ofSeconds(10);
-        pruner(new Retention(Duration.ZERO, 0, 0)).makeRoom(0);
+        pruner(new Retention(Duration.ZERO, 0, 0)).reclaimSpace(0);
         assertThat(kept("file", 3)).hasSize(3);
     }
 
@@ -257,7 +257,7 @@ final class PrunerTest {
     void contentThatStillHasToBePlacedIsKept() throws IOException {
         change("file", 3);
         edited.write("copy", text("file", 1), nextMillis());
-        pruner(new Retention(Duration.ofDays(1), 0, 0)).makeRoom(0);
+        pruner(new Retention(Duration.ofDays(1), 0, 0)).reclaimSpace(0);
         assertThat(kept("file", 3)).containsExactly(1);
     }
 
@@ -275,7 +275,7 @@ final class PrunerTest {
         change("file", 3);
 
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 1L << 40, 4));
-        pruner.makeRoom(0);
+        pruner.reclaimSpace(0);
 
         assertThat(disk.wholeListings).isZero();
         assertThat(pruner.count()).isEqualTo(4);
@@ -288,7 +288,7 @@ final class PrunerTest {
         change("file", 3);
         compared = new CompletableFuture<>();
         compared.completeExceptionally(new IOException("stopping"));
-        pruner(new Retention(Duration.ofDays(1), 0, 0)).makeRoom(0);
+        pruner(new Retention(Duration.ofDays(1), 0, 0)).reclaimSpace(0);
         assertThat(kept("file", 3)).hasSize(3);
     }
 
@@ -296,7 +296,7 @@ final class PrunerTest {
     void limitsAreSuspendedWhileFsyncFails() throws IOException {
         change("file", 3);
         isSyncingFailing = true;
-        pruner(new Retention(Duration.ofDays(1), 0, 0)).makeRoom(0);
+        pruner(new Retention(Duration.ofDays(1), 0, 0)).reclaimSpace(0);
         assertThat(kept("file", 3)).hasSize(3);
     }
 
@@ -305,7 +305,7 @@ final class PrunerTest {
         Files.writeString(directory.resolve("state/history/note"), "by somebody");
         change("file", 1);
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 0, 0));
-        pruner.makeRoom(0);
+        pruner.reclaimSpace(0);
         assertThat(pruner.count()).isZero();
         assertThat(directory.resolve("state/history/note")).exists();
     }
@@ -316,7 +316,7 @@ final class PrunerTest {
     void historyUsesAtMostHalfOfTheAvailableSpace() throws IOException {
         change("file", 20);
         disk.sizeBytes = 30 * BLOCK;
-        pruner(ALL).makeRoom(0);
+        pruner(ALL).reclaimSpace(0);
 
         assertThat(kept("file", 20)).hasSize(15);
         assertThat(disk.freeBytes()).isEqualTo(15 * BLOCK);
@@ -326,7 +326,7 @@ final class PrunerTest {
     void sizeLimitGrowsByTheSizeOfTheFolder() throws IOException {
         edited.write("film", "f".repeat(8 * BLOCK), nextMillis());
         change("log", 20);
-        pruner(new Retention(Duration.ofDays(1), 2 * BLOCK, 1_000, true, false)).makeRoom(0);
+        pruner(new Retention(Duration.ofDays(1), 2 * BLOCK, 1_000, true, false)).reclaimSpace(0);
         // The limit is 2 configured blocks, plus 9 for the folder, plus one partial block for each of its 2
         // files.
         assertThat(kept("log", 20)).hasSize(2 + 9 + 2);
@@ -346,7 +346,7 @@ final class PrunerTest {
         deleteWholeFolder(80);
         disk.sizeBytes = 100 * BLOCK;
         Pruner pruner = pruner(LOW_FLOOR);
-        pruner.makeRoom(0);
+        pruner.reclaimSpace(0);
         assertThat(pruner.count()).isEqualTo(80);
         assertThat(pruner.reach().prunedEarlyBy()).isEmpty();
     }
@@ -357,7 +357,7 @@ final class PrunerTest {
         Files.write(directory.resolve("state/other"), new byte[15 * BLOCK]);
         disk.sizeBytes = 100 * BLOCK;
         Pruner pruner = pruner(LOW_FLOOR);
-        pruner.makeRoom(0);
+        pruner.reclaimSpace(0);
         assertThat(disk.freeBytes()).isEqualTo(10 * BLOCK);
         assertThat(pruner.reach().prunedEarlyBy()).contains(HistoryLimit.DISK);
     }
@@ -367,7 +367,7 @@ final class PrunerTest {
         deleteWholeFolder(10);
         Retention limited = new Retention(Duration.ofDays(1), 4 * BLOCK, 2, false, true);
         Pruner pruner = pruner(limited);
-        pruner.makeRoom(0);
+        pruner.reclaimSpace(0);
         assertThat(pruner.count()).isEqualTo(4);
         assertThat(pruner(limited).reach().prunedEarlyBy()).contains(HistoryLimit.BYTES);
         later = Duration.ofDays(2);
@@ -380,7 +380,7 @@ final class PrunerTest {
         change("log", 20);
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 1L << 40, 5));
         assertThat(pruner.reach().completeSince()).isEqualTo(startMillis - 3_600_000);
-        pruner.makeRoom(0);
+        pruner.reclaimSpace(0);
         assertThat(pruner.reach().completeSince()).isGreaterThanOrEqualTo(startMillis);
         assertThat(pruner.reach().deletedSince()).isEqualTo(startMillis - 3_600_000);
         assertThat(pruner.reach().prunedEarlyBy()).isEmpty();
@@ -418,7 +418,7 @@ final class PrunerTest {
         disk.sizeBytes = 23 * BLOCK;
         pruner(ALL);
 
-        assertThatThrownBy(() -> receive(Bytes.utf8("n".repeat(21 * BLOCK)))).isInstanceOf(LackOfRoom.class);
+        assertThatThrownBy(() -> receive(Bytes.utf8("n".repeat(21 * BLOCK)))).isInstanceOf(InsufficientSpace.class);
 
         assertThat(kept("file", 20)).hasSize(1);
     }
@@ -430,7 +430,7 @@ final class PrunerTest {
         Bytes large = Bytes.utf8("n".repeat(21 * BLOCK));
         pruner(ALL);
 
-        assertThatThrownBy(() -> receive(large)).isInstanceOf(LackOfRoom.class);
+        assertThatThrownBy(() -> receive(large)).isInstanceOf(InsufficientSpace.class);
         assertThat(kept("file", 10)).hasSize(10);
     }
 
@@ -443,13 +443,13 @@ final class PrunerTest {
         later = Duration.ofSeconds(10);
         disk.sizeBytes = 10 * BLOCK;
         Pruner pruner = pruner(ALL);
-        pruner.makeRoom(6 * BLOCK);
+        pruner.reclaimSpace(6 * BLOCK);
 
         assertThat(store.has(Digest.of(counted))).isTrue();
         assertThat(kept("file", 6)).isEmpty();
 
         later = SOON;
-        pruner.makeRoom(10 * BLOCK);
+        pruner.reclaimSpace(10 * BLOCK);
         assertThat(store.has(Digest.of(counted))).isFalse();
     }
 
@@ -461,7 +461,7 @@ final class PrunerTest {
         edited.write("contract", "signed", nextMillis());
         edited.delete("contract", nextMillis());
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 10 * BLOCK, 1_000));
-        pruner.makeRoom(0);
+        pruner.reclaimSpace(0);
         List<Content.File> gone = IntStream.range(0, 50)
                 .filter(i -> !kept("log", 50).contains(i))
                 .mapToObj(i -> new Content.File(Edited.digest(text("log", i)), BLOCK))

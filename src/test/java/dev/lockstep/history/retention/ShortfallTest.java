@@ -87,11 +87,15 @@ final class ShortfallTest {
 
     @Test
     void lookupsBackOffAndStopUnlessTheContentIsUnderReplicated() {
-        assertThat(questions(held(List.of(), List.of()))).as("no node has the content").isEqualTo(2);
+        assertThat(questions(held(List.of(), List.of())))
+                .as("no node has the content")
+                .isEqualTo(2);
         assertThat(questions(held(List.of(), List.of(THREE))))
                 .as("a node that does not respond may have the content")
                 .isEqualTo(8);
-        assertThat(questions(held(List.of(TWO), List.of()))).as("only one node has the content").isEqualTo(15);
+        assertThat(questions(held(List.of(TWO), List.of())))
+                .as("only one node has the content")
+                .isEqualTo(15);
     }
 
     @Test

@@ -210,7 +210,8 @@ final class LocalUsersIT {
     @Test
     void refusalExplainsTheReasonAndWhoIsAnAdministrator() throws Exception {
         assertThat(as("nobody", "GET /v1/files/open/own", ""))
-                .contains("open/own belongs to daemon and is private (0600); administrators are root and the group lockstep");
+                .contains(
+                        "open/own belongs to daemon and is private (0600); administrators are root and the group lockstep");
     }
 
     /// Hidden names must leak neither through the current entries nor through past changes.

@@ -68,19 +68,27 @@ final class RenewingTlsTest {
 
             assertThat(answers(first, page)).isTrue();
             show("CERTIFICATE.pem", "second");
-            assertThat(answers(first, page)).as("the old certificate is used until the new key exists").isTrue();
+            assertThat(answers(first, page))
+                    .as("the old certificate is used until the new key exists")
+                    .isTrue();
             assertThat(answers(first, page)).isTrue();
             assertThat(told.list).as("the problem is logged once").hasSize(1);
             show("PRIVATE KEY.pem", "second");
-            assertThat(answers(second, page)).as("the renewed certificate is used").isTrue();
+            assertThat(answers(second, page))
+                    .as("the renewed certificate is used")
+                    .isTrue();
             assertThat(answers(first, page)).isFalse();
 
             Path file = home.resolve("second/CERTIFICATE.pem");
             String whole = Files.readString(file);
             Files.writeString(file, whole.substring(0, whole.length() / 2));
-            assertThat(answers(second, page)).as("a half-written certificate file is ignored").isTrue();
+            assertThat(answers(second, page))
+                    .as("a half-written certificate file is ignored")
+                    .isTrue();
             Files.delete(file);
-            assertThat(answers(second, page)).as("a missing certificate file is ignored").isTrue();
+            assertThat(answers(second, page))
+                    .as("a missing certificate file is ignored")
+                    .isTrue();
         } finally {
             log.detachAppender(told);
             server.stop();

@@ -77,8 +77,8 @@ final class VerdictTest {
         Verdict verdict = Verdict.of(facts());
 
         assertThat(verdict.title()).isEqualTo("All 3 nodes hold the same folder.");
-        assertThat(verdict.also()).containsExactly(
-                "1 of 2 readers is online. Offline readers catch up when they reconnect.");
+        assertThat(verdict.also())
+                .containsExactly("1 of 2 readers is online. Offline readers catch up when they reconnect.");
         assertThat(MemberCondition.of(members.get(3), facts()).why()).isEqualTo("in step");
     }
 
@@ -107,8 +107,8 @@ final class VerdictTest {
         moves(new MemberFacts.Motion(false, 3 * MINUTE));
 
         assertThat(verdict().kind()).isEqualTo("stalled");
-        assertThat(verdict().title()).isEqualTo(
-                "Replication is stalled on branch: no data has been transferred for 3 minutes.");
+        assertThat(verdict().title())
+                .isEqualTo("Replication is stalled on branch: no data has been transferred for 3 minutes.");
     }
 
     @Test

@@ -72,7 +72,9 @@ final class DeletedDirectoryTest {
         solo.awaitSettled();
         assertThat(renames).isOne();
         assertThat(directory).doesNotExist();
-        assertThat(solo.names("history")).as("the deleted files are kept in the history").isNotEmpty();
+        assertThat(solo.names("history"))
+                .as("the deleted files are kept in the history")
+                .isNotEmpty();
     }
 
     @Test

@@ -56,7 +56,9 @@ final class HardLinksTest {
         assertThat(solo.logIndex()).as("nothing is proposed").isEqualTo(before + 1);
         assertThat(solo.files()).isEqualTo(Map.of("a", "content", "b", "content"));
         assertThat(solo.names("staged")).isEmpty();
-        assertThat(solo.names("history")).as("the unchanged content is not moved to the history").isEmpty();
+        assertThat(solo.names("history"))
+                .as("the unchanged content is not moved to the history")
+                .isEmpty();
     }
 
     @Test

@@ -273,7 +273,9 @@ final class OwnersTest {
         give("f", WEB);
         solo.awaitSettled();
         assertThat(solo.entry("f").attributes()).isEqualTo(before.attributes().ownedBy(WEB, WEB));
-        assertThat(solo.entry("f").revision()).as("the content revision is unchanged").isEqualTo(before.revision());
+        assertThat(solo.entry("f").revision())
+                .as("the content revision is unchanged")
+                .isEqualTo(before.revision());
         assertNothingIsProposed();
     }
 
@@ -316,7 +318,9 @@ final class OwnersTest {
         solo.awaitSettled();
         assertThat(agreed("f")).isEqualTo("600 ," + PAYROLL);
         assertThat(agreed("team")).isEqualTo("750 ," + TEAM);
-        assertThat(solo.entry("f").revision()).as("the content revision is unchanged").isEqualTo(before.revision());
+        assertThat(solo.entry("f").revision())
+                .as("the content revision is unchanged")
+                .isEqualTo(before.revision());
 
         Files.setPosixFilePermissions(solo.folder.resolve("f"), PosixFilePermissions.fromString("rw----r--"));
         solo.awaitSettled();

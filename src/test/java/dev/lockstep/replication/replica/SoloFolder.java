@@ -25,7 +25,7 @@ import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.UndoneFiles;
 import dev.lockstep.disk.folder.Durability;
@@ -240,7 +240,7 @@ public final class SoloFolder {
         stored.files().removeParts();
         PeerLink alone = (_, _, _, _) -> CompletableFuture.failedFuture(new IOException("alone"));
         Transfer.Reach reach =
-                new Transfer.Reach(() -> List.of(SELF), Optional::empty, alone, new PeerLines(System::nanoTime));
+                new Transfer.Reach(() -> List.of(SELF), Optional::empty, alone, new NetworkLinks(System::nanoTime));
         Transfer transfer = new Transfer(SELF, reach, Optional.empty(), stored, Transfer.Threads.virtual());
         FolderStores stores = new FolderStores(
                 catalog,

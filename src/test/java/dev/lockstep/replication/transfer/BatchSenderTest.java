@@ -7,7 +7,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.NodeId;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.cluster.stream.Stream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -66,7 +66,7 @@ final class BatchSenderTest {
             sides.put(id, side);
             PeerLink link = (peer, method, request, _) -> call(peer, method, request);
             Transfer.Reach reach =
-                    new Transfer.Reach(() -> nodes, Optional::empty, link, new PeerLines(System::nanoTime));
+                    new Transfer.Reach(() -> nodes, Optional::empty, link, new NetworkLinks(System::nanoTime));
             Transfer.Threads real = Transfer.Threads.virtual();
             Transfer.Threads threads = new Transfer.Threads(real.workers(), afterPause, real.stop());
             transfers.put(id, new Transfer(id, reach, Optional.of(this::open), side.store, threads));

@@ -6,7 +6,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.cluster.link.CongestionWindow;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLinks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ final class SitesTest {
     private void start(String... names) throws IOException {
         Stream.of(names).map(NodeId::new).forEach(nodes::add);
         for (NodeId self : nodes) {
-            PeerLines lines = new PeerLines(System::nanoTime);
+            NetworkLinks lines = new NetworkLinks(System::nanoTime);
             nodes.forEach(peer -> lines.to(peer).measured(Duration.ofMillis(isFar(self, peer) ? 30 : 1)));
             sides.put(self, new Side(home.resolve(self.value())));
             PeerLink link = (peer, method, request, _) -> call(self, peer, method, request);
@@ -177,7 +177,7 @@ final class SitesTest {
 
     @Test
     void smallContentOvertakesALargeContentInTheFetchQueue() {
-        PeerLines lines = new PeerLines(() -> 0);
+        NetworkLinks lines = new NetworkLinks(() -> 0);
         CongestionWindow window = lines.to(new NodeId("far")).contents();
         FetchQueue queue = new FetchQueue(window, lines.receiving());
         List<String> started = new ArrayList<>();

@@ -8,7 +8,7 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.cluster.stream.Stream;
 import dev.lockstep.disk.content.Verified;
 import dev.lockstep.disk.content.chunks.Chunk;
@@ -227,7 +227,8 @@ final class TransferTest {
     }
 
     private static Transfer near(NodeId self, List<NodeId> voters, PeerLink link, PeerStreamLink streams, Side side) {
-        Transfer.Reach reach = new Transfer.Reach(() -> voters, Optional::empty, link, new PeerLines(System::nanoTime));
+        Transfer.Reach reach =
+                new Transfer.Reach(() -> voters, Optional::empty, link, new NetworkLinks(System::nanoTime));
         return new Transfer(self, reach, Optional.of(streams), side.store, Transfer.Threads.virtual());
     }
 }

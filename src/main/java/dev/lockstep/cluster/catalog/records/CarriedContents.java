@@ -53,8 +53,8 @@ final class CarriedContents {
     Content.File checked(Content.File file) {
         Bytes content = contents.isEmpty() ? null : contents.get(file.digest());
         if (content != null && content.size() != file.sizeBytes()) {
-            throw new IllegalArgumentException("a file has " + content.size() + " bytes, but its declared size is "
-                    + file.sizeBytes());
+            throw new IllegalArgumentException(
+                    "a file has " + content.size() + " bytes, but its declared size is " + file.sizeBytes());
         }
         return file;
     }

@@ -54,8 +54,8 @@ record Generations(Path directory) {
     Path current() throws IOException {
         String name = Files.readString(directory.resolve(CURRENT), StandardCharsets.US_ASCII);
         if (!name.matches(PREFIX + "[0-9]{1,9}")) {
-            throw new DamagedCatalog("the file that points to the catalog database is damaged: "
-                    + directory.resolve(CURRENT), null);
+            throw new DamagedCatalog(
+                    "the file that points to the catalog database is damaged: " + directory.resolve(CURRENT), null);
         }
         return directory.resolve(name);
     }

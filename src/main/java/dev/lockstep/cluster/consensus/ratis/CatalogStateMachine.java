@@ -7,7 +7,7 @@ import dev.lockstep.cluster.consensus.ReplicatedState;
 import dev.lockstep.cluster.consensus.ratis.snapshot.Compaction;
 import dev.lockstep.cluster.consensus.ratis.snapshot.ReceivedParts;
 import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotLoading;
-import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotPace;
+import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotSchedule;
 import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotWriter;
 import dev.lockstep.cluster.consensus.ratis.storage.LogFrame;
 import dev.lockstep.cluster.consensus.ratis.storage.MembersFile;
@@ -46,7 +46,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     private final ReplicatedState state;
     private final SimpleStateMachineStorage storage = new SnapshotStorage();
     private final SnapshotWriter snapshots;
-    private final SnapshotPace pace;
+    private final SnapshotSchedule pace;
     private final Compaction compaction;
     private volatile @Nullable ReplayedSegments replayed;
     private final MembersFile members;
@@ -90,7 +90,7 @@ final class CatalogStateMachine extends BaseStateMachine {
         }
     }
 
-    CatalogStateMachine(ReplicatedState state, MembersFile members, SnapshotPace pace, Compaction compaction) {
+    CatalogStateMachine(ReplicatedState state, MembersFile members, SnapshotSchedule pace, Compaction compaction) {
         this.pace = pace;
         this.compaction = compaction;
         this.state = state;
@@ -108,7 +108,7 @@ final class CatalogStateMachine extends BaseStateMachine {
         return latest == null ? RaftLog.INVALID_LOG_INDEX : latest.getIndex();
     }
 
-    /// Requests a snapshot for a new member, as described in [SnapshotPace#requestIfCheaper]. The snapshot begins
+    /// Requests a snapshot for a new member, as described in [SnapshotSchedule#requestIfCheaper]. The snapshot begins
     /// after the next log entry. Thread-safe.
     boolean requestSnapshotIfCheaper() {
         return pace.requestIfCheaper(state.estimatedSnapshotBytes());

@@ -197,8 +197,9 @@ final class ConfirmedEntries {
                 }
             }
         } catch (IOException failed) {
-            log.atDebug().addKeyValue("cause", failed.toString()).log(
-                    "the last log indexes of the members could not be stored");
+            log.atDebug()
+                    .addKeyValue("cause", failed.toString())
+                    .log("the last log indexes of the members could not be stored");
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.lockstep.cluster.consensus.ratis;
 
-import dev.lockstep.cluster.link.PeerLine;
+import dev.lockstep.cluster.link.NetworkLink;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +32,7 @@ final class EntrySender extends GrpcLogAppender {
 
     private final AwaitForSignal signal = new KeptSignal("entry-sender", 0);
     private final long term;
-    private final PeerLine link;
+    private final NetworkLink link;
     private final UnconfirmedEntries unconfirmed;
     private final SenderDeadlines deadlines;
     private final SnapshotCatchUp catchUp;
@@ -40,7 +40,7 @@ final class EntrySender extends GrpcLogAppender {
     private volatile long sentCommitIndex = -1;
     private long entriesSentNanos = System.nanoTime();
 
-    EntrySender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, PeerLine link) {
+    EntrySender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, NetworkLink link) {
         super(server, leader, follower);
         this.link = link;
         this.unconfirmed = new UnconfirmedEntries(link.entries());

@@ -2,8 +2,8 @@ package dev.lockstep.cluster.consensus.ratis;
 
 import dev.lockstep.cluster.consensus.ratis.storage.ReplayedSegments;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
-import dev.lockstep.cluster.link.PeerLine;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLink;
+import dev.lockstep.cluster.link.NetworkLinks;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -16,13 +16,13 @@ import org.apache.ratis.server.RaftServer;
 final class EntrySenders {
     private final Collection<EntrySender> senders = new ConcurrentLinkedQueue<>();
 
-    private final PeerLines links;
+    private final NetworkLinks links;
 
-    EntrySenders(PeerLines links) {
+    EntrySenders(NetworkLinks links) {
         this.links = links;
     }
 
-    PeerLine lineTo(RaftPeerId follower) {
+    NetworkLink linkTo(RaftPeerId follower) {
         return links.to(RaftMembers.node(follower));
     }
 

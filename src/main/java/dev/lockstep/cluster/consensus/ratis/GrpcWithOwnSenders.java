@@ -59,7 +59,7 @@ public final class GrpcWithOwnSenders implements RpcType {
             if (IdleSender.isOneOfTwo(server, follower) && !leader.equals(idle.put(follower.getId(), leader))) {
                 return new IdleSender(server, leader, follower);
             }
-            EntrySender sender = new EntrySender(server, leader, follower, senders.lineTo(follower.getId()));
+            EntrySender sender = new EntrySender(server, leader, follower, senders.linkTo(follower.getId()));
             senders.add(sender);
             return sender;
         }

@@ -82,7 +82,7 @@ record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, 
                             <= logIndex
                     && (boolean) ReplayedSegments.method(open.getClass(), "hasEntries")
                             .invoke(open)) {
-                Object worker = RestingThreads.field(log, "fileLogWorker").get(log);
+                Object worker = IdleWakeups.field(log, "fileLogWorker").get(log);
                 ReplayedSegments.method(worker.getClass(), "closeLogSegment", open.getClass())
                         .invoke(worker, open);
                 ReplayedSegments.method(cache.getClass(), "rollOpenSegment", boolean.class)

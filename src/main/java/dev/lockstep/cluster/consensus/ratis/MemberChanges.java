@@ -47,8 +47,8 @@ record MemberChanges(
         Collection<RaftPeer> voters = now.getCurrentPeers();
         Collection<RaftPeer> learners = now.getCurrentPeers(RaftPeerRole.LISTENER);
         if (change.standing() != Standing.GONE && RaftMembers.isNameTaken(change.member(), voters, learners)) {
-            return failed("the cluster already has a node " + change.member().node()
-                    + " with a different state directory");
+            return failed(
+                    "the cluster already has a node " + change.member().node() + " with a different state directory");
         }
         Optional<String> obstacle = change.obstacle(
                 voters.stream().map(RaftMembers::member).toList(),

@@ -6,7 +6,7 @@ import dev.lockstep.base.model.NodeId;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
 import dev.lockstep.cluster.link.CongestionWindow;
-import dev.lockstep.cluster.link.PeerLine;
+import dev.lockstep.cluster.link.NetworkLink;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -32,12 +32,12 @@ final class OwnProposals {
 
     private final PeerPort port;
     private final ProposalOrder order;
-    private final Succession succession;
+    private final EarlyElection succession;
     private final Map<Long, CompletableFuture<?>> open = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicLong enteredBytes = new AtomicLong();
 
-    OwnProposals(PeerPort port, ProposalOrder order, Succession succession) {
+    OwnProposals(PeerPort port, ProposalOrder order, EarlyElection succession) {
         this.port = port;
         this.order = order;
         this.succession = succession;
@@ -46,7 +46,7 @@ final class OwnProposals {
     /// @param entered completes once this node, as the leader, has committed the command
     CompletableFuture<Long> await(Bytes command, CompletableFuture<Long> entered) {
         long millis = LOCAL_TIMEOUT.toMillis()
-                + 1000 * enteredBytes.addAndGet(command.size()) / PeerLine.BYTES_PER_SECOND_MIN;
+                + 1000 * enteredBytes.addAndGet(command.size()) / NetworkLink.BYTES_PER_SECOND_MIN;
         long number = numbers.incrementAndGet();
         open.put(number, entered);
         return entered.orTimeout(millis, TimeUnit.MILLISECONDS).whenComplete((_, _) -> {
@@ -86,17 +86,17 @@ final class OwnProposals {
     int windowBytes(NodeId self, NodeId leader, List<NodeId> voters) {
         int bytes = leader.equals(self)
                 ? voters.stream()
-                        .map(one -> one.equals(self) ? NEAR : windowBytes(one, PeerLine::entries))
+                        .map(one -> one.equals(self) ? NEAR : windowBytes(one, NetworkLink::entries))
                         .sorted(Comparator.reverseOrder())
                         .skip(voters.size() / 2)
                         .findFirst()
                         .orElse(NEAR)
-                : windowBytes(leader, PeerLine::proposals);
+                : windowBytes(leader, NetworkLink::proposals);
         return bytes == NEAR ? 0 : bytes;
     }
 
-    private int windowBytes(NodeId peer, Function<PeerLine, CongestionWindow> window) {
-        PeerLine link = port.lines().to(peer);
+    private int windowBytes(NodeId peer, Function<NetworkLink, CongestionWindow> window) {
+        NetworkLink link = port.lines().to(peer);
         return link.isFar() ? window.apply(link).bytes() : NEAR;
     }
 }

@@ -19,7 +19,7 @@ import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import dev.lockstep.cluster.consensus.RemovedFromCluster;
 import dev.lockstep.cluster.consensus.ReplicatedState;
 import dev.lockstep.cluster.consensus.ratis.snapshot.Compaction;
-import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotPace;
+import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotSchedule;
 import dev.lockstep.cluster.consensus.ratis.storage.LogEnds;
 import dev.lockstep.cluster.consensus.ratis.storage.LogFrame;
 import dev.lockstep.cluster.consensus.ratis.storage.LostEntries;
@@ -136,14 +136,14 @@ public final class RatisConsensus implements Consensus {
         this.changes = new MemberChanges(server, division, senders, timer, client, calls, () -> {
             var _ = write(LogFrame.nothing());
         });
-        this.own = new OwnProposals(port, order, new Succession(server, division, timer));
-        LeaderPatience patience = new LeaderPatience(division, port.lines());
+        this.own = new OwnProposals(port, order, new EarlyElection(server, division, timer));
+        AdaptiveElectionTimeout patience = new AdaptiveElectionTimeout(division, port.lines());
         machine.onNewLeader(() -> {
             patience.adjust();
             own.leaderHasChanged();
         });
         SilentPeers silent = new SilentPeers(port, TERM, this::unheard, SilentPeers.reconnecting(server));
-        ElectionPace pace = new ElectionPace(server, division);
+        ElectionBackoff pace = new ElectionBackoff(server, division);
         Periodic.Task upkeep = () -> {
             silent.ask();
             confirmed.remember(division);
@@ -204,7 +204,7 @@ public final class RatisConsensus implements Consensus {
         CatalogStateMachine machine = new CatalogStateMachine(
                 state,
                 kept,
-                new SnapshotPace(config.snapshotTriggerEntries(), RatisConfig.SNAPSHOT_BYTES_MIN),
+                new SnapshotSchedule(config.snapshotTriggerEntries(), RatisConfig.SNAPSHOT_BYTES_MIN),
                 new Compaction(RatisConfig.SNAPSHOT_BYTES_MIN, senders::neededIndex));
         RaftProperties properties = RatisSettings.of(config, port.address());
         RaftServer server = RaftServer.newBuilder()
@@ -237,7 +237,8 @@ public final class RatisConsensus implements Consensus {
     private static void startLog(RatisConfig config, Address listen, RaftServer server, CatalogStateMachine machine)
             throws IOException {
         String damaged = "the log in " + config.directory() + " is damaged or incomplete: this node's state is"
-                + " unusable; run on a healthy server: lockstep members replace " + config.self().node();
+                + " unusable; run on a healthy server: lockstep members replace "
+                + config.self().node();
         try {
             server.start();
         } catch (IOException | RuntimeException failed) {
@@ -255,7 +256,7 @@ public final class RatisConsensus implements Consensus {
             throw new LostStore(damaged);
         }
         LearnersTimer.startAsLearnerUnlessVoter(started);
-        RestingThreads.rest(server, started);
+        IdleWakeups.rest(server, started);
     }
 
     /// Returns the reason why the log stopped although it was not closed.
@@ -280,8 +281,9 @@ public final class RatisConsensus implements Consensus {
         long last = Math.max(0, Math.max(covered, newest == null ? covered : newest.getIndex()));
         String broken = log.getStartIndex() > covered + 1
                 ? "begins at index " + log.getStartIndex() + ", and the snapshot before it is missing"
-                : appliedIndex > last ? "ends at index " + last + ", but had already reached index "
-                        + appliedIndex : "";
+                : appliedIndex > last
+                        ? "ends at index " + last + ", but had already reached index " + appliedIndex
+                        : "";
         if (!broken.isEmpty()) {
             machine.stopping();
             server.close();
@@ -336,8 +338,9 @@ public final class RatisConsensus implements Consensus {
 
     private CompletableFuture<Long> enter(Bytes command) {
         FailPoint.LOG_ENTERING.pass();
-        return isAdmissible(command) ? write(LogFrame.command(command)) : failed(
-                "the command is malformed or too large");
+        return isAdmissible(command)
+                ? write(LogFrame.command(command))
+                : failed("the command is malformed or too large");
     }
 
     /// Returns whether a command may enter the log. The size is checked because a leader steps down if it is

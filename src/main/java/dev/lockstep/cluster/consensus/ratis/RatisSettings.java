@@ -94,7 +94,7 @@ final class RatisSettings {
 
     private static void snapshots(RaftProperties properties) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        // With a threshold of 1, Ratis asks the state machine for a snapshot after each entry, and SnapshotPace
+        // With a threshold of 1, Ratis asks the state machine for a snapshot after each entry, and SnapshotSchedule
         // decides.
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, 1);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);

@@ -1,6 +1,6 @@
 package dev.lockstep.cluster.consensus.ratis;
 
-import dev.lockstep.cluster.link.PeerLine;
+import dev.lockstep.cluster.link.NetworkLink;
 import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -11,12 +11,12 @@ import org.apache.ratis.util.TimeDuration;
 /// reflection. Only the sender's thread uses this class.
 final class SenderDeadlines {
     private final GrpcLogAppender sender;
-    private final PeerLine link;
+    private final NetworkLink link;
     private final Field request = field("requestTimeoutDuration");
 
     private final TimeDuration usualRequest;
 
-    SenderDeadlines(GrpcLogAppender sender, PeerLine link) {
+    SenderDeadlines(GrpcLogAppender sender, NetworkLink link) {
         this.sender = sender;
         this.link = link;
         try {

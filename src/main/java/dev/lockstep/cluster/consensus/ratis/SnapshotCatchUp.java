@@ -2,7 +2,7 @@ package dev.lockstep.cluster.consensus.ratis;
 
 import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotSender;
 import dev.lockstep.cluster.consensus.transport.Causes;
-import dev.lockstep.cluster.link.PeerLine;
+import dev.lockstep.cluster.link.NetworkLink;
 import java.io.IOException;
 import java.time.Duration;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -37,7 +37,7 @@ final class SnapshotCatchUp {
     private final GrpcLogAppender sender;
     private final FollowerInfo follower;
     private final CatalogStateMachine machine;
-    private final PeerLine link;
+    private final NetworkLink link;
     private final long createdNanos = System.nanoTime();
     private final long snapshotIndexAtFirst;
 
@@ -48,7 +48,7 @@ final class SnapshotCatchUp {
     /// this time. Otherwise the snapshot would be read repeatedly for a member that is switched off.
     private @Nullable Timestamp retryAfter;
 
-    SnapshotCatchUp(GrpcLogAppender sender, PeerLine link) {
+    SnapshotCatchUp(GrpcLogAppender sender, NetworkLink link) {
         this.sender = sender;
         this.follower = sender.getFollower();
         this.machine = (CatalogStateMachine) sender.getServer().getStateMachine();

@@ -153,7 +153,7 @@ final class StoredEntries {
             return server.appendEntriesAsync(request);
         }
         return appendInTurn(request).thenCompose(reply -> {
-            unapplied(request).letGo(request.getEntriesList());
+            unapplied(request).dropFromMemory(request.getEntriesList());
             if (reply.getResult() != AppendResult.SUCCESS || (isStored(request, reply) && !isFarAhead(request))) {
                 return CompletableFuture.completedFuture(reply);
             }
@@ -206,8 +206,8 @@ final class StoredEntries {
         Polling polling = Polling.every(POLL_PAUSE);
         try {
             if (!polling.atMost(WRITE_MAX).until(() -> isStored(request, reply))) {
-                throw new CompletionException(new IOException("the log entries were not written to disk within "
-                        + WRITE_MAX));
+                throw new CompletionException(
+                        new IOException("the log entries were not written to disk within " + WRITE_MAX));
             }
             polling.atMost(APPLY_MAX.minusNanos(System.nanoTime() - started)).until(() -> !isFarAhead(request));
             return reply;

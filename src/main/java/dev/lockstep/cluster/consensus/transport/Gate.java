@@ -64,11 +64,11 @@ public final class Gate implements ServerInterceptor {
     private final boolean hasKeys;
     private final Map<String, Long> warnedNanos = new ConcurrentHashMap<>();
     /// The callers with an incompatible version, by node name.
-    private final Map<String, Misfit> misfits = new ConcurrentHashMap<>();
+    private final Map<String, IncompatiblePeer> misfits = new ConcurrentHashMap<>();
     private volatile @Nullable Predicate<StoreId> members;
 
     /// A caller whose version is incompatible with this node's version.
-    private record Misfit(String why, long atNanos) {
+    private record IncompatiblePeer(String why, long atNanos) {
         private boolean isCurrent() {
             return System.nanoTime() - atNanos < MISFIT_NANOS;
         }
@@ -88,8 +88,8 @@ public final class Gate implements ServerInterceptor {
     /// Returns one sentence for each calling member whose version is incompatible with this node's version.
     List<String> misfits() {
         return misfits.values().stream()
-                .filter(Misfit::isCurrent)
-                .map(Misfit::why)
+                .filter(IncompatiblePeer::isCurrent)
+                .map(IncompatiblePeer::why)
                 .sorted()
                 .toList();
     }
@@ -104,7 +104,7 @@ public final class Gate implements ServerInterceptor {
         Optional<String> why = build.misfit(other);
         misfits.values().removeIf(old -> !old.isCurrent());
         misfits.remove(other.node());
-        why.ifPresent(sentence -> misfits.put(other.node(), new Misfit(sentence, System.nanoTime())));
+        why.ifPresent(sentence -> misfits.put(other.node(), new IncompatiblePeer(sentence, System.nanoTime())));
         return why;
     }
 
@@ -239,7 +239,7 @@ public final class Gate implements ServerInterceptor {
         if (!receiver.equals(RaftMembers.peerId(self).toString())) {
             return "this address belongs to " + self.node() + ", but the message is for " + receiver;
         }
-        Misfit misfit = misfits.get(sender.split("@", 2)[0]);
+        IncompatiblePeer misfit = misfits.get(sender.split("@", 2)[0]);
         if (misfit != null && misfit.isCurrent()) {
             return misfit.why();
         }

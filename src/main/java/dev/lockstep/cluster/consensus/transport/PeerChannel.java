@@ -3,7 +3,7 @@ package dev.lockstep.cluster.consensus.transport;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.cluster.consensus.PeerCalls;
-import dev.lockstep.cluster.link.PeerLine;
+import dev.lockstep.cluster.link.NetworkLink;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -36,7 +36,7 @@ final class PeerChannel {
 
     private final ManagedChannel channel;
     private volatile Connection connection = new Connection();
-    private volatile @Nullable PeerLine link;
+    private volatile @Nullable NetworkLink link;
 
     PeerChannel(ManagedChannel channel) {
         this.channel = channel;
@@ -63,7 +63,7 @@ final class PeerChannel {
     }
 
     /// Sets the measured link to the peer, so that later timeouts allow for its latency and for slow transfers.
-    void runsOver(PeerLine measured) {
+    void runsOver(NetworkLink measured) {
         link = measured;
     }
 
@@ -137,7 +137,7 @@ final class PeerChannel {
         }
 
         private Duration allowance(long bytes) {
-            PeerLine known = link;
+            NetworkLink known = link;
             return known == null ? Duration.ZERO : known.allowance(bytes);
         }
 
@@ -145,7 +145,7 @@ final class PeerChannel {
             long nowNanos = System.nanoTime();
             receivedNanos = nowNanos;
             used.receivedNanos = nowNanos;
-            PeerLine known = link;
+            NetworkLink known = link;
             if (known != null) {
                 known.answered();
             }

@@ -12,8 +12,8 @@ import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.consensus.PeerCalls.Caller;
 import dev.lockstep.cluster.consensus.PeerCalls.Refused;
 import dev.lockstep.cluster.consensus.PeerCalls.Target;
-import dev.lockstep.cluster.link.PeerLine;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLink;
+import dev.lockstep.cluster.link.NetworkLinks;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -77,7 +77,7 @@ public final class PeerPort implements PeerCalls {
     private final PeerStreams streams;
     private final ExecutorService answering = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("peer-call-", 0).factory());
-    private final PeerLines links;
+    private final NetworkLinks links;
     private final Map<String, PeerChannel> channels = new ConcurrentHashMap<>();
     private final Map<String, Service> services = new ConcurrentSkipListMap<>(Comparator.reverseOrder());
     private @Nullable Server server;
@@ -86,16 +86,17 @@ public final class PeerPort implements PeerCalls {
     /// @param key the key that proves the identity of this node, or null in a cluster without keys, which runs on
     ///     a single machine
     /// @param book the addresses of the members that have a key
-    public PeerPort(Member self, Address listen, @Nullable NodeKey key, AddressBook book, PeerLines links) {
+    public PeerPort(Member self, Address listen, @Nullable NodeKey key, AddressBook book, NetworkLinks links) {
         this(self, listen, PeerBuild.own(self.node()), key, book, links);
     }
 
     /// Creates a port that listens on the address of `self` and treats all peers as low-latency.
     public PeerPort(Member self, @Nullable NodeKey key, AddressBook book) {
-        this(self, self.address(), key, book, new PeerLines(System::nanoTime));
+        this(self, self.address(), key, book, new NetworkLinks(System::nanoTime));
     }
 
-    PeerPort(Member self, Address listen, PeerBuild build, @Nullable NodeKey key, AddressBook book, PeerLines links) {
+    PeerPort(
+            Member self, Address listen, PeerBuild build, @Nullable NodeKey key, AddressBook book, NetworkLinks links) {
         this.address = listen;
         this.links = links;
         this.book = book;
@@ -121,7 +122,7 @@ public final class PeerPort implements PeerCalls {
         return address;
     }
 
-    public PeerLines lines() {
+    public NetworkLinks lines() {
         return links;
     }
 
@@ -271,7 +272,7 @@ public final class PeerPort implements PeerCalls {
 
     private CompletableFuture<Bytes> overLink(Member peer, String method, Frame request, Duration silenceMax) {
         Target target = Target.of(peer);
-        PeerLine link = links.to(peer.node());
+        NetworkLink link = links.to(peer.node());
         PeerChannel channel = channel(target);
         channel.runsOver(link);
         PeerChannel.Deadline deadline = new PeerChannel.Deadline(silenceMax, true);

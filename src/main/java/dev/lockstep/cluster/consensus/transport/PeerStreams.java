@@ -150,8 +150,8 @@ public final class PeerStreams implements AutoCloseable {
     }
 
     private static SecureStream.Tls engine(StreamEngines engines, Target peer) throws IOException {
-        StoreId store = peer.store().orElseThrow(() -> new IOException(
-                "a stream can be opened only to a member with a known key"));
+        StoreId store = peer.store()
+                .orElseThrow(() -> new IOException("a stream can be opened only to a member with a known key"));
         return engines.calling(store.value(), peer.address().port());
     }
 

@@ -12,7 +12,7 @@ import dev.lockstep.cluster.members.FoundingRecord;
 import dev.lockstep.cluster.members.Identity;
 import dev.lockstep.cluster.members.Invitation;
 import dev.lockstep.cluster.members.LocalStore;
-import dev.lockstep.cluster.members.Seats;
+import dev.lockstep.cluster.members.VoterSlots;
 import dev.lockstep.disk.state.StartRefused;
 import java.io.IOException;
 import java.time.Duration;
@@ -120,7 +120,7 @@ public final class Bootstrap {
         Optional<String> obstacle = obstacle(all);
         return obstacle.isPresent()
                 ? new Progress.Waiting(obstacle.get())
-                : found(all.subList(0, Seats.VOTERS), recordsBefore);
+                : found(all.subList(0, VoterSlots.VOTERS), recordsBefore);
     }
 
     private Answer meet(Address address) throws IOException, InterruptedException {
@@ -192,14 +192,14 @@ public final class Bootstrap {
                                     other.member().node().equals(one.member().node()))
                             .count()
                     > 1) {
-                return Optional.of("waiting: two machines are called " + name
-                        + "; give one of them a different name with --id");
+                return Optional.of(
+                        "waiting: two machines are called " + name + "; give one of them a different name with --id");
             }
         }
         return Optional.of("waiting: no member answers, and --with " + listed.text() + " lists fewer than the "
-                + Seats.VOTERS
-                + " machines that are needed to found a cluster; use `lockstep init` for a smaller cluster")
-                .filter(_ -> all.size() < Seats.VOTERS);
+                        + VoterSlots.VOTERS
+                        + " machines that are needed to found a cluster; use `lockstep init` for a smaller cluster")
+                .filter(_ -> all.size() < VoterSlots.VOTERS);
     }
 
     private Progress found(List<Answer> founders, long recordsBefore) throws IOException, InterruptedException {

@@ -24,8 +24,8 @@ public record BootstrapAnswers(Member self, Identity identity, Members members, 
     public PeerCalls.Service service(Optional<Secret> secret, PeerCalls calls) {
         return secret.map(known -> new SecretCalls(self.store(), known, calls).serving(this::answer))
                 .orElse((_, _, _) -> {
-                    throw new IOException(self.node()
-                            + " has no shared secret: run `lockstep up` on that machine, too");
+                    throw new IOException(
+                            self.node() + " has no shared secret: run `lockstep up` on that machine, too");
                 });
     }
 

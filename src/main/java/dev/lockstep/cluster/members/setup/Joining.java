@@ -15,7 +15,7 @@ import dev.lockstep.cluster.consensus.NodeKey;
 import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.cluster.members.FolderMarker;
 import dev.lockstep.cluster.members.FoundingRecord;
 import dev.lockstep.cluster.members.Identity;
@@ -154,7 +154,7 @@ public final class Joining implements AutoCloseable {
     ///
     /// @param isJoinOnly whether to only join an existing cluster and never found one
     public Search search(Seeds seeds, Secret secret, boolean isJoinOnly) throws IOException {
-        PeerPort port = new PeerPort(self(), bound, key, new AddressBook(), new PeerLines(System::nanoTime));
+        PeerPort port = new PeerPort(self(), bound, key, new AddressBook(), new NetworkLinks(System::nanoTime));
         SecretCalls calls = new SecretCalls(key.store(), secret, port);
         Bootstrap.Listed listed = new Bootstrap.Listed(seeds.toString(), () -> seeds.resolve(address), isJoinOnly);
         Bootstrap bootstrap = new Bootstrap(self(), own, markedFor, listed, calls);
@@ -166,7 +166,7 @@ public final class Joining implements AutoCloseable {
     /// The connection to the member that invited this node.
     public final class Invited implements AutoCloseable {
         private final PeerPort port =
-                new PeerPort(self(), bound, key, new AddressBook(), new PeerLines(System::nanoTime));
+                new PeerPort(self(), bound, key, new AddressBook(), new NetworkLinks(System::nanoTime));
         private final Target member;
         private final Bytes secret;
         /// Whether the inviting member supports witnesses and readers. It is assumed to do so until [#plan] shows

@@ -54,8 +54,8 @@ record SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
         try {
             return secret.check(answer, other, self);
         } catch (IllegalArgumentException | PeerCalls.Refused unproven) {
-            throw new IOException(peer.address()
-                    + ": the node at this address does not know the shared secret", unproven);
+            throw new IOException(
+                    peer.address() + ": the node at this address does not know the shared secret", unproven);
         }
     }
 

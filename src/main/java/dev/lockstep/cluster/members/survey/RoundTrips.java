@@ -1,7 +1,7 @@
 package dev.lockstep.cluster.members.survey;
 
 import dev.lockstep.base.model.Address;
-import dev.lockstep.cluster.link.PeerLine;
+import dev.lockstep.cluster.link.NetworkLink;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -23,7 +23,7 @@ final class RoundTrips {
     /// thread, because the wait for a carrier thread would distort the measurement.
     ///
     /// @throws IOException if the member does not accept connections
-    static void measure(Address address, PeerLine link) throws IOException {
+    static void measure(Address address, NetworkLink link) throws IOException {
         InetSocketAddress peer = new InetSocketAddress(address.host(), address.port());
         int tries = link.roundTrip().isPresent() ? 1 : TRIES;
         do {

@@ -22,10 +22,10 @@ public final class Reservations {
     private static final long STEP_BYTES = 1 << 20;
 
     private static final int UNDERRATED_MAX = 1024;
-    private static final Room.Maker NO_PRUNING = _ -> false;
+    private static final AvailableSpace.Reclaimer NO_PRUNING = _ -> false;
 
     private final FolderRoot state;
-    private volatile Room.Maker maker = NO_PRUNING;
+    private volatile AvailableSpace.Reclaimer maker = NO_PRUNING;
     /// The number of bytes that are reserved but not written yet.
     private final AtomicLong promisedBytes = new AtomicLong();
     /// The sparse contents that needed more disk space than their sender had reported, with the number of bytes
@@ -44,24 +44,24 @@ public final class Reservations {
         this.state = state;
     }
 
-    public void makesRoom(Room.Maker theMaker) {
+    public void setReclaimer(AvailableSpace.Reclaimer theMaker) {
         maker = theMaker;
     }
 
-    public Room room() throws IOException {
+    public AvailableSpace room() throws IOException {
         FreeSpace free = state.freeSpace();
         long inodes = free.totalInodes() == 0 ? Long.MAX_VALUE : free.freeInodes();
-        return new Room(free.availableBytes(), inodes, free.totalBytes());
+        return new AvailableSpace(free.availableBytes(), inodes, free.totalBytes());
     }
 
     public boolean hasRoom(long bytes) throws IOException {
-        Room space = room();
+        AvailableSpace space = room();
         long wanted = bytes + promisedBytes.get();
-        return (space.bytes() >= wanted && space.files() > 0) || maker.makeRoom(wanted);
+        return (space.bytes() >= wanted && space.files() > 0) || maker.reclaimSpace(wanted);
     }
 
     public boolean isSpareTaken() throws IOException {
-        Room space = room();
+        AvailableSpace space = room();
         return space.bytes() < spareBytes(space) / 2 || space.files() < SPARE_FILES / 2;
     }
 
@@ -84,19 +84,19 @@ public final class Reservations {
 
     /// The disk space that is reserved for one content. Not thread-safe.
     public final class Reservation implements AutoCloseable {
-        private final Room.Maker reclaimer;
+        private final AvailableSpace.Reclaimer reclaimer;
         private final boolean isChecked;
         private long leftBytes;
         private long usedBytes;
 
-        private Reservation(Room.Maker reclaimer, boolean isChecked) {
+        private Reservation(AvailableSpace.Reclaimer reclaimer, boolean isChecked) {
             this.isChecked = isChecked;
             this.reclaimer = reclaimer;
         }
 
         /// Reserves the disk space for a content, of which `presentBytes` are already on the disk.
         ///
-        /// @throws LackOfRoom if the content does not fit
+        /// @throws InsufficientSpace if the content does not fit
         public Reservation of(Content.File content, long presentBytes, DataSize data) throws IOException {
             reclaimer.admit(content.sizeBytes());
             if (lack(content.sizeBytes() - presentBytes) == null) {
@@ -108,10 +108,10 @@ public final class Reservations {
 
         /// Extends this reservation by a number of bytes.
         ///
-        /// @throws LackOfRoom if the additional bytes do not fit
+        /// @throws InsufficientSpace if the additional bytes do not fit
         public Reservation add(long bytes) throws IOException {
-            LackOfRoom lack = lack(bytes);
-            if (lack != null && reclaimer.makeRoom(bytes + promisedBytes.get() + spareBytes(room()))) {
+            InsufficientSpace lack = lack(bytes);
+            if (lack != null && reclaimer.reclaimSpace(bytes + promisedBytes.get() + spareBytes(room()))) {
                 lack = lack(bytes);
             }
             if (lack != null) {
@@ -124,14 +124,14 @@ public final class Reservations {
         /// that two threads never rely on the same free space.
         ///
         /// @return null if the bytes were reserved, or else the exception to throw
-        private @Nullable LackOfRoom lack(long bytes) throws IOException {
+        private @Nullable InsufficientSpace lack(long bytes) throws IOException {
             long promised = promisedBytes.addAndGet(bytes);
             boolean fits = false;
             try {
-                Room space = room();
+                AvailableSpace space = room();
                 long lacking = promised + spareBytes(space) - space.bytes();
                 fits = !isChecked || (lacking <= 0 && space.files() > SPARE_FILES);
-                return fits ? null : lacking > 0 ? LackOfRoom.forBytes(lacking) : LackOfRoom.forInodes();
+                return fits ? null : lacking > 0 ? InsufficientSpace.forBytes(lacking) : InsufficientSpace.forInodes();
             } finally {
                 promisedBytes.addAndGet(fits ? 0 : -bytes);
                 leftBytes += fits ? bytes : 0;
@@ -156,8 +156,8 @@ public final class Reservations {
         /// Tries to free disk space after a write has failed because other programs have filled the disk.
         ///
         /// @return whether the write should be retried
-        public boolean makeRoom(long bytes) throws IOException {
-            return reclaimer.makeRoom(bytes);
+        public boolean reclaimSpace(long bytes) throws IOException {
+            return reclaimer.reclaimSpace(bytes);
         }
 
         /// Records that the content needed more space than was reserved. The next attempt reserves twice as much
@@ -176,7 +176,7 @@ public final class Reservations {
         }
     }
 
-    private static long spareBytes(Room space) {
+    private static long spareBytes(AvailableSpace space) {
         return Math.min(SPARE_BYTES_MAX, space.diskBytes() / SPARE_PART);
     }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Thrown if a node cannot write a content to its own disk. Retrying or fetching from another peer does not help
 /// until an administrator has fixed the cause, so the message is shown in the status.
-public sealed class WriteRefused extends IOException permits LackOfRoom {
+public sealed class WriteRefused extends IOException permits InsufficientSpace {
     private static final long serialVersionUID = 1;
 
     /// Creates the exception.

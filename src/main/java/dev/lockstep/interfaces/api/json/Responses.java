@@ -3,7 +3,7 @@ package dev.lockstep.interfaces.api.json;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.records.Erasure;
-import dev.lockstep.cluster.members.survey.LineTrial;
+import dev.lockstep.cluster.members.survey.LinkMeasurement;
 import dev.lockstep.history.edit.Conflict;
 import dev.lockstep.history.query.NameSearch;
 import dev.lockstep.history.verify.PathProblem;
@@ -75,7 +75,7 @@ public final class Responses {
 
     public record StateParts(List<StateUse> parts) {}
 
-    public record Trials(List<LineTrial> lines) {}
+    public record Trials(List<LinkMeasurement> lines) {}
 
     public record Stages(List<EditTrace.TracedStage> stages) {}
 

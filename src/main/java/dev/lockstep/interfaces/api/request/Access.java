@@ -84,8 +84,8 @@ public final class Access {
             throw new IllegalArgumentException("another credential already uses this secret");
         }
         if (credentials.size() >= CREDENTIALS_MAX && !credentials.containsKey(name)) {
-            throw new IllegalArgumentException("the limit of " + CREDENTIALS_MAX
-                    + " credentials is reached; remove a credential first");
+            throw new IllegalArgumentException(
+                    "the limit of " + CREDENTIALS_MAX + " credentials is reached; remove a credential first");
         }
         credentials.put(name, new Credential(role, digest(secret)));
         write();

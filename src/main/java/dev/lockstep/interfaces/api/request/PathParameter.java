@@ -62,9 +62,8 @@ public final class PathParameter {
     private static void requireWithinLimits(String text) {
         if (text.length() > CHARS_MAX
                 || text.chars().filter(each -> each == '/').count() >= NAMES_MAX) {
-            throw new IllegalArgumentException(
-                    "the path is too long: it may have at most " + NAMES_MAX + " components and " + CHARS_MAX
-                            + " characters");
+            throw new IllegalArgumentException("the path is too long: it may have at most " + NAMES_MAX
+                    + " components and " + CHARS_MAX + " characters");
         }
     }
 

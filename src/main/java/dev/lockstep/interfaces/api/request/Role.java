@@ -23,8 +23,8 @@ public enum Role {
         return Stream.of(READ, WRITE, ADMIN)
                 .filter(role -> role.toString().equalsIgnoreCase(name.strip()))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("the role must be read, write or admin, not '"
-                        + name + "'"));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("the role must be read, write or admin, not '" + name + "'"));
     }
 
     @Override

@@ -31,8 +31,8 @@ public final class MembersCommand implements Callable<Integer> {
 
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
 
-    private static final String FORCE = "Continue even if, without NODE, the cluster loses its majority or the last"
-            + " copy of a file.";
+    private static final String FORCE =
+            "Continue even if, without NODE, the cluster loses its majority or the last" + " copy of a file.";
 
     @Mixin
     private ApiOptions api = new ApiOptions();

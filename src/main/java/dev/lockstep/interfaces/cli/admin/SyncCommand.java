@@ -124,9 +124,8 @@ public final class SyncCommand implements Callable<Integer> {
                     + " from this folder");
         }
         for (String server : report.older()) {
-            System.err.println(
-                    "lockstep: " + server + " runs an older build, so the command waits for all changes in its"
-                            + " folder");
+            System.err.println("lockstep: " + server
+                    + " runs an older build, so the command waits for all changes in its" + " folder");
         }
         return settled(report.done(), report.unsettled());
     }

@@ -42,9 +42,8 @@ public final class TraceCommand implements Callable<Integer> {
                     response.as(Responses.Stages.class).stages();
             printServers(client);
             if (stages.isEmpty()) {
-                System.err.println(
-                        "lockstep: no node has a trace of " + path + ": nodes keep only the last few thousand trace"
-                                + " records");
+                System.err.println("lockstep: no node has a trace of " + path
+                        + ": nodes keep only the last few thousand trace" + " records");
                 return ExitCode.NOT_FOUND;
             }
             if (isJson) {

@@ -3,7 +3,7 @@ package dev.lockstep.interfaces.cli.admin;
 import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
-import dev.lockstep.interfaces.cli.client.MeantPath;
+import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import java.io.IOException;
@@ -54,7 +54,8 @@ public final class WaitCommand implements Callable<Integer> {
             StringBuilder wanted = new StringBuilder(isStrict || !paths.isEmpty() ? "&strict=true" : "");
             for (String path : paths) {
                 wanted.append("&path=")
-                        .append(URLEncoder.encode(MeantPath.find(path, Path.of(""), client), StandardCharsets.UTF_8));
+                        .append(URLEncoder.encode(
+                                PathResolver.find(path, Path.of(""), client), StandardCharsets.UTF_8));
             }
             while (true) {
                 long left = Math.max(0, Math.ceilDiv(deadline - System.nanoTime(), 1_000_000_000L));

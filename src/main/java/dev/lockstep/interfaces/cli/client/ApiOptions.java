@@ -71,13 +71,13 @@ public final class ApiOptions {
     }
 
     /// Returns the configuration file of the selected node, or null if any node on this machine is acceptable.
-    private @Nullable Path selected() throws MeantPath.Outside {
+    private @Nullable Path selected() throws PathResolver.Outside {
         Optional<Path> meant = meant();
         if (folder != null && meant.isEmpty()) {
             List<Path> known = Folders.all(first()).stream()
                     .flatMap(file -> Folders.folder(file).stream())
                     .toList();
-            throw new MeantPath.Outside(folder + " is not a folder of this server"
+            throw new PathResolver.Outside(folder + " is not a folder of this server"
                     + (known.isEmpty() ? "; specify the node with --api, --data or --config" : ", which has " + known));
         }
         return meant.orElse(config);
@@ -87,11 +87,11 @@ public final class ApiOptions {
     /// the server's first folder was removed, returns the file of the next folder.
     private Optional<Path> meant() {
         return named().or(
-                        () -> isFirstMissed() ? Folders.files(first()).stream().findFirst() : Optional.empty());
+                        () -> isFirstRemoved() ? Folders.files(first()).stream().findFirst() : Optional.empty());
     }
 
     /// Returns whether the command defaults to the server's first folder although that folder was removed.
-    public boolean isFirstMissed() {
+    public boolean isFirstRemoved() {
         return !isOneNamed() && Folders.isVacant(first()) && named().isEmpty();
     }
 
@@ -188,7 +188,7 @@ public final class ApiOptions {
                 case IN_USE, TAKEN -> ExitCode.CONFLICT;
                 case NOT_READY -> ExitCode.NOT_IN_TIME;
             };
-        } catch (MeantPath.Outside | IllegalArgumentException wrong) {
+        } catch (PathResolver.Outside | IllegalArgumentException wrong) {
             System.err.println("lockstep: " + wrong.getMessage());
             return ExitCode.WRONG_USAGE;
         } catch (IOException failed) {

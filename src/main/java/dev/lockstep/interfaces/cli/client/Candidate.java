@@ -4,8 +4,8 @@ import dev.lockstep.base.model.Address;
 import dev.lockstep.disk.state.ApiSocket;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import dev.lockstep.interfaces.cli.config.ConfigFile;
+import dev.lockstep.interfaces.cli.config.ExitReason;
 import dev.lockstep.interfaces.cli.config.Folders;
-import dev.lockstep.interfaces.cli.config.LastWords;
 import dev.lockstep.interfaces.cli.config.NodeOptions;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -115,7 +115,7 @@ public record Candidate(
 
     /// Returns the reason why the node exited, if the node cannot run without an administrator's help.
     Optional<String> lastWords() {
-        return state == null ? Optional.empty() : LastWords.of(state);
+        return state == null ? Optional.empty() : ExitReason.of(state);
     }
 
     /// Returns whether the process in the node's pid file is still running. The result is false for a node in a

@@ -32,14 +32,14 @@ public record PathArgument(String uri, Optional<String> revision) {
         return new PathArgument(encode(meaning.of(path)), Optional.empty());
     }
 
-    /// Parses an argument, and resolves its path with [MeantPath].
+    /// Parses an argument, and resolves its path with [PathResolver].
     public static PathArgument parse(String text, ApiClient client) throws IOException {
-        return parse(text, path -> MeantPath.find(path, Path.of(""), client));
+        return parse(text, path -> PathResolver.find(path, Path.of(""), client));
     }
 
     /// Resolves a path that has no revision suffix, and percent-encodes it for the API.
     public static String uri(String text, ApiClient client) throws IOException {
-        return encode(MeantPath.find(text, Path.of(""), client));
+        return encode(PathResolver.find(text, Path.of(""), client));
     }
 
     public static String encode(String path) {

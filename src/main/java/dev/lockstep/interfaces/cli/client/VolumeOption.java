@@ -50,8 +50,8 @@ public final class VolumeOption {
         List<VolumeName> names =
                 (fitting.isEmpty() ? all : fitting).stream().map(Volume::name).toList();
         if (names.size() > 1) {
-            throw new IllegalArgumentException("several claims have had the name " + typed + "; specify one of the"
-                    + " volumes " + names);
+            throw new IllegalArgumentException(
+                    "several claims have had the name " + typed + "; specify one of the" + " volumes " + names);
         }
         return names.stream().findFirst().orElseThrow(() -> VolumeRefused.unknown(name));
     }

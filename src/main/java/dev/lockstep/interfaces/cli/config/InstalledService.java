@@ -5,7 +5,7 @@ import dev.lockstep.cluster.members.FolderMarker;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import dev.lockstep.disk.state.ServiceNotifier;
 import dev.lockstep.interfaces.cli.text.LogFormat;
-import dev.lockstep.interfaces.node.checks.FolderTrial;
+import dev.lockstep.interfaces.node.checks.FolderProbe;
 import dev.lockstep.interfaces.node.config.NodeConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,9 +26,8 @@ public final class InstalledService {
     /// to fix the cause first.
     public static final String ENDED = "systemd will not restart the service automatically";
     private static final String UNIT = "lockstep.service";
-    public static final String LIMITS =
-            "choose another folder, or allow access: run `systemctl edit lockstep`"
-                    + " and add the two lines [Service] and ReadWritePaths=FOLDER";
+    public static final String LIMITS = "choose another folder, or allow access: run `systemctl edit lockstep`"
+            + " and add the two lines [Service] and ReadWritePaths=FOLDER";
     /// The properties of the systemd unit that determine where the service can write.
     private static final String SANDBOX = "User,Group,AmbientCapabilities,CapabilityBoundingSet,NoNewPrivileges,"
             + "SecureBits,ProtectSystem,ProtectHome,ReadWritePaths,ReadOnlyPaths,InaccessiblePaths,PrivateTmp";
@@ -108,7 +107,7 @@ public final class InstalledService {
         List<String> command = new ArrayList<>(List.of("systemd-run", "--quiet", "--wait", "--pipe", "--collect"));
         try {
             run("systemctl", "show", "--property=" + SANDBOX, UNIT).lines().forEach(line -> command.add("-p" + line));
-            String file = directory.resolve(FolderTrial.FILE).toString();
+            String file = directory.resolve(FolderProbe.FILE).toString();
             command.addAll(List.of("sh", "-c", "touch \"$1\" && rm \"$1\" || exit " + REFUSED, "sh", file));
             Process trial =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -180,7 +179,7 @@ public final class InstalledService {
     private static void awaitAnswer(NodeConfig config, Polling.Attempt<Boolean, IOException> answers)
             throws IOException, InterruptedException {
         while (!answers.run()) {
-            Optional<String> reason = LastWords.of(config.state());
+            Optional<String> reason = ExitReason.of(config.state());
             if (reason.isPresent()) {
                 throw new IOException(reason.get());
             }

@@ -55,7 +55,7 @@ final class ReloadableSettings implements Tuning {
         boolean isCountAsFolder =
                 !settings.has(SettingsTable.HISTORY_COUNT) || (bytes.isEmpty() && count == Retention.COUNT_FLOOR);
         return new Retention(
-                age.isZero() ? Retention.FOR_EVER : age,
+                age.isZero() ? Retention.UNLIMITED_AGE : age,
                 bytes.orElse(Retention.DEFAULT.bytesMax()),
                 count,
                 bytes.isEmpty(),

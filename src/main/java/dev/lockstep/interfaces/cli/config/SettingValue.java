@@ -81,7 +81,8 @@ record SettingValue(String text, String origin, boolean isSaved) {
             throw wrong("the path " + text + " does not exist (~ and $ are not expanded); write the absolute path");
         }
         if (isSaved && !path.isAbsolute()) {
-            throw wrong("the relative path " + text + " does not exist in " + Path.of("").toAbsolutePath()
+            throw wrong("the relative path " + text + " does not exist in "
+                    + Path.of("").toAbsolutePath()
                     + ", where lockstep was started; write the absolute path, such as /srv/shared");
         }
         return Optional.of(path.toAbsolutePath().normalize());

@@ -46,8 +46,10 @@ import picocli.CommandLine.Option;
 /// Runs a cluster in this process for a few seconds under a typical load. With `-XX:AOTCacheOutput`, the JVM
 /// records the loaded classes and the hot code in an ahead-of-time cache. Nodes that use this cache start faster
 /// and process their first edits faster. The command leaves no files behind.
-@Command(name = "train", hidden = true, description = "Run a small cluster under load to create the JVM's"
-        + " ahead-of-time cache.")
+@Command(
+        name = "train",
+        hidden = true,
+        description = "Run a small cluster under load to create the JVM's" + " ahead-of-time cache.")
 public final class TrainCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final Duration ARRIVAL_MAX = Duration.ofMinutes(2);

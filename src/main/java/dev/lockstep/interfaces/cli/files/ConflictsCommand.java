@@ -6,7 +6,7 @@ import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
-import dev.lockstep.interfaces.cli.client.MeantPath;
+import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.cli.text.ProgressLine;
@@ -97,7 +97,7 @@ public final class ConflictsCommand implements Callable<Integer> {
         /// Settles the conflicts in rounds. The conflicts are listed again after each round, because settling one
         /// conflict copy can change the revision of a file that has further copies.
         private int settle(ApiClient client) throws IOException, InterruptedException {
-            String top = path == null ? "" : MeantPath.find(path, Path.of(""), client);
+            String top = path == null ? "" : PathResolver.find(path, Path.of(""), client);
             client.requireKnown(node);
             List<Conflict> open = chosen(top, client);
             if (isTrial) {
@@ -153,8 +153,8 @@ public final class ConflictsCommand implements Callable<Integer> {
             ApiClient.Answer answer = client.post("/v1/conflicts/settle", asked, TIMEOUT);
             return answer.statusCode() == HttpURLConnection.HTTP_OK
                     ? Optional.empty()
-                    : Optional.of(
-                            conflict.copy() + " was not settled: " + answer.refusal().getMessage());
+                    : Optional.of(conflict.copy() + " was not settled: "
+                            + answer.refusal().getMessage());
         }
     }
 }

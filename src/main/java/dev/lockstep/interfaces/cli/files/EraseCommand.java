@@ -126,10 +126,9 @@ public final class EraseCommand implements Callable<Integer> {
         if (unfinished.isEmpty()) {
             return ExitCode.OK;
         }
-        System.err.println(
-                "lockstep: the erasure is not finished on " + String.join(", ", unfinished)
-                        + "; the erasure continues automatically, also on members that return later, and"
-                        + " lockstep status lists it until it is finished");
+        System.err.println("lockstep: the erasure is not finished on " + String.join(", ", unfinished)
+                + "; the erasure continues automatically, also on members that return later, and"
+                + " lockstep status lists it until it is finished");
         return ExitCode.NOT_IN_TIME;
     }
 

@@ -88,8 +88,9 @@ public final class LogCommand implements Callable<Integer> {
 
     private static String unreached(PathHistory history) {
         List<String> unreached = history.unreached();
-        return unreached.isEmpty() ? "" : "these nodes were not reached, so their copies are not counted: "
-                + String.join(", ", unreached);
+        return unreached.isEmpty()
+                ? ""
+                : "these nodes were not reached, so their copies are not counted: " + String.join(", ", unreached);
     }
 
     private static String notes(PathHistory.Line line, Function<List<String>, String> shown) {

@@ -3,7 +3,7 @@ package dev.lockstep.interfaces.cli.files;
 import dev.lockstep.history.verify.SyncReport;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
-import dev.lockstep.interfaces.cli.client.MeantPath;
+import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.ProgressLine;
 import dev.lockstep.interfaces.node.status.NodeStatus;
@@ -60,15 +60,15 @@ public final class PublishCommand implements Callable<Integer> {
         }
         return api.run(client -> {
             NodeStatus status = client.status();
-            String path = MeantPath.find(paths[paths.length - 1].toString(), Path.of(""), client);
+            String path = PathResolver.find(paths[paths.length - 1].toString(), Path.of(""), client);
             Path folder = Path.of(status.folder());
             if (path.isEmpty()) {
                 System.err.println("lockstep: the folder itself cannot be a release; specify a path inside the folder");
                 return ExitCode.WRONG_USAGE;
             }
             if (!Files.isDirectory(folder)) {
-                System.err.println("lockstep: " + folder + " is not on this machine; run this command on "
-                        + status.node());
+                System.err.println(
+                        "lockstep: " + folder + " is not on this machine; run this command on " + status.node());
                 return ExitCode.FAILED;
             }
             try {

@@ -161,8 +161,8 @@ record Releases(Path link, InstantSource clock) {
         List<Path> all = all();
         int at = current == null ? -1 : all.indexOf(current);
         if (at < 1) {
-            throw new Refused("cannot roll back " + link + ": there is no release before the current one in "
-                    + directory());
+            throw new Refused(
+                    "cannot roll back " + link + ": there is no release before the current one in " + directory());
         }
         return all.get(at - 1);
     }

@@ -47,8 +47,8 @@ public final class WatchCommand implements Callable<Integer> {
     @Option(
             names = "--run",
             paramLabel = "COMMAND",
-            description = "Instead of printing the changes, run COMMAND after them, like a hook"
-                    + " (see `lockstep hooks`).")
+            description =
+                    "Instead of printing the changes, run COMMAND after them, like a hook" + " (see `lockstep hooks`).")
     private @Nullable String command;
 
     @Override

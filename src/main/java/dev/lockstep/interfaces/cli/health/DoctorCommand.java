@@ -88,7 +88,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 findings.warning(offer.fact() + ", but not on this server", "to add it here, run: " + offer.command());
             }
             ApiClient.Answer trials = client.post("/v1/lines", new RequestBodies.Empty(), LINES_TIMEOUT);
-            LineCheck.run(ifOffered(trials, Responses.Trials.class).lines(), findings);
+            LinkCheck.run(ifOffered(trials, Responses.Trials.class).lines(), findings);
             for (String problem : ifOffered(client.get("/v1/ignored"), IgnoreCheck.Ruling.class)
                     .allProblems()) {
                 findings.warning(problem, "see docs/ignore.md");
@@ -103,8 +103,8 @@ public final class DoctorCommand implements Callable<Integer> {
             if (refused.statusCode() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
                 findings.unseen(fact);
             } else {
-                findings.problem(fact, "check the node's log and the load on this machine, then run this"
-                        + " command again");
+                findings.problem(
+                        fact, "check the node's log and the load on this machine, then run this" + " command again");
             }
         } catch (IOException | IllegalArgumentException wrong) {
             findings.problem(String.valueOf(wrong.getMessage()), "fix this problem, then run this command again");
@@ -147,8 +147,8 @@ public final class DoctorCommand implements Callable<Integer> {
     /// Checks the configuration and the folder to find out why the node is not running.
     private void checkConfiguration(Path path, Findings findings) {
         if (Files.notExists(path)) {
-            findings.problem("there is no configuration file " + path,
-                    "create it with `lockstep init` or `lockstep join`");
+            findings.problem(
+                    "there is no configuration file " + path, "create it with `lockstep init` or `lockstep join`");
             return;
         }
         if (!Files.isReadable(path)) {
@@ -161,8 +161,8 @@ public final class DoctorCommand implements Callable<Integer> {
             config.secret().ifPresent(secret -> SecretCheck.run(secret, findings));
             FolderCheck.run(config.folder(), findings);
             if (Files.exists(config.state()) && !Files.isReadable(config.state())) {
-                findings.unseen("user " + System.getProperty("user.name") + " may not read the directory "
-                        + config.state());
+                findings.unseen(
+                        "user " + System.getProperty("user.name") + " may not read the directory " + config.state());
             } else {
                 config.check(Machine.real());
             }

@@ -1,7 +1,7 @@
 package dev.lockstep.interfaces.cli.health;
 
 import dev.lockstep.interfaces.cli.config.InstalledService;
-import dev.lockstep.interfaces.node.checks.FolderTrial;
+import dev.lockstep.interfaces.node.checks.FolderProbe;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -45,8 +45,8 @@ final class FolderCheck {
             freeSpace(folder, findings);
             unsuitable(folder, findings);
         } catch (IOException failed) {
-            findings.problem(folder + " cannot be read: " + failed.getMessage(),
-                    "check the kernel log for disk errors: dmesg");
+            findings.problem(
+                    folder + " cannot be read: " + failed.getMessage(), "check the kernel log for disk errors: dmesg");
         }
     }
 
@@ -54,7 +54,7 @@ final class FolderCheck {
     /// afterwards.
     private static void files(Path folder, String user, Findings findings) {
         try {
-            if (!FolderTrial.hasNoGap(folder)) {
+            if (!FolderProbe.replacesAtomically(folder)) {
                 findings.warning(
                         "the file system of " + folder + " cannot swap two files atomically",
                         "a file is briefly missing while it is replaced with a version from another node; ext4,"
@@ -72,9 +72,8 @@ final class FolderCheck {
                         folder + " cannot be written: " + refused.getMessage(),
                         "check whether its disk is mounted read-only: findmnt -T " + folder);
             } else {
-                findings.unseen(
-                        "user " + user + " may not write to " + folder
-                                + ", so the node's write access could not be checked");
+                findings.unseen("user " + user + " may not write to " + folder
+                        + ", so the node's write access could not be checked");
             }
         }
     }

@@ -49,12 +49,12 @@ final class StatusCheck {
         entries(status.unreadable(), "cannot be read", findings);
         String owners = status.ownersUnset();
         if (!owners.isEmpty()) {
-            findings.warning("some owners or permissions could not be applied on this server: " + owners,
-                    "see docs/owner.md");
+            findings.warning(
+                    "some owners or permissions could not be applied on this server: " + owners, "see docs/owner.md");
         }
         if (status.conflicts() > 0) {
-            findings.warning(status.conflicts() + " conflict copies are unresolved",
-                    "list them with `lockstep conflicts`");
+            findings.warning(
+                    status.conflicts() + " conflict copies are unresolved", "list them with `lockstep conflicts`");
         }
         new UndoneText(status.undone()).check(findings);
         openFiles(status.pid(), findings);

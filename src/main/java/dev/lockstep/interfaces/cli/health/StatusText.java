@@ -185,8 +185,11 @@ final class StatusText {
 
     private static void appendFaults(StringBuilder text, String node, NodeStatus status) {
         for (LoosePlace place : status.loosePlaces()) {
-            line(text, node, "loose place", StatusCheck.looseness(place) + "; to fix it, run: "
-                    + StatusCheck.repairCommand(place));
+            line(
+                    text,
+                    node,
+                    "loose place",
+                    StatusCheck.looseness(place) + "; to fix it, run: " + StatusCheck.repairCommand(place));
         }
         if (status.noLeases() != null) {
             line(text, node, "warning", status.noLeases());

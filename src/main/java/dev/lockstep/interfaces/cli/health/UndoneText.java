@@ -29,8 +29,9 @@ record UndoneText(UndoneStatus undone) {
 
     void check(Findings findings) {
         if (undone.changes() > 0) {
-            findings.warning("this node has reverted " + changes(), "make changes on a node that is allowed to"
-                    + " write, or list these files in .lockstepignore");
+            findings.warning(
+                    "this node has reverted " + changes(),
+                    "make changes on a node that is allowed to" + " write, or list these files in .lockstepignore");
         }
         if (undone.isLarge()) {
             findings.problem("the copies of reverted files use a lot of disk space: " + copies(), REMEDY);

@@ -113,8 +113,8 @@ public record Hook(
             }
         }
         if (!(table.get("run") instanceof String run) || run.isBlank()) {
-            throw new InvalidConfiguration(where
-                    + "the command is missing; add a line such as run = \"systemctl reload nginx\"");
+            throw new InvalidConfiguration(
+                    where + "the command is missing; add a line such as run = \"systemctl reload nginx\"");
         }
         List<String> paths = new ArrayList<>();
         if (table.get("paths") instanceof TomlArray array) {
@@ -124,9 +124,8 @@ public record Hook(
         }
         new HookPaths(mounted).problems(paths).forEach(warn);
         SavedText.invisibleCharacter(run)
-                .ifPresent(character ->
-                        warn.accept("the run command contains " + character
-                                + ", which the shell does not treat as a space"));
+                .ifPresent(character -> warn.accept(
+                        "the run command contains " + character + ", which the shell does not treat as a space"));
         try {
             return new Hook(
                     name,

@@ -1,8 +1,8 @@
 package dev.lockstep.interfaces.cli.hooks;
 
 import dev.lockstep.base.model.Bytes;
-import dev.lockstep.disk.ignore.DoubtfulRules;
 import dev.lockstep.disk.ignore.IgnoreRules;
+import dev.lockstep.disk.ignore.SuspiciousRules;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ record HookPaths(Map<Path, String> mounted) {
                 .or(() -> IgnoreRules.parse(Bytes.utf8(pattern)).problems().stream()
                         .findFirst()
                         .flatMap(_ -> nothing(pattern, "it is not a valid pattern")))
-                .or(() -> DoubtfulRules.correction(pattern)
+                .or(() -> SuspiciousRules.correction(pattern)
                         .map(correction -> "the path \"" + pattern
                                 + "\" probably matches nothing; write \"" + String.join("\", \"", correction.lines())
                                 + "\" ("
@@ -59,8 +59,9 @@ record HookPaths(Map<Path, String> mounted) {
                 .map(mount -> mount.getValue()
                         + pattern.substring(mount.getKey().toString().length()))
                 .map(right -> "paths are relative to the top of the folder, so " + pattern + " matches nothing; "
-                        + (right.length() < 2 ? "omit the paths setting to watch all files" : "write \""
-                                + right + "\""))
+                        + (right.length() < 2
+                                ? "omit the paths setting to watch all files"
+                                : "write \"" + right + "\""))
                 .findFirst();
     }
 }

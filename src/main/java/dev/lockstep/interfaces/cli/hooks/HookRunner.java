@@ -221,8 +221,8 @@ public final class HookRunner {
         }
         ownRuns.add(Instant.now());
         if (ownRuns.size() > OWN_RUNS_MAX) {
-            String text = "paused for 5 minutes: the hook seems to trigger itself by changing the files that"
-                    + " it watches";
+            String text =
+                    "paused for 5 minutes: the hook seems to trigger itself by changing the files that" + " it watches";
             System.out.println(hook.name() + ": " + text);
             save(new HookState(state.index(), last, text, Instant.now()));
             Thread.sleep(PAUSE);

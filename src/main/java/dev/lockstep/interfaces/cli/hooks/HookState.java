@@ -48,8 +48,8 @@ record HookState(
                             ? Instant.parse(stored.path("failed").asString())
                             : null);
         } catch (JacksonException | IllegalArgumentException | java.time.DateTimeException damaged) {
-            throw new IOException("the hook's state file " + file + " is damaged; remove it to"
-                    + " reset the hook", damaged);
+            throw new IOException(
+                    "the hook's state file " + file + " is damaged; remove it to" + " reset the hook", damaged);
         }
     }
 

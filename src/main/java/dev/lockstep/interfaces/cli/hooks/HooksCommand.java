@@ -67,8 +67,8 @@ public final class HooksCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (action != null && !action.equals("run")) {
-            System.err.println("lockstep: unknown argument: " + action
-                    + "; use `lockstep hooks` or `lockstep hooks run`");
+            System.err.println(
+                    "lockstep: unknown argument: " + action + "; use `lockstep hooks` or `lockstep hooks run`");
             return ExitCode.WRONG_USAGE;
         }
         try {
@@ -77,7 +77,7 @@ public final class HooksCommand implements Callable<Integer> {
             return action == null ? show(hooks) : run(byNode);
         } catch (InvalidConfiguration wrong) {
             System.err.println("lockstep: " + wrong.getMessage());
-            return ExitCode.NEEDS_SOMEBODY;
+            return ExitCode.NEEDS_OPERATOR;
         } catch (IOException failed) {
             System.err.println("lockstep: " + failed.getMessage());
             return ExitCode.FAILED;
@@ -102,14 +102,14 @@ public final class HooksCommand implements Callable<Integer> {
     private Map<ApiClient.Connection, List<Hook>> byNode(List<Hook> hooks) throws IOException {
         Map<Path, ApiClient.Connection> nodes = new HashMap<>();
         Map<ApiClient.Connection, List<Hook>> byNode = new LinkedHashMap<>();
-        if (!api.isFirstMissed()) {
+        if (!api.isFirstRemoved()) {
             nodes.put(api.configuration(), api.connection());
             // The default node gets reports even if it has no hooks, so that it clears failures reported earlier.
             byNode.put(nodes.get(api.configuration()), new ArrayList<>());
         }
         for (Hook hook : hooks) {
             Optional<Path> config = hook.folder() == null
-                    ? Optional.of(api.configuration()).filter(_ -> !api.isFirstMissed())
+                    ? Optional.of(api.configuration()).filter(_ -> !api.isFirstRemoved())
                     : Folders.of(hook.folder(), api.first());
             if (config.isEmpty()) {
                 System.err.println("lockstep: warning: " + file + ", [" + hook.name() + "] does not run: "
@@ -191,7 +191,7 @@ public final class HooksCommand implements Callable<Integer> {
         System.out.println("loaded " + hooks.size() + " hooks from " + file);
         Exception failure = failures.take();
         System.err.println("lockstep: " + failure.getMessage());
-        return failure instanceof InvalidConfiguration ? ExitCode.NEEDS_SOMEBODY : ExitCode.FAILED;
+        return failure instanceof InvalidConfiguration ? ExitCode.NEEDS_OPERATOR : ExitCode.FAILED;
     }
 
     @FunctionalInterface

@@ -15,7 +15,7 @@ import dev.lockstep.interfaces.cli.health.PlaceOffers;
 import dev.lockstep.interfaces.cli.hooks.Hook;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
-import dev.lockstep.interfaces.node.checks.DiskRights;
+import dev.lockstep.interfaces.node.checks.DiskPermissions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -108,7 +108,7 @@ public final class PlaceCommand implements Callable<Integer> {
         }
         Path real = Folders.real(given);
         return ApiOptions.guarded(() -> {
-            try (DiskRights rights = new DiskRights()) {
+            try (DiskPermissions rights = new DiskPermissions()) {
                 if (isRemoved) {
                     remove(real, rights);
                 } else {
@@ -162,8 +162,8 @@ public final class PlaceCommand implements Callable<Integer> {
             }
         }
         if (!Files.exists(real) && !Files.exists(point)) {
-            throw new IOException(real + " does not exist: correct the path, or create the directory:"
-                    + " mkdir -p " + real);
+            throw new IOException(
+                    real + " does not exist: correct the path, or create the directory:" + " mkdir -p " + real);
         }
         return wanted;
     }
@@ -188,7 +188,8 @@ public final class PlaceCommand implements Callable<Integer> {
         return places.all().stream().filter(one -> one.directory().equals(real)).findFirst();
     }
 
-    private void add(Places.Mount mount, PlaceNode node, DiskRights rights) throws IOException, InterruptedException {
+    private void add(Places.Mount mount, PlaceNode node, DiskPermissions rights)
+            throws IOException, InterruptedException {
         Path real = mount.directory();
         boolean wasMounted = isSame(real, mount.point());
         try (SecondMount bare = SecondMount.of(mount.folder())) {
@@ -251,7 +252,7 @@ public final class PlaceCommand implements Callable<Integer> {
     /// directory. The unmount comes first, because the node keeps writing to the old directory while it is
     /// mounted.
     private static void takeFormer(
-            Places.Mount mount, Path hidden, Precedence precedence, PlaceNode node, DiskRights rights)
+            Places.Mount mount, Path hidden, Precedence precedence, PlaceNode node, DiskPermissions rights)
             throws IOException, InterruptedException {
         if (isDeleted(mount.point())) {
             uncover(mount, hidden);
@@ -340,7 +341,7 @@ public final class PlaceCommand implements Callable<Integer> {
     /// Refuses the merge if a parent directory of `from` blocks users who could read the files through `to`.
     ///
     /// @param winner the directory whose permissions both paths will have
-    private static void requireNoBarrier(Path from, Path to, Path winner, DiskRights rights) throws IOException {
+    private static void requireNoBarrier(Path from, Path to, Path winner, DiskPermissions rights) throws IOException {
         for (Path above = from.getParent(); above != null && !to.startsWith(above); above = above.getParent()) {
             if (rights.isBarrier(above, winner)) {
                 throw new IOException(above + " keeps users out of " + from
@@ -366,9 +367,9 @@ public final class PlaceCommand implements Callable<Integer> {
         InstalledService.run("find", merge.theirs().toString(), "-xdev", "-mindepth", "1", "-delete");
     }
 
-    private void remove(Path real, DiskRights rights) throws IOException, InterruptedException {
-        Places.Mount mount =
-                known(real).orElseThrow(() -> new IOException(real + " was not added with `lockstep place`; run"
+    private void remove(Path real, DiskPermissions rights) throws IOException, InterruptedException {
+        Places.Mount mount = known(real)
+                .orElseThrow(() -> new IOException(real + " was not added with `lockstep place`; run"
                         + " `lockstep place` to list the added directories"));
         if (Files.notExists(mount.folder())) {
             places.remove(mount);

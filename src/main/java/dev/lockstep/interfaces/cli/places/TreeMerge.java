@@ -3,7 +3,7 @@ package dev.lockstep.interfaces.cli.places;
 import dev.lockstep.base.model.Precedence;
 import dev.lockstep.cluster.members.FolderMarker;
 import dev.lockstep.interfaces.cli.config.InstalledService;
-import dev.lockstep.interfaces.node.checks.DiskRights;
+import dev.lockstep.interfaces.node.checks.DiskPermissions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /// @param theirs the directory with the cluster's files
 /// @param ours   the local directory, which receives the cluster's files
 /// @param aside  the directory to which displaced files are moved
-record TreeMerge(Path theirs, Path ours, Path aside, DiskRights rights) {
+record TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
     /// The name of a private staging directory. A copied file gets its final permissions there, before any other
     /// user can open it.
     private static final String PART = ".lockstep-part";
@@ -70,13 +70,13 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskRights rights) {
                 hasOwn |= findOpened(name, isOurs, opened);
             } else if (!exists(other)) {
                 hasOwn = true;
-            } else if (isOurs && isSame(mine, other) && rights.isMoreOpen(mine, other)) {
+            } else if (isOurs && isSame(mine, other) && rights.isMorePermissive(mine, other)) {
                 opened.add(name);
             }
         }
         boolean isOpened = isOurs
-                ? rights.isMoreOpen(ours.resolve(directory), theirs.resolve(directory))
-                : hasOwn && rights.isMoreOpen(theirs.resolve(directory), ours.resolve(directory));
+                ? rights.isMorePermissive(ours.resolve(directory), theirs.resolve(directory))
+                : hasOwn && rights.isMorePermissive(theirs.resolve(directory), ours.resolve(directory));
         if (isOpened) {
             opened.add(directory);
         }

@@ -8,10 +8,10 @@ import dev.lockstep.disk.state.StateDirectory;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.Candidate;
+import dev.lockstep.interfaces.cli.config.ExitReason;
 import dev.lockstep.interfaces.cli.config.FolderSwitch;
 import dev.lockstep.interfaces.cli.config.Folders;
 import dev.lockstep.interfaces.cli.config.InstalledService;
-import dev.lockstep.interfaces.cli.config.LastWords;
 import dev.lockstep.interfaces.cli.config.NodeOptions;
 import dev.lockstep.interfaces.cli.health.FolderSummary;
 import dev.lockstep.interfaces.cli.text.ExitCode;
@@ -77,7 +77,7 @@ public final class FoldersCommand implements Callable<Integer> {
 
     /// The base class of the subcommands that act on one folder. Each subcommand is idempotent, and reports
     /// whether it changed anything.
-    abstract static class OnOne implements Callable<Integer> {
+    abstract static class FolderSubcommand implements Callable<Integer> {
         @Parameters(paramLabel = "DIR", description = "The folder.")
         Path folder = Path.of("");
 
@@ -170,7 +170,7 @@ public final class FoldersCommand implements Callable<Integer> {
             name = "stop",
             description = "Stop replicating one folder on this server. The folder remains stopped after a"
                     + " reboot. Its files are kept, and the other servers treat this server as down.")
-    static final class Stop extends OnOne {
+    static final class Stop extends FolderSubcommand {
         @Override
         int give(Path file) throws IOException, InterruptedException {
             return done(stop(file) ? "is stopped" : "is already stopped");
@@ -180,7 +180,7 @@ public final class FoldersCommand implements Callable<Integer> {
     @Command(
             name = "start",
             description = "Start a folder that was stopped or failed to start, using its current configuration.")
-    static final class Start extends OnOne {
+    static final class Start extends FolderSubcommand {
         @Override
         int give(Path file) throws IOException, InterruptedException {
             FolderSwitch wanted = new FolderSwitch(file);
@@ -192,7 +192,7 @@ public final class FoldersCommand implements Callable<Integer> {
             if (wanted.isOff()) {
                 var _ = stop(file);
             }
-            Optional<FileTime> lastEnd = LastWords.time(config.state());
+            Optional<FileTime> lastEnd = ExitReason.time(config.state());
             wanted.turnOn();
             try {
                 config.check(Machine.real());
@@ -205,8 +205,8 @@ public final class FoldersCommand implements Callable<Integer> {
         private int awaitStart(Path file, Path state, Optional<FileTime> lastEnd)
                 throws IOException, InterruptedException {
             for (long begun = System.nanoTime(); node(file) == null; Thread.sleep(ASK_AGAIN)) {
-                Optional<String> reason = LastWords.of(state);
-                if (reason.isPresent() && !LastWords.time(state).equals(lastEnd)) {
+                Optional<String> reason = ExitReason.of(state);
+                if (reason.isPresent() && !ExitReason.time(state).equals(lastEnd)) {
                     throw new IOException(folder + " failed to start: " + reason.get());
                 }
                 if (StateDirectory.isLocked(state, Machine.real())) {
@@ -233,7 +233,7 @@ public final class FoldersCommand implements Callable<Integer> {
             description = "Remove one folder from this server. The server must be the last member of the"
                     + " folder's cluster, or must have left that cluster. The folder's files and history are"
                     + " kept on disk.")
-    static final class Remove extends OnOne {
+    static final class Remove extends FolderSubcommand {
         @Option(names = "--force", description = "Continue even if other servers may still depend on this server.")
         private boolean isForced;
 
@@ -277,7 +277,7 @@ public final class FoldersCommand implements Callable<Integer> {
                             + ": run `lockstep leave --folder " + folder
                             + "`, then repeat this command; or add --force");
                 }
-            } else if (!new FolderSwitch(file).wasAlone() && !LastWords.isOfRemoval(config.state())) {
+            } else if (!new FolderSwitch(file).wasAlone() && !ExitReason.isOfRemoval(config.state())) {
                 throw new IOException("other servers may still depend on " + folder + ", but its node does not"
                         + " answer: start the node with `lockstep folders start`, or add --force");
             }

@@ -41,7 +41,7 @@ public final class InitCommand implements Callable<Integer> {
             NodeConfig config = options.fresh(OwnAddress::usual);
             Optional<Identity> member = Identity.read(config.state());
             if (member.isPresent()) {
-                new SetUpAgain(options, config, member.get()).run(isOnlySetUp);
+                new RepeatedSetup(options, config, member.get()).run(isOnlySetUp);
                 return ExitCode.OK;
             }
             ExpectedMounts.beside(options.file()).require(config.home());
@@ -83,8 +83,8 @@ public final class InitCommand implements Callable<Integer> {
                     }
                 }
                 founding.takeBack();
-                throw new IOException(failed.getMessage()
-                        + " (everything that this command created has been removed)", failed);
+                throw new IOException(
+                        failed.getMessage() + " (everything that this command created has been removed)", failed);
             }
             throw failed;
         }

@@ -118,7 +118,7 @@ public final class JoinCommand implements Callable<Integer> {
             Optional<Identity> known = Identity.read(given.state());
             if (known.isPresent()) {
                 requireSameOrder(known.get(), given, invitation);
-                new SetUpAgain(options, given, known.get()).run(isOnlySetUp);
+                new RepeatedSetup(options, given, known.get()).run(isOnlySetUp);
                 return ExitCode.OK;
             }
             ExpectedMounts.beside(options.file()).require(given.home());
@@ -149,8 +149,8 @@ public final class JoinCommand implements Callable<Integer> {
 
     private Optional<String> contradiction() {
         if (isWitness && (isReader || isOurs || isTheirs)) {
-            return Optional.of("a witness has no folder, so --witness cannot be combined with --reader, --ours"
-                    + " or --theirs");
+            return Optional.of(
+                    "a witness has no folder, so --witness cannot be combined with --reader, --ours" + " or --theirs");
         }
         if (isOurs && isTheirs) {
             return Optional.of("--ours and --theirs cannot be combined: choose one");

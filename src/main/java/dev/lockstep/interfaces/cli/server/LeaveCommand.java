@@ -7,9 +7,9 @@ import dev.lockstep.history.verify.SyncReport;
 import dev.lockstep.interfaces.cli.admin.MembersCommand;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.config.ExitReason;
 import dev.lockstep.interfaces.cli.config.Folders;
 import dev.lockstep.interfaces.cli.config.InstalledService;
-import dev.lockstep.interfaces.cli.config.LastWords;
 import dev.lockstep.interfaces.cli.config.NodeOptions;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
@@ -48,7 +48,7 @@ public final class LeaveCommand implements Callable<Integer> {
             NodeConfig config = NodeOptions.of(file).configured(null);
             boolean isMeant = api.folder() == null
                     || Folders.containing(api.folder(), file).isPresent();
-            if (isMeant && LastWords.isOfRemoval(config.state())) {
+            if (isMeant && ExitReason.isOfRemoval(config.state())) {
                 LogFormat.tell(LogFormat.UNCHANGED + config.node() + " is not a member");
                 return ExitCode.OK;
             }
@@ -69,7 +69,7 @@ public final class LeaveCommand implements Callable<Integer> {
         }
         try {
             int status = MembersCommand.remove(client, config.node().value(), isForced);
-            if (status != ExitCode.OK && !LastWords.isOfRemoval(config.state())) {
+            if (status != ExitCode.OK && !ExitReason.isOfRemoval(config.state())) {
                 return status;
             }
         } catch (IOException ended) {
@@ -103,6 +103,6 @@ public final class LeaveCommand implements Callable<Integer> {
 
     /// Waits until the node has exited because it was removed from the cluster. Returns false on timeout.
     private static boolean awaitEnd(NodeConfig config) throws InterruptedException {
-        return Polling.every(ASK_AGAIN).atMost(PATIENCE).until(() -> LastWords.isOfRemoval(config.state()));
+        return Polling.every(ASK_AGAIN).atMost(PATIENCE).until(() -> ExitReason.isOfRemoval(config.state()));
     }
 }

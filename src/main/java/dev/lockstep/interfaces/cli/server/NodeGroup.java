@@ -2,10 +2,10 @@ package dev.lockstep.interfaces.cli.server;
 
 import dev.lockstep.disk.state.ServiceNotifier;
 import dev.lockstep.disk.state.StartRefused;
-import dev.lockstep.interfaces.api.FolderBoard;
+import dev.lockstep.interfaces.api.FolderRegistry;
+import dev.lockstep.interfaces.cli.config.ExitReason;
 import dev.lockstep.interfaces.cli.config.FolderSwitch;
 import dev.lockstep.interfaces.cli.config.Folders;
-import dev.lockstep.interfaces.cli.config.LastWords;
 import dev.lockstep.interfaces.cli.config.NodeOptions;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
@@ -32,7 +32,7 @@ final class NodeGroup {
     private static final Duration RETRY = Duration.ofSeconds(5);
 
     private final NodeOptions first;
-    private final FolderBoard board = new FolderBoard(this::listed, System::nanoTime);
+    private final FolderRegistry board = new FolderRegistry(this::listed, System::nanoTime);
     private final Semaphore ended = new Semaphore(0);
     /// The last [FolderSwitch] setting that was seen for each configuration file. Only the supervising thread
     /// uses this map.
@@ -86,12 +86,12 @@ final class NodeGroup {
         }
     }
 
-    private List<FolderBoard.Listed> listed() {
+    private List<FolderRegistry.Listed> listed() {
         return Folders.files(first.file()).stream()
                 .map(file -> {
                     Runner runner = runners.get(file);
                     Path known = runner == null || runner.hasEnded ? null : runner.folder;
-                    return new FolderBoard.Listed(
+                    return new FolderRegistry.Listed(
                             String.valueOf(known == null ? Folders.name(file) : known), new FolderSwitch(file).isOff());
                 })
                 .toList();
@@ -163,8 +163,8 @@ final class NodeGroup {
                     if (!line.equals(told)) {
                         LogFormat.tell(line);
                     }
-                    if (ExitCode.of(refused) == ExitCode.NEEDS_SOMEBODY) {
-                        return ExitCode.NEEDS_SOMEBODY;
+                    if (ExitCode.of(refused) == ExitCode.NEEDS_OPERATOR) {
+                        return ExitCode.NEEDS_OPERATOR;
                     }
                     told = line;
                     Thread.sleep(RETRY);
@@ -195,9 +195,9 @@ final class NodeGroup {
             } catch (InterruptedException stopped) {
                 Throwable cause = removal.get();
                 if (cause != null) {
-                    LastWords.keep(config.state(), cause);
+                    ExitReason.keep(config.state(), cause);
                     LogFormat.tell(config.folder() + " is not replicated any more: " + cause.getMessage());
-                    return ExitCode.NEEDS_SOMEBODY;
+                    return ExitCode.NEEDS_OPERATOR;
                 }
             }
             return ExitCode.OK;

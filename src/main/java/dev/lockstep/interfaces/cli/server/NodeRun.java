@@ -7,12 +7,12 @@ import dev.lockstep.disk.state.ExpectedMounts;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.interfaces.api.ApiServer;
-import dev.lockstep.interfaces.api.FolderBoard;
+import dev.lockstep.interfaces.api.FolderRegistry;
 import dev.lockstep.interfaces.api.HttpsConfig;
 import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.config.ExitReason;
 import dev.lockstep.interfaces.cli.config.FolderSwitch;
 import dev.lockstep.interfaces.cli.config.InstalledService;
-import dev.lockstep.interfaces.cli.config.LastWords;
 import dev.lockstep.interfaces.cli.config.NodeOptions;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
@@ -64,7 +64,7 @@ public final class NodeRun {
     /// @param https the settings for API access from other machines; null if the API is only available locally
     static void inForeground(NodeConfig config, @Nullable HttpsConfig https, Companion companion)
             throws StartRefused, IOException, InterruptedException {
-        untilStopped(config, https, true, FolderBoard.ofOne(), () -> true, cause -> fail(config, cause), companion);
+        untilStopped(config, https, true, FolderRegistry.ofOne(), () -> true, cause -> fail(config, cause), companion);
     }
 
     /// @param isFirst whether this node serves the first folder of this process
@@ -75,7 +75,7 @@ public final class NodeRun {
             NodeConfig config,
             @Nullable HttpsConfig https,
             boolean isFirst,
-            FolderBoard board,
+            FolderRegistry board,
             BooleanSupplier started,
             Consumer<Throwable> failed,
             Companion companion)
@@ -123,7 +123,7 @@ public final class NodeRun {
             NodeConfig config,
             @Nullable HttpsConfig https,
             boolean isFirst,
-            FolderBoard board,
+            FolderRegistry board,
             BooleanSupplier started,
             Consumer<Throwable> failed,
             Companion companion)
@@ -137,11 +137,10 @@ public final class NodeRun {
             awaitQuietly(stopped);
         });
         Runtime.getRuntime().addShutdownHook(hook);
-        LastWords.remove(config.state());
+        ExitReason.remove(config.state());
         try (Node node = Node.start(config, LogFormat::tell, failed);
                 ApiServer api = ApiServer.start(config.http(), https, node, isFirst, board);
-                Periodic resting =
-                        Periodic.every("resting-heap", RestingHeap.EVERY, new RestingHeap()::check, failed)) {
+                Periodic resting = Periodic.every("resting-heap", IdleHeap.EVERY, new IdleHeap()::check, failed)) {
             if (isFirst) {
                 resting.start();
             }
@@ -156,10 +155,10 @@ public final class NodeRun {
             companion.accompany(ApiClient.at(api.address()));
             new ServiceReport(node, board, started).untilInterrupted();
         } catch (StartRefused | IOException refused) {
-            LastWords.keep(config.state(), refused);
+            ExitReason.keep(config.state(), refused);
             throw refused;
         } catch (InterruptedException interrupted) {
-            LastWords.remove(config.state());
+            ExitReason.remove(config.state());
             throw interrupted;
         } finally {
             board.remove(config.folder().toString());
@@ -190,8 +189,8 @@ public final class NodeRun {
     /// safety of its data. The method is synchronized, so a second failing thread blocks until the process has
     /// exited.
     public static synchronized void fail(NodeConfig config, Throwable cause) {
-        LastWords.keep(config.state(), cause);
-        String why = cause instanceof IOException ? cause.getMessage() : LastWords.keepDefect(config.state(), cause);
+        ExitReason.keep(config.state(), cause);
+        String why = cause instanceof IOException ? cause.getMessage() : ExitReason.keepDefect(config.state(), cause);
         Runtime.getRuntime().halt(ended(cause, "the node cannot continue: " + why));
     }
 
@@ -201,7 +200,7 @@ public final class NodeRun {
     static int ended(Throwable cause, String line) {
         LogFormat.tell(line);
         int code = ExitCode.of(cause);
-        if (code == ExitCode.NEEDS_SOMEBODY && InstalledService.isThisProcess()) {
+        if (code == ExitCode.NEEDS_OPERATOR && InstalledService.isThisProcess()) {
             LogFormat.tell(InstalledService.ENDED + "; after fixing the problem, run: " + InstalledService.START);
         }
         return code;

@@ -2,7 +2,7 @@ package dev.lockstep.interfaces.cli.server;
 
 import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.disk.state.ServiceNotifier;
-import dev.lockstep.interfaces.api.FolderBoard;
+import dev.lockstep.interfaces.api.FolderRegistry;
 import dev.lockstep.interfaces.node.Node;
 import dev.lockstep.interfaces.node.status.CatchUpStatus;
 import dev.lockstep.interfaces.node.status.NodeStatus;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
 /// Sends readiness, watchdog and status notifications for a node to systemd, and logs changes of the node's
-/// state. Also publishes each status on the [FolderBoard]. [ServiceStart] decides when the node counts as
+/// state. Also publishes each status on the [FolderRegistry]. [ServiceStart] decides when the node counts as
 /// started.
 final class ServiceReport {
     /// The interval between reports. It must be well below the `WatchdogSec=` of the systemd unit.
@@ -25,12 +25,12 @@ final class ServiceReport {
     private final StateLog states = new StateLog();
     private final ServiceStart start = new ServiceStart(System::nanoTime);
     private final Node node;
-    private final FolderBoard board;
+    private final FolderRegistry board;
     private final BooleanSupplier started;
     private boolean isServiceReady;
 
     /// @param started polled once this node has started; returns true when all nodes of the process have started
-    ServiceReport(Node node, FolderBoard board, BooleanSupplier started) {
+    ServiceReport(Node node, FolderRegistry board, BooleanSupplier started) {
         this.board = board;
         this.node = node;
         this.started = started;

@@ -72,7 +72,7 @@ public final class UpCommand implements Callable<Integer> {
                             + " every machine"));
             Optional<Identity> member = Identity.read(config.state());
             if (member.isPresent()) {
-                new SetUpAgain(options, config, member.get()).run(false);
+                new RepeatedSetup(options, config, member.get()).run(false);
             } else {
                 enter(config, seeds, secret);
                 NodeRun.asInstalled(options, config, PlaceOffers::afterStart);

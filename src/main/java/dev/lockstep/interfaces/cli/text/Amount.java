@@ -59,8 +59,8 @@ public final class Amount {
     public static long rate(String text) {
         String amount = text.strip().replaceFirst("(?i)\\s*/\\s*s(ec)?$", "");
         if (amount.matches(".*[\\d\\s][kKMG]b")) {
-            throw new IllegalArgumentException("the unit b is ambiguous (bits or bytes): " + text
-                    + "; write it like 8Mbit or 1MB");
+            throw new IllegalArgumentException(
+                    "the unit b is ambiguous (bits or bytes): " + text + "; write it like 8Mbit or 1MB");
         }
         return parse(amount, "a rate", "8Mbit, 500kbit or 1MB", unit -> switch (unit) {
             case "" -> amount.equals("0") ? 1 : 0;

@@ -19,7 +19,7 @@ public final class ExitCode {
     /// The current revision is not the expected one.
     public static final int CONFLICT = 6;
     /// The node cannot run without an administrator's help: neither the service nor a container restarts it.
-    public static final int NEEDS_SOMEBODY = 7;
+    public static final int NEEDS_OPERATOR = 7;
     /// The cluster has a problem that needs attention but is not urgent. Only commands run with `--check` use
     /// this status.
     static final int LATER = 8;
@@ -33,7 +33,7 @@ public final class ExitCode {
     /// @param cause the reason why the node did not start or cannot continue
     public static int of(Throwable cause) {
         boolean isLasting = cause instanceof StartRefused refused ? !refused.isForNow() : cause instanceof LostStore;
-        return isLasting ? NEEDS_SOMEBODY : FAILED;
+        return isLasting ? NEEDS_OPERATOR : FAILED;
     }
 
     public static int of(ClusterView cluster) {

@@ -159,8 +159,8 @@ public final class VolumesCommand implements Callable<Integer> {
                 VolumeName name = VolumeOption.meant(typed, volumes, Volume.State.REMOVED);
                 boolean isLive = is(Volume.State.LIVE, name, volumes);
                 volumes.restore(name);
-                System.out.println(isLive ? "nothing changed: " + name + " has not been removed" : name
-                        + " was restored");
+                System.out.println(
+                        isLive ? "nothing changed: " + name + " has not been removed" : name + " was restored");
                 return ExitCode.OK;
             });
         }

@@ -9,9 +9,9 @@ import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
-import dev.lockstep.disk.ignore.DoubtfulRules;
 import dev.lockstep.disk.ignore.GeneratedFiles;
 import dev.lockstep.disk.ignore.IgnoreRules;
+import dev.lockstep.disk.ignore.SuspiciousRules;
 import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.replication.order.OrderedDirectories;
 import java.io.IOException;
@@ -144,7 +144,7 @@ public final class IgnoreCheck {
                         ? OrderedDirectories.Listed.parse(text).rules()
                         : IgnoreRules.parse(text);
                 List<String> problems = new ArrayList<>(rules.problems());
-                problems.addAll(DoubtfulRules.find(rules, folder, PATIENCE));
+                problems.addAll(SuspiciousRules.find(rules, folder, PATIENCE));
                 known = new Checked(text, now, List.copyOf(problems));
                 checked.put(file, known);
             }

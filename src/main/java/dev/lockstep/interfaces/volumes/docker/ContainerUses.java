@@ -91,7 +91,7 @@ final class ContainerUses {
             return;
         }
         Path real = top.get().toRealPath();
-        Set<VolumeName> names = new HashSet<>(new PlacedVolumes(real).list());
+        Set<VolumeName> names = new HashSet<>(new VolumesOnDisk(real).list());
         mounts.held().forEach(use -> names.add(use.name()));
         RunningContainers.MountSurvey survey = containers.survey();
         for (VolumeName name : names) {

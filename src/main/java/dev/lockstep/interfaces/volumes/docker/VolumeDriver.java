@@ -135,7 +135,7 @@ final class VolumeDriver {
             throw unknown;
         } catch (IOException silent) {
             Path top = folder.get().orElseThrow(() -> silent);
-            if (!new PlacedVolumes(top).has(name)) {
+            if (!new VolumesOnDisk(top).has(name)) {
                 throw VolumeRefused.unknown(name);
             }
             return top.resolve(name.path());
@@ -149,7 +149,7 @@ final class VolumeDriver {
                     .map(Volume::name)
                     .toList();
         } catch (IOException silent) {
-            return new PlacedVolumes(folder.get().orElseThrow(() -> silent)).list();
+            return new VolumesOnDisk(folder.get().orElseThrow(() -> silent)).list();
         }
     }
 

@@ -74,8 +74,8 @@ record ClusterSecret(KubernetesApi api) {
                 return after;
             }
         }
-        throw new IOException("the Secret " + NAME + " could not be updated: other pods changed it "
-                + ATTEMPTS_MAX + " times during the update");
+        throw new IOException("the Secret " + NAME + " could not be updated: other pods changed it " + ATTEMPTS_MAX
+                + " times during the update");
     }
 
     private boolean write(Optional<JsonNode> stored, Terms terms) throws IOException, InterruptedException {

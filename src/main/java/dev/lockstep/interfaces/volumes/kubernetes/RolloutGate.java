@@ -48,7 +48,8 @@ final class RolloutGate {
     }
 
     private boolean hasRole(List<PodNode.Colleague> members) {
-        boolean isVoterNeeded = members.stream().filter(PodNode.Colleague::votes).count() < VOTERS;
+        boolean isVoterNeeded =
+                members.stream().filter(PodNode.Colleague::votes).count() < VOTERS;
         return members.stream()
                 .anyMatch(one -> one.name().equals(name) && (one.votes() || (one.isReader() && !isVoterNeeded)));
     }

@@ -2,7 +2,7 @@ package dev.lockstep.replication.replica.core;
 
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.disk.content.space.LackOfRoom;
+import dev.lockstep.disk.content.space.InsufficientSpace;
 import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.OrderRules;
 import java.util.Comparator;
@@ -93,7 +93,7 @@ public final class StepRetries {
         Attempt attempt = failed.get(key);
         if (attempt != null
                 && attempt.problem()
-                        .filter(one -> LackOfRoom.isNamedBy(one.reason()))
+                        .filter(one -> InsufficientSpace.isNamedBy(one.reason()))
                         .isPresent()) {
             return HoldReason.NO_SPACE;
         }

@@ -17,8 +17,8 @@ import dev.lockstep.replication.reconcile.Reconciler;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
-import dev.lockstep.replication.replica.core.LongFiles;
 import dev.lockstep.replication.replica.core.RetryKey;
+import dev.lockstep.replication.replica.core.SlowFiles;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.replica.inbound.RemoteChanges.Lacking;
 import dev.lockstep.replication.transfer.PeerContents;
@@ -48,7 +48,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
     private final FolderIndex index;
     private final StepRetries retries;
     private final LongSupplier clock;
-    private final LongFiles<EntryId> longFiles;
+    private final SlowFiles<EntryId> longFiles;
     private final UnplannedChanges<EntryId> unplanned = new UnplannedChanges<>();
 
     /// The entries that the last pass has held.
@@ -74,7 +74,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
         this.index = trees.index();
         this.retries = retries;
         this.clock = clock;
-        this.longFiles = new LongFiles<>(peers::fetchingSpeed);
+        this.longFiles = new SlowFiles<>(peers::fetchingSpeed);
     }
 
     /// Returns the nanoseconds until a plan is due; [Long#MAX_VALUE] if every hold needs an event to end.
@@ -217,7 +217,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             pending.replaceAll(change -> {
                 boolean mayLack = change.ordered().isPresent()
                         && change.obstacle()
-                                .filter(own -> !own.reason().isOfThePlan())
+                                .filter(own -> !own.reason().meansNoStep())
                                 .isEmpty();
                 PendingChange<Lacking> known =
                         mayLack ? lacksContent.apply(change).map(change::heldBy).orElse(change) : change;
@@ -309,10 +309,10 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
                 if (one.hold().cause().path().equals(one.change().path())) {
                     causes.put(one.change().path(), id);
                 }
-                if (one.hold().cause().reason().isOfThePlan()
+                if (one.hold().cause().reason().meansNoStep()
                         && one.change()
                                 .obstacle()
-                                .filter(own -> own.reason().isOfThePlan())
+                                .filter(own -> own.reason().meansNoStep())
                                 .isPresent()) {
                     withoutStep.add(id);
                 }

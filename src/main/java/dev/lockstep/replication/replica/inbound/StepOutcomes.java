@@ -5,7 +5,7 @@ import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.ContentStore;
-import dev.lockstep.disk.content.space.LackOfRoom;
+import dev.lockstep.disk.content.space.InsufficientSpace;
 import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
@@ -197,8 +197,8 @@ public final class StepOutcomes {
     private String withMissingInodes(String reason) {
         try {
             boolean lacksInodes =
-                    LackOfRoom.isNamedBy(reason) && contents.room().files() == 0;
-            return lacksInodes ? String.valueOf(LackOfRoom.forInodes().getMessage()) : reason;
+                    InsufficientSpace.isNamedBy(reason) && contents.room().files() == 0;
+            return lacksInodes ? String.valueOf(InsufficientSpace.forInodes().getMessage()) : reason;
         } catch (IOException unknown) {
             return reason;
         }

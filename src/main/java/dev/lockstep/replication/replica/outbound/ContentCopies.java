@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class ContentCopies {
     /// The maximum number of concurrent copies. More copies would take CPU time away from small changes, and
     /// would delay responses so much that peers would seem unresponsive.
-    static final int UNDER_WAY_MAX = 256;
+    static final int COPIES_IN_FLIGHT_MAX = 256;
 
     /// The copies of a content are released if no proposal uses them for this long. The file has probably changed
     /// again.
@@ -159,7 +159,7 @@ public final class ContentCopies {
     }
 
     private void copyNext() {
-        while (hasSession && inFlight < UNDER_WAY_MAX && !waiting.isEmpty()) {
+        while (hasSession && inFlight < COPIES_IN_FLIGHT_MAX && !waiting.isEmpty()) {
             Copy next = waiting.pollFirstEntry().getValue();
             long begunIn = session;
             inFlight++;
@@ -301,7 +301,7 @@ public final class ContentCopies {
     }
 
     /// Returns up to `limit` files for which a majority does not have enough free space, sorted by path.
-    public List<Problem> lackingRoom(int limit) {
+    public List<Problem> lackingFreeSpace(int limit) {
         Map<RelativePath, Problem> files = new TreeMap<>();
         refused.values().forEach(one -> files.put(one.path(), new Problem(one.path(), one.reason())));
         return files.values().stream().limit(limit).toList();

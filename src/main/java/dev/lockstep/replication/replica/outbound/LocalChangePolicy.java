@@ -18,7 +18,7 @@ import dev.lockstep.replication.materialize.Locations;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.TurnTaker;
-import dev.lockstep.replication.replica.core.UndoneLineCodec;
+import dev.lockstep.replication.replica.core.UndoneCodec;
 import dev.lockstep.replication.scan.compare.Background;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A change is reverted by deciding it here instead of in the log. The folder index records the changed file as
 /// an outdated revision, or as a revision of a deleted entry. The next plan then makes the folder match the
-/// catalog. Before that, a written file is copied to [UndoneFiles], and [UndoneLines] gets a history record to
+/// catalog. Before that, a written file is copied to [UndoneFiles], and [UndoneSender] gets a history record to
 /// send. The change stays in the folder as long as that copy cannot be made.
 public final class LocalChangePolicy implements TurnTaker {
     /// The start of a range of entry ids that no catalog uses. Reverted new files get their ids from this range.
@@ -101,7 +101,7 @@ public final class LocalChangePolicy implements TurnTaker {
         precedence = now;
     }
 
-    public boolean isOfTheLog() {
+    public boolean followsLogOrder() {
         return precedence == Precedence.LOG;
     }
 
@@ -208,7 +208,7 @@ public final class LocalChangePolicy implements TurnTaker {
     private Keeping keep(List<UndoneFiles.Written> versions) {
         try {
             for (UndoneFiles.Written version : versions) {
-                if (!undone.keep(version, UndoneLineCodec.encode(version))) {
+                if (!undone.keep(version, UndoneCodec.encode(version))) {
                     return Keeping.CHANGED;
                 }
             }

@@ -20,7 +20,7 @@ import dev.lockstep.replication.order.PendingChange.Span;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
-import dev.lockstep.replication.replica.core.LongFiles;
+import dev.lockstep.replication.replica.core.SlowFiles;
 import dev.lockstep.replication.scan.CloseOrder;
 import dev.lockstep.replication.scan.ClosedFile;
 import dev.lockstep.replication.scan.Scans;
@@ -58,7 +58,7 @@ public final class LocalChanges {
     private final CloseOrder order;
     private final OpenProposals proposals;
     private final LinkTargets targets;
-    private final LongFiles<Inode> longFiles;
+    private final SlowFiles<Inode> longFiles;
 
     /// The changes in the last survey that had no [ClosedFile].
     private Map<Inode, Noticed> noticed = new HashMap<>();
@@ -83,7 +83,7 @@ public final class LocalChanges {
         this.order = order;
         this.proposals = proposals;
         this.targets = trees.linkTargets();
-        this.longFiles = new LongFiles<>(peers::sendingSpeed);
+        this.longFiles = new SlowFiles<>(peers::sendingSpeed);
     }
 
     CloseOrder order() {
@@ -144,7 +144,7 @@ public final class LocalChanges {
 
         /// Returns whether the file's change, such as a rename, may be proposed before a majority has the file's
         /// content.
-        boolean goesWithoutContent(Inode file) {
+        boolean mayProposeWithoutContent(Inode file) {
             return withoutContent.contains(file);
         }
 

@@ -63,7 +63,7 @@ public final class OlderDisks implements TurnTaker {
         if (!groups.isEmpty()) {
             age.check();
         }
-        if (groups.isEmpty() || age.older().isEmpty() || !localChanges.isOfTheLog()) {
+        if (groups.isEmpty() || age.older().isEmpty() || !localChanges.followsLogOrder()) {
             return groups;
         }
         OutdatedFiles files = outdated;
@@ -102,7 +102,7 @@ public final class OlderDisks implements TurnTaker {
             isRestoreOrdered = false;
             endRestore();
             scans.folder();
-        } else if (!localChanges.isOfTheLog() || (outdated == null && isFolderAsRecorded())) {
+        } else if (!localChanges.followsLogOrder() || (outdated == null && isFolderAsRecorded())) {
             accept();
         } else if (outdated != null) {
             boolean wasRead = isJournalRead;

@@ -271,7 +271,7 @@ public final class ProposalGate implements TurnTaker {
                 if (file != null
                         && !refused.contains(file)
                         && !proposals.contents().ensureCopied(change)
-                        && !survey.goesWithoutContent(file)) {
+                        && !survey.mayProposeWithoutContent(file)) {
                     uncopied.add(file);
                 }
             }
@@ -311,7 +311,7 @@ public final class ProposalGate implements TurnTaker {
             HoldReason cause = one.hold().cause().reason();
             isAnyUnconfirmed |= cause == HoldReason.UNCONFIRMED;
             boolean wasLeftOut = selected.resting.contains(file) || selected.held.contains(file);
-            if (cause.isOfThePlan()
+            if (cause.meansNoStep()
                     && !wasLeftOut
                     && (one.change().has(HoldReason.NOT_PLANNED) || one.change().has(HoldReason.STUCK))) {
                 withoutStep.add(file);

@@ -28,7 +28,7 @@ import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
 import dev.lockstep.replication.replica.core.ClusterLink;
 import dev.lockstep.replication.replica.core.FolderStores;
 import dev.lockstep.replication.replica.core.FolderTrees;
-import dev.lockstep.replication.replica.core.UndoneLineCodec;
+import dev.lockstep.replication.replica.core.UndoneCodec;
 import dev.lockstep.replication.scan.compare.Background;
 import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.transfer.PeerContents;
@@ -530,15 +530,14 @@ public final class AfterPowerLoss {
         UndoneFiles.Written written = new UndoneFiles.Written(
                 file.path(), file.path(), item.record(EntryId.ROOT, Revision.NONE, false), null, null);
         try {
-            if (!undone.keep(written, UndoneLineCodec.encode(written))) {
+            if (!undone.keep(written, UndoneCodec.encode(written))) {
                 return false;
             }
 
             log.atWarn()
                     .addKeyValue("path", file.path())
-                    .log(
-                            "restoring a file that was written just before the power loss;"
-                                    + " lockstep log lists its previous content as an undone version");
+                    .log("restoring a file that was written just before the power loss;"
+                            + " lockstep log lists its previous content as an undone version");
             return true;
         } catch (IOException refused) {
             log.atWarn()

@@ -20,8 +20,8 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.replication.materialize.DisplacedFiles;
 import dev.lockstep.replication.materialize.DoubtfulFiles;
-import dev.lockstep.replication.materialize.TakenOut;
 import dev.lockstep.replication.replica.core.FolderStores;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.observed.Observation;
@@ -50,11 +50,12 @@ public final class Leftovers {
     private final Observation observation;
     private final ContentStore contents;
     private final Owners owners;
-    private final TakenOut takenOut;
+    private final DisplacedFiles takenOut;
     private final DoubtfulFiles doubtful;
     private final Scans scans;
 
-    public Leftovers(FolderStores stores, ObservedFolder disk, Scans scans, TakenOut takenOut, DoubtfulFiles doubtful) {
+    public Leftovers(
+            FolderStores stores, ObservedFolder disk, Scans scans, DisplacedFiles takenOut, DoubtfulFiles doubtful) {
         this.root = stores.root();
         this.beside = stores.staged();
         this.index = stores.index();

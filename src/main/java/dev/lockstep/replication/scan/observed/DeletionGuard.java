@@ -160,7 +160,7 @@ public final class DeletionGuard {
             RelativePath path = index.path(top);
             MountedDisks.MountChange change = new MountedDisks.MountChange(
                     before, deviceAbove(gone), top.diskName().directory().device());
-            return path == null || disks.judgeAsDeletion(root, path, change);
+            return path == null || disks.treatAsDeletion(root, path, change);
         } catch (IOException unreadable) {
             return false;
         }

@@ -6,7 +6,7 @@ import dev.lockstep.base.model.Member;
 import dev.lockstep.cluster.consensus.ratis.storage.LogEnds;
 import dev.lockstep.cluster.consensus.ratis.storage.LostEntries;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLinks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +68,7 @@ final class AppendedEntriesIT {
                 new ConfirmedEntries(
                         first,
                         cluster.port(first),
-                        new EntrySenders(new PeerLines(System::nanoTime)),
+                        new EntrySenders(new NetworkLinks(System::nanoTime)),
                         LogEnds.read(home),
                         new LostEntries(System::nanoTime)));
     }
@@ -141,7 +141,7 @@ final class AppendedEntriesIT {
         assertThat(cluster.ended("the request with all entries", all)).isCompleted();
 
         AppendEntriesReplyProto again = cluster.ended(
-                "the request that repeats the first entries", server.appendEntriesAsync(request(1, 2)))
+                        "the request that repeats the first entries", server.appendEntriesAsync(request(1, 2)))
                 .join();
 
         assertThat(follower.getRaftConf().getCurrentPeers()).hasSize(2);

@@ -1,7 +1,7 @@
 package dev.lockstep.cluster.consensus.ratis;
 
 import dev.lockstep.base.model.Address;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.cluster.link.RateLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,7 +24,7 @@ public final class Cable implements AutoCloseable {
     private final AtomicInteger changes = new AtomicInteger();
     private final AtomicInteger lost = new AtomicInteger();
     private volatile boolean losesAnswers;
-    private final RateLimit towardsNode = new PeerLines(System::nanoTime).sending();
+    private final RateLimit towardsNode = new NetworkLinks(System::nanoTime).sending();
     private final AtomicLong carriedBytes = new AtomicLong();
 
     Cable(Address node) throws IOException {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cluster.consensus.TapeState;
 import dev.lockstep.cluster.consensus.ratis.snapshot.Compaction;
-import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotPace;
+import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotSchedule;
 import dev.lockstep.cluster.consensus.ratis.storage.MembersFile;
 import java.io.File;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class CatalogStateMachineTest {
     private Path directory;
 
     private final TapeState state = new TapeState();
-    private final SnapshotPace pace = new SnapshotPace(5, BYTES_MIN);
+    private final SnapshotSchedule pace = new SnapshotSchedule(5, BYTES_MIN);
     private RaftStorage storage;
     private CatalogStateMachine machine;
 

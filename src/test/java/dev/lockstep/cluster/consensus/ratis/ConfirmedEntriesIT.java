@@ -13,7 +13,7 @@ import dev.lockstep.cluster.consensus.ratis.storage.LostEntries;
 import dev.lockstep.cluster.consensus.ratis.storage.MembersFile;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLinks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -51,7 +51,7 @@ final class ConfirmedEntriesIT {
         confirmed = new ConfirmedEntries(
                 members.getFirst(),
                 port,
-                new EntrySenders(new PeerLines(System::nanoTime)),
+                new EntrySenders(new NetworkLinks(System::nanoTime)),
                 LogEnds.read(directory),
                 new LostEntries(System::nanoTime));
     }

@@ -45,7 +45,7 @@ final class EntrySenderIT {
     @Test
     void followerGetsOneMessageForAnEntryAndOneForItsCommit() throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
-            cluster.beSilentFor(Duration.ofSeconds(10));
+            cluster.setElectionTimeout(Duration.ofSeconds(10));
             for (Member member : cluster.founders()) {
                 cluster.start(member);
             }
@@ -71,8 +71,8 @@ final class EntrySenderIT {
     @Test
     void entryIsCommittedAlthoughItsOnlyAcknowledgementWasLost() throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
-            List<Cable> cables = cluster.layCables();
-            cluster.beSilentFor(Duration.ofSeconds(6));
+            List<Cable> cables = cluster.routeThroughCables();
+            cluster.setElectionTimeout(Duration.ofSeconds(6));
             cluster.startUntilOneLeads();
             cluster.proposeToAll("first");
             Member leader = cluster.leader();
@@ -90,7 +90,8 @@ final class EntrySenderIT {
             cable.reset();
 
             cluster.await(
-                    "the entry is committed", () -> cluster.state(leader).commands().contains("unconfirmed"));
+                    "the entry is committed",
+                    () -> cluster.state(leader).commands().contains("unconfirmed"));
         }
     }
 
@@ -133,7 +134,8 @@ final class EntrySenderIT {
 
             assertThat(hasFailed).isTrue();
             cluster.await(
-                    "the newcomer has the log", () -> cluster.state(newcomer).commands().size() == 3);
+                    "the newcomer has the log",
+                    () -> cluster.state(newcomer).commands().size() == 3);
         }
     }
 

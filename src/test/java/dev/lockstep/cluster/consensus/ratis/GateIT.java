@@ -20,7 +20,7 @@ import dev.lockstep.cluster.consensus.transport.PeerBuild;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
 import dev.lockstep.cluster.consensus.transport.PeerTls;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
-import dev.lockstep.cluster.members.MadeKeys;
+import dev.lockstep.cluster.members.GeneratedKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,13 +80,15 @@ final class GateIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void nodeAtAnotherNodesAddressCountsOnlyOnceTowardsTheMajority(boolean hasKeys) throws IOException {
-        List<NodeKey> keys = hasKeys ? MadeKeys.in(home, 5) : List.of();
+        List<NodeKey> keys = hasKeys ? GeneratedKeys.in(home, 5) : List.of();
         try (RatisCluster cluster = new RatisCluster(home, keys)) {
             Member first = cluster.founders().get(0);
             cluster.start(first);
             cluster.start(cluster.founders().get(1));
             String reason = hasKeys ? "answers at the address of" : "the message is for node3@";
-            cluster.await("the call to the third node was refused", () -> told().toString().contains(reason));
+            cluster.await(
+                    "the call to the third node was refused",
+                    () -> told().toString().contains(reason));
             assertThat(cluster.ended("a proposal", cluster.log(first).propose(Bytes.utf8("of two"))))
                     .isCompletedExceptionally();
             assertThat(cluster.log(first).status().role()).isNotEqualTo(ConsensusStatus.RaftRole.LEADER);
@@ -100,7 +102,7 @@ final class GateIT {
     /// A member that uses the name of another member is refused, too.
     @Test
     void raftMessagesAreAcceptedOnlyFromMembersUsingTheirOwnName() throws Exception {
-        List<NodeKey> keys = MadeKeys.in(home, 6);
+        List<NodeKey> keys = GeneratedKeys.in(home, 6);
         try (RatisCluster cluster = new RatisCluster(home, keys)) {
             Member here = cluster.founders().get(0);
             Member fourth = cluster.founders().get(3);
@@ -135,7 +137,7 @@ final class GateIT {
 
     @Test
     void nonMemberMayOnlyMakeJoinCalls() throws Exception {
-        List<NodeKey> keys = MadeKeys.in(home, 6);
+        List<NodeKey> keys = GeneratedKeys.in(home, 6);
         try (RatisCluster cluster = new RatisCluster(home, keys)) {
             Member here = cluster.founders().get(0);
             cluster.start(here);

@@ -30,7 +30,7 @@ final class NetworkFailureIT {
     @BeforeEach
     void startAll() throws IOException {
         cluster = new RatisCluster(directory, 1000);
-        cables = cluster.layCables();
+        cables = cluster.routeThroughCables();
         for (Member member : cluster.founders()) {
             cluster.start(member);
         }
@@ -45,8 +45,8 @@ final class NetworkFailureIT {
     private void cut(List<Cable> some) {
         some.forEach(Cable::cut);
         cluster.await(
-                "several connection attempts"
-                        + " were lost", () -> some.stream().allMatch(cable -> cable.lostConnections() >= MANY));
+                "several connection attempts" + " were lost",
+                () -> some.stream().allMatch(cable -> cable.lostConnections() >= MANY));
         some.forEach(Cable::repair);
     }
 
@@ -65,6 +65,8 @@ final class NetworkFailureIT {
         Member away = cluster.founders().get(number);
         cut(List.of(cables.get(number)));
         cluster.proposeUntilCommitted(cluster.founders().get(1), Bytes.utf8("after"));
-        cluster.await("the reconnected node has the entry", () -> cluster.state(away).commands().contains("after"));
+        cluster.await(
+                "the reconnected node has the entry",
+                () -> cluster.state(away).commands().contains("after"));
     }
 }

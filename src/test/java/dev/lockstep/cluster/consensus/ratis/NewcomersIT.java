@@ -80,7 +80,9 @@ final class NewcomersIT {
         cluster.start(learner);
         assertThat(change(learner, Standing.LEARNER)).isCompleted();
         cluster.proposeUntilCommitted(here, Bytes.utf8("first"));
-        cluster.await("the learner has the entry", () -> cluster.state(learner).commands().contains("first"));
+        cluster.await(
+                "the learner has the entry",
+                () -> cluster.state(learner).commands().contains("first"));
         cluster.stop(learner);
         assertThat(change(learner, Standing.GONE)).isCompleted();
         Member renewed = cluster.withNewStore(learner);
@@ -96,11 +98,14 @@ final class NewcomersIT {
         cluster.start(here);
         cluster.proposeUntilCommitted(here, Bytes.utf8("second"));
 
-        cluster.await("the learner has the entry", () -> cluster.state(renewed).commands().contains("second"));
+        cluster.await(
+                "the learner has the entry",
+                () -> cluster.state(renewed).commands().contains("second"));
         assertThat(cluster.log(renewed).status().term()).isGreaterThan(term);
         assertThat(change(renewed, Standing.VOTER)).isCompleted();
-        cluster.await("the learner is"
-                + " a voter", () -> cluster.log(renewed).status().role() == ConsensusStatus.RaftRole.FOLLOWER);
+        cluster.await(
+                "the learner is" + " a voter",
+                () -> cluster.log(renewed).status().role() == ConsensusStatus.RaftRole.FOLLOWER);
     }
 
     /// The learners have joined one after the other, and none of them is a voter yet.

@@ -71,7 +71,9 @@ final class PromotionIT {
             cluster.start(newcomer);
             change(cluster, newcomer, Standing.LEARNER);
             cluster.proposeUntilCommitted(first, Bytes.utf8("second"));
-            cluster.await("the learner has the entry", () -> cluster.state(newcomer).commands().contains("second"));
+            cluster.await(
+                    "the learner has the entry",
+                    () -> cluster.state(newcomer).commands().contains("second"));
             logs.addTurboFilter(
                     new UntilElectionThreadWaits(((RatisConsensus) cluster.log(newcomer)).division).filter());
 
@@ -79,7 +81,8 @@ final class PromotionIT {
 
             cluster.proposeUntilCommitted(first, Bytes.utf8("third"));
             cluster.await(
-                    "the new voter has the entry", () -> cluster.state(newcomer).commands().contains("third"));
+                    "the new voter has the entry",
+                    () -> cluster.state(newcomer).commands().contains("third"));
         } finally {
             logs.resetTurboFilterList();
         }

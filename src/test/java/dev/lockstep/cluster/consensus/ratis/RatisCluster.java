@@ -72,7 +72,7 @@ public final class RatisCluster extends LogCluster {
 
     /// Routes all connections to each founder through a [Cable], and returns the cables in the order of the
     /// founders. Call this method before the founders start.
-    public List<Cable> layCables() throws IOException {
+    public List<Cable> routeThroughCables() throws IOException {
         told = new ArrayList<>();
         for (Member founder : founders) {
             Cable cable = new Cable(founder.address());
@@ -142,12 +142,12 @@ public final class RatisCluster extends LogCluster {
     }
 
     /// Sets the minimum election timeout for the nodes that are started after this call.
-    void beSilentFor(Duration silence) {
+    void setElectionTimeout(Duration silence) {
         silenceMillis = (int) silence.toMillis();
     }
 
     /// Starts the founders, and restarts them if their first election has no winner. With the long timeout from
-    /// [#beSilentFor], a second election would come too late.
+    /// [#setElectionTimeout], a second election would come too late.
     void startUntilOneLeads() throws IOException {
         while (true) {
             for (Member member : founders) {

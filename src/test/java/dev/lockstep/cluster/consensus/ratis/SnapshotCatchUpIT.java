@@ -40,8 +40,8 @@ final class SnapshotCatchUpIT {
 
     private void start(int snapshotEntries) throws IOException {
         cluster = new RatisCluster(home, snapshotEntries);
-        List<Cable> cables = cluster.layCables();
-        cluster.beSilentFor(Duration.ofSeconds(2));
+        List<Cable> cables = cluster.routeThroughCables();
+        cluster.setElectionTimeout(Duration.ofSeconds(2));
         cluster.startUntilOneLeads();
         cluster.proposeToAll("first");
         leader = cluster.leader();

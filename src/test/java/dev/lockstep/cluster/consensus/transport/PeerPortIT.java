@@ -9,7 +9,7 @@ import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.cluster.consensus.AddressBook;
 import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import dev.lockstep.cluster.consensus.ratis.RatisCluster;
-import dev.lockstep.cluster.link.PeerLines;
+import dev.lockstep.cluster.link.NetworkLinks;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -116,7 +116,7 @@ final class PeerPortIT {
 
     private static PeerPort port(Member self, PeerBuild build) throws IOException {
         PeerPort port =
-                new PeerPort(self, self.address(), build, null, new AddressBook(), new PeerLines(System::nanoTime));
+                new PeerPort(self, self.address(), build, null, new AddressBook(), new NetworkLinks(System::nanoTime));
         port.serve("echo", (_, _, request) -> request);
         port.listen();
         return port;

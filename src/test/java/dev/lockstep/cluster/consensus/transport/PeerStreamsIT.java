@@ -11,7 +11,7 @@ import dev.lockstep.cluster.consensus.AddressBook;
 import dev.lockstep.cluster.consensus.NodeKey;
 import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import dev.lockstep.cluster.consensus.ratis.RatisCluster;
-import dev.lockstep.cluster.members.MadeKeys;
+import dev.lockstep.cluster.members.GeneratedKeys;
 import dev.lockstep.cluster.stream.Stream;
 import java.io.IOException;
 import java.net.Socket;
@@ -41,7 +41,7 @@ final class PeerStreamsIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void streamsAndCallsShareOnePort(boolean hasKeys) throws Exception {
-        List<NodeKey> keys = hasKeys ? MadeKeys.in(home, 2) : List.of();
+        List<NodeKey> keys = hasKeys ? GeneratedKeys.in(home, 2) : List.of();
         List<Member> members = RatisCluster.members(2, keys);
         try (PeerPort here = port(members.get(0), hasKeys ? keys.get(0) : null);
                 PeerPort there = port(members.get(1), hasKeys ? keys.get(1) : null)) {
@@ -61,7 +61,7 @@ final class PeerStreamsIT {
 
     @Test
     void removedMemberReceivesNoMoreDataOnAnOpenStream() throws Exception {
-        List<NodeKey> keys = MadeKeys.in(home, 2);
+        List<NodeKey> keys = GeneratedKeys.in(home, 2);
         List<Member> members = RatisCluster.members(2, keys);
         AtomicBoolean isMember = new AtomicBoolean(true);
         try (PeerPort here = port(members.get(0), keys.get(0));
@@ -77,7 +77,7 @@ final class PeerStreamsIT {
 
     @Test
     void onlyTheStoreThatIsCalledMayAnswer() throws Exception {
-        List<NodeKey> keys = MadeKeys.in(home, 3);
+        List<NodeKey> keys = GeneratedKeys.in(home, 3);
         List<Member> members = RatisCluster.members(3, keys);
         try (PeerPort here = port(members.get(0), keys.get(0));
                 PeerPort _ = port(members.get(1), keys.get(1))) {
@@ -86,8 +86,8 @@ final class PeerStreamsIT {
                     members.get(2).store(),
                     members.get(1).address());
             assertThatThrownBy(() -> here.streams().open(Target.of(elsewhere)))
-                    .hasStackTraceContaining("the wrong node answers at the address of the node with key "
-                            + elsewhere.store());
+                    .hasStackTraceContaining(
+                            "the wrong node answers at the address of the node with key " + elsewhere.store());
         }
     }
 

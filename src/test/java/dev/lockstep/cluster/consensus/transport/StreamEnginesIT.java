@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.cluster.consensus.NodeKey;
 import dev.lockstep.cluster.consensus.ratis.RatisCluster;
-import dev.lockstep.cluster.members.MadeKeys;
+import dev.lockstep.cluster.members.GeneratedKeys;
 import dev.lockstep.cluster.stream.PlainStream;
 import dev.lockstep.cluster.stream.SecureStream;
 import dev.lockstep.cluster.stream.SecureStream.Tls;
@@ -57,7 +57,7 @@ final class StreamEnginesIT {
 
     @BeforeEach
     void makeKeys() throws Exception {
-        keys = MadeKeys.in(home, 2);
+        keys = GeneratedKeys.in(home, 2);
         members = RatisCluster.members(2, keys);
     }
 

@@ -7,7 +7,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.disk.content.Receiver;
-import dev.lockstep.disk.content.StoreScene;
+import dev.lockstep.disk.content.StoreFixture;
 import dev.lockstep.disk.content.Verified;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.FreeSpace;
@@ -33,8 +33,8 @@ final class ReservationsTest {
 
     private FreeSpace free = new FreeSpace(1L << 40, SPARE + 10 * MIB, 0, 0);
 
-    private StoreScene scene() throws IOException {
-        return new StoreScene(home, real -> (FolderRoot) Proxy.newProxyInstance(
+    private StoreFixture scene() throws IOException {
+        return new StoreFixture(home, real -> (FolderRoot) Proxy.newProxyInstance(
                 FolderRoot.class.getClassLoader(), new Class<?>[] {FolderRoot.class}, (_, method, arguments) -> {
                     try {
                         return method.getName().equals("freeSpace")
@@ -62,7 +62,7 @@ final class ReservationsTest {
 
     @Test
     void contentThatDoesNotFitIsRefusedBeforeItsFirstByte() throws IOException {
-        try (StoreScene scene = scene()) {
+        try (StoreFixture scene = scene()) {
             assertThatThrownBy(() -> scene.store.receive(of(12 * MIB))).hasMessage("no space left: it needs 3 MB more");
             assertThat(home.resolve("state/staged")).isEmptyDirectory();
         }
@@ -70,9 +70,9 @@ final class ReservationsTest {
 
     @Test
     void twoContentsCannotReserveTheSameFreeSpace() throws IOException {
-        try (StoreScene scene = scene()) {
+        try (StoreFixture scene = scene()) {
             try (Receiver _ = scene.store.receive(of(6 * MIB))) {
-                assertThatThrownBy(() -> scene.store.receive(of(5 * MIB))).isInstanceOf(LackOfRoom.class);
+                assertThatThrownBy(() -> scene.store.receive(of(5 * MIB))).isInstanceOf(InsufficientSpace.class);
             }
             scene.store.receive(of(5 * MIB)).close();
         }
@@ -81,7 +81,7 @@ final class ReservationsTest {
     @Test
     void errorMessageReportsALackOfInodes() throws IOException {
         free = new FreeSpace(1L << 40, 1L << 39, 10, 1000);
-        try (StoreScene scene = scene()) {
+        try (StoreFixture scene = scene()) {
             assertThatThrownBy(() -> scene.store.receive(of(MIB))).hasMessageContaining("inodes");
         }
     }
@@ -89,7 +89,7 @@ final class ReservationsTest {
     @Test
     void fileSystemThatReportsNoSizeAcceptsHugeContent() throws IOException {
         free = new FreeSpace(0, 0, 0, 0);
-        try (StoreScene scene = scene()) {
+        try (StoreFixture scene = scene()) {
             scene.store.receive(of(1L << 40)).close();
         }
     }
@@ -97,18 +97,18 @@ final class ReservationsTest {
     /// The sender may report too little data, because its file system may compress files.
     @Test
     void underestimatedSparseContentReservesMoreSpaceOnTheNextAttempt() throws IOException {
-        try (StoreScene scene = scene()) {
+        try (StoreFixture scene = scene()) {
             try (Receiver receiver = scene.store.receive(of(100 * MIB), () -> 6 * MIB)) {
                 receiver.write(ByteBuffer.wrap(random(6 * MIB)));
                 free = new FreeSpace(1L << 40, SPARE, 0, 0);
                 assertThatThrownBy(() -> receiver.write(ByteBuffer.wrap(random(MIB))))
-                        .isInstanceOf(LackOfRoom.class);
+                        .isInstanceOf(InsufficientSpace.class);
             }
             assertThat(home.resolve("state/staged")).isEmptyDirectory();
 
             free = new FreeSpace(1L << 40, SPARE + 10 * MIB, 0, 0);
             assertThatThrownBy(() -> scene.store.receive(of(100 * MIB), () -> 6 * MIB))
-                    .isInstanceOf(LackOfRoom.class);
+                    .isInstanceOf(InsufficientSpace.class);
         }
     }
 
@@ -116,7 +116,7 @@ final class ReservationsTest {
     void resumedTransferReusesItsFileAndReservesOnlyTheRemainingBytes() throws IOException {
         byte[] bytes = random(9 * MIB);
         Content.File content = new Content.File(Digest.of(Bytes.wrap(bytes)), bytes.length);
-        try (StoreScene scene = scene()) {
+        try (StoreFixture scene = scene()) {
             try (Receiver broken = scene.store.receive(content)) {
                 broken.write(ByteBuffer.wrap(bytes, 0, 7 << 20));
             }

@@ -127,7 +127,7 @@ class SettingsTest {
 
     @Test
     void historyLimitsAcceptUnlimitedAgeAndTheFolderSize() throws Exception {
-        assertThat(withLine("history-age = \"0d\"").tuned().retention().age()).isEqualTo(Retention.FOR_EVER);
+        assertThat(withLine("history-age = \"0d\"").tuned().retention().age()).isEqualTo(Retention.UNLIMITED_AGE);
         assertThat(withLine("history-bytes = \"folder\"").tuned().retention()).isEqualTo(Retention.DEFAULT);
         assertThat(withLine("history-bytes = \"20G\"").tuned().retention().isAsFolder())
                 .isFalse();

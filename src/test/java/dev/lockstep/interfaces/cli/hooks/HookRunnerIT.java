@@ -171,7 +171,7 @@ final class HookRunnerIT {
                         "--file=" + file,
                         "--state=" + home.resolve("state"),
                         "--api=127.0.0.1:" + node.getAddress().getPort());
-        assertThat(exitCode).isEqualTo(ExitCode.NEEDS_SOMEBODY);
+        assertThat(exitCode).isEqualTo(ExitCode.NEEDS_OPERATOR);
     }
 
     private void start(String command) {

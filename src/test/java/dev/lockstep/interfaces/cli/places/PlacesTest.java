@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.base.model.Precedence;
 import dev.lockstep.disk.state.Places;
-import dev.lockstep.interfaces.node.checks.DiskRights;
+import dev.lockstep.interfaces.node.checks.DiskPermissions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ final class PlacesTest {
                             .resolve("file"),
                     side);
         }
-        try (DiskRights rights = new DiskRights()) {
+        try (DiskPermissions rights = new DiskPermissions()) {
             Path real = home.toRealPath();
             TreeMerge merge =
                     new TreeMerge(real.resolve("theirs"), real.resolve("ours"), real.resolve("aside"), rights);

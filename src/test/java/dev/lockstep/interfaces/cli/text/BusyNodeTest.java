@@ -180,7 +180,7 @@ final class BusyNodeTest {
         Files.writeString(home.resolve("hooks.toml"), "[reload]\nrun = \"true\"\n");
         errorsLeft.set(3);
 
-        assertThat(run("hooks run --file HOME/hooks.toml --state HOME/state")).isEqualTo(ExitCode.NEEDS_SOMEBODY);
+        assertThat(run("hooks run --file HOME/hooks.toml --state HOME/state")).isEqualTo(ExitCode.NEEDS_OPERATOR);
         assertThat(said()).contains(REASON + "; retrying", "is in the folder");
         assertThat(errorsLeft).hasValueLessThan(0);
     }

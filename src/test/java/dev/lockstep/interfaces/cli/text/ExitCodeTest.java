@@ -85,12 +85,12 @@ class ExitCodeTest {
 
     @Test
     void failureThatNeedsAnAdministratorIsNotRetryable() throws Exception {
-        assertThat(code(() -> config("state").check(Machine.real()))).isEqualTo(ExitCode.NEEDS_SOMEBODY);
-        assertThat(ExitCode.of(new LostStore("removed"))).isEqualTo(ExitCode.NEEDS_SOMEBODY);
+        assertThat(code(() -> config("state").check(Machine.real()))).isEqualTo(ExitCode.NEEDS_OPERATOR);
+        assertThat(ExitCode.of(new LostStore("removed"))).isEqualTo(ExitCode.NEEDS_OPERATOR);
         assertThat(ExitCode.of(new IOException("No space left on device"))).isEqualTo(ExitCode.FAILED);
         try (StateDirectory state = StateDirectory.open(config("folder").home(), Machine.real(), FILES)) {
             Files.writeString(state.part(StateDirectory.INCARNATION), "damaged");
-            assertThat(code(() -> state.nextStart(InstantSource.system()))).isEqualTo(ExitCode.NEEDS_SOMEBODY);
+            assertThat(code(() -> state.nextStart(InstantSource.system()))).isEqualTo(ExitCode.NEEDS_OPERATOR);
         }
     }
 

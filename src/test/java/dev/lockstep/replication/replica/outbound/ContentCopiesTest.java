@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ContentCopiesTest {
-    private static final int FILES = ContentCopies.UNDER_WAY_MAX + 10;
+    private static final int FILES = ContentCopies.COPIES_IN_FLIGHT_MAX + 10;
 
     @TempDir
     Path home;
@@ -119,7 +119,7 @@ final class ContentCopiesTest {
                     RelativePath.of("f" + file),
                     Optional.empty());
         }
-        assertThat(begun).hasSize(ContentCopies.UNDER_WAY_MAX);
+        assertThat(begun).hasSize(ContentCopies.COPIES_IN_FLIGHT_MAX);
         assertThat(copies.size()).isEqualTo(FILES);
         for (int file = 0; file < FILES; file++) {
             begun.get(file).complete(null);

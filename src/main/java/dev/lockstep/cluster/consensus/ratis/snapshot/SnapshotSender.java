@@ -1,6 +1,6 @@
 package dev.lockstep.cluster.consensus.ratis.snapshot;
 
-import dev.lockstep.cluster.link.PeerLine;
+import dev.lockstep.cluster.link.NetworkLink;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.reflect.Field;
@@ -41,14 +41,14 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
     private static final long POLL_MILLIS = 100;
 
     private final GrpcLogAppender sender;
-    private final PeerLine link;
+    private final NetworkLink link;
 
     /// The follower's answers. The queue holds at most one answer for each part in flight.
     private final BlockingQueue<InstallSnapshotReplyProto> answers = new LinkedBlockingQueue<>();
 
     private volatile @Nullable Throwable failure;
 
-    public SnapshotSender(GrpcLogAppender sender, PeerLine link) {
+    public SnapshotSender(GrpcLogAppender sender, NetworkLink link) {
         this.sender = sender;
         this.link = link;
     }

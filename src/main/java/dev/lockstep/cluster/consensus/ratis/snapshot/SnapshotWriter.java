@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// contents.
 ///
 /// 1. A snapshot is due after 20,000 entries, or when the log has grown by both 64 MiB and twice the size of the
-///    last snapshot (see [SnapshotPace]).
+///    last snapshot (see [SnapshotSchedule]).
 /// 2. The state is pinned immediately, and is written on another thread. The snapshot is used only after a sync
 ///    point has made the effects of all commits up to its index durable outside of the log.
 /// 3. [Compaction] then compacts the log at least up to the previous snapshot, even if a member is offline.

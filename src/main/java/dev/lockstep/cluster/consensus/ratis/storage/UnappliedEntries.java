@@ -31,7 +31,7 @@ public final class UnappliedEntries {
     /// Drops entries from memory.
     ///
     /// @param entries the entries to drop, which must already be in the log
-    public void letGo(List<LogEntryProto> entries) {
+    public void dropFromMemory(List<LogEntryProto> entries) {
         try {
             for (LogEntryProto entry : entries) {
                 remove.invoke(transactions, TermIndex.valueOf(entry));

@@ -32,8 +32,8 @@ public record VoteFile(Path directory) {
     /// @throws IOException with instructions for the administrator, if the file is missing or damaged
     public void requireWhole(String node) throws IOException {
         Path file = file();
-        String remedy = ": this node can no longer vote safely; run on a healthy server: lockstep members replace "
-                + node;
+        String remedy =
+                ": this node can no longer vote safely; run on a healthy server: lockstep members replace " + node;
         if (!Files.exists(file)) {
             if (hasLog()) {
                 throw new LostStore("the file " + file + " is missing" + remedy);

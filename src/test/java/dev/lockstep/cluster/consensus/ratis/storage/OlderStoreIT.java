@@ -47,14 +47,16 @@ final class OlderStoreIT {
             Member leader = cluster.leader();
             Member older = others(cluster, leader).getFirst();
             cluster.await(
-                    "all commands are applied", () -> cluster.state(older).commands().size() == COMMANDS);
+                    "all commands are applied",
+                    () -> cluster.state(older).commands().size() == COMMANDS);
             long appliedIndex = cluster.state(older).appliedIndex();
             cluster.stop(older);
             copy(home.resolve(older.store().value()), backup);
             cluster.start(older);
             propose(cluster, "after ");
             cluster.await(
-                    "all commands are applied", () -> cluster.state(older).commands().size() == 2 * COMMANDS);
+                    "all commands are applied",
+                    () -> cluster.state(older).commands().size() == 2 * COMMANDS);
             cluster.stop(older);
             copy(backup, home.resolve(older.store().value()));
             long term = cluster.log(leader).status().term();
@@ -66,7 +68,8 @@ final class OlderStoreIT {
                     () -> cluster.state(older).commands().size() == 2 * COMMANDS);
             propose(cluster, "later ");
             cluster.await(
-                    "all commands are applied", () -> cluster.state(older).commands().size() == 3 * COMMANDS);
+                    "all commands are applied",
+                    () -> cluster.state(older).commands().size() == 3 * COMMANDS);
             assertThat(cluster.state(older).commands())
                     .isEqualTo(cluster.state(leader).commands());
             assertThat(cluster.log(leader).status().term()).isEqualTo(term);
@@ -78,7 +81,7 @@ final class OlderStoreIT {
     /// `behind` is down and lacks entries. The node `knowing` knows which entries `older` had acknowledged.
     private final class Leaderless implements AutoCloseable {
         private final RatisCluster cluster = new RatisCluster(home, 1000);
-        private final List<Cable> cables = cluster.layCables();
+        private final List<Cable> cables = cluster.routeThroughCables();
         private final Member knowing;
         private final Member older;
         private final Member behind;
@@ -102,7 +105,8 @@ final class OlderStoreIT {
             awaitKnown(cluster, knowing, older, cluster.state(older).appliedIndex());
             cluster.stop(older);
             copy(backup, home.resolve(older.store().value()));
-            cluster.await("there is no leader", () -> cluster.log(knowing).status().role() != RaftRole.LEADER);
+            cluster.await(
+                    "there is no leader", () -> cluster.log(knowing).status().role() != RaftRole.LEADER);
         }
 
         private void startOlder() throws IOException {
@@ -200,7 +204,8 @@ final class OlderStoreIT {
 
     private static void propose(RatisCluster cluster, Member at, String command, Member until) {
         cluster.proposeUntilCommitted(at, Bytes.utf8(command));
-        cluster.await("the command is applied", () -> cluster.state(until).commands().contains(command));
+        cluster.await(
+                "the command is applied", () -> cluster.state(until).commands().contains(command));
     }
 
     /// Waits until node `at` has stored on its disk that the log of node `of` has reached `logIndex`.

@@ -49,7 +49,8 @@ final class UnappliedEntriesIT {
                         "the slow follower has all entries in its log",
                         () -> division.getRaftLog().getFlushIndex() >= ENTRIES);
                 // The entries of a request are dropped just after they are flushed.
-                cluster.await("few entries are in memory", () -> inMemory(division).size() < ENTRIES / 5);
+                cluster.await(
+                        "few entries are in memory", () -> inMemory(division).size() < ENTRIES / 5);
             }
             cluster.await("all entries are applied", () -> state.appliedIndex() >= ENTRIES);
             assertThat(state.failures()).isEmpty();

@@ -1,0 +1,63 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import java.lang.reflect.Field;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.TimeDuration;
+
+/// Increases the election timeout after several failed elections (backoff). A vote takes two fsync calls. If the
+/// disks need more time for them than a candidate waits, no leader would ever be elected. A new term begins only
+/// after a majority has agreed to an election (pre-vote), so a partitioned node does not increase its timeout.
+///
+/// Ratis 3.3.0 re-reads its timeout settings only for the first election after a start. This class therefore uses
+/// reflection to set the field that marks an election as the first one. Only the timer thread uses this class.
+final class ElectionBackoff {
+    /// The number of failed terms before the backoff begins. Split votes can waste one or two terms even on fast
+    /// disks.
+    private static final int TERMS_AT_FULL_PACE = 3;
+    private static final int SLOWER_MAX = 16;
+
+    private final RaftProperties settings;
+    private final RaftServer.Division division;
+    private final AtomicBoolean isFirstElection;
+    private long lastTerm;
+    /// The number of term changes that this node has seen without a leader. Each change counts as one, because a
+    /// node that was offline skips many terms in one step.
+    private int failedTerms;
+
+    ElectionBackoff(RaftServer server, RaftServer.Division division) {
+        this.settings = server.getProperties();
+        this.division = division;
+        try {
+            Field field = division.getClass().getDeclaredField("firstElectionSinceStartup");
+            field.setAccessible(true);
+            this.isFirstElection = (AtomicBoolean) field.get(division);
+        } catch (ReflectiveOperationException another) {
+            throw new IllegalStateException(
+                    "unsupported Ratis version: an internal field or method is not accessible", another);
+        }
+    }
+
+    /// Adjusts the election timeout. Called once per second.
+    void adjust() {
+        DivisionInfo info = division.getInfo();
+        long term = info.getCurrentTerm();
+        if (info.getLeaderId() != null) {
+            failedTerms = 0;
+            isFirstElection.set(false);
+        } else if (term != lastTerm && ++failedTerms > TERMS_AT_FULL_PACE) {
+            long millis = (long) RatisConfig.SILENCE_MILLIS * Math.min(failedTerms, SLOWER_MAX);
+            // The maximum is set before the minimum, because the range of timeouts must never be empty.
+            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
+                    settings, TimeDuration.valueOf(2 * millis, TimeUnit.MILLISECONDS));
+            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
+                    settings, TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS));
+            isFirstElection.set(true);
+        }
+        lastTerm = term;
+    }
+}

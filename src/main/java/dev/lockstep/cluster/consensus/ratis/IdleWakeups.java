@@ -1,0 +1,41 @@
+package dev.lockstep.cluster.consensus.ratis;
+
+import dev.lockstep.cluster.consensus.ratis.storage.ReplayedSegments;
+import java.lang.reflect.Field;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.JvmPauseMonitor;
+
+/// Prevents two Ratis threads from waking up several times per second on an idle node.
+///
+/// Ratis has no settings for this, so its internal fields and methods are accessed by reflection, as in
+/// [ReplayedSegments].
+final class IdleWakeups {
+    private IdleWakeups() {}
+
+    /// @param division the division of `server`. Both must have been started
+    static void rest(RaftServer server, RaftServer.Division division) {
+        try {
+            // The updater thread applies the entries. By default it polls ten times per second, because it may
+            // miss a signal.
+            Object state =
+                    ReplayedSegments.method(division.getClass(), "getState").invoke(division);
+            Object updater = ReplayedSegments.method(state.getClass(), "getStateMachineUpdater")
+                    .invoke(state);
+            field(updater, "awaitForSignal").set(updater, new KeptSignal("applying", TimeUnit.MINUTES.toMillis(1)));
+            // The pause monitor makes a leader step down after a process pause of ten seconds. That is
+            // unnecessary: another leader has been elected by then, and the first answer from a follower reports
+            // it.
+            ((JvmPauseMonitor) field(server, "pauseMonitor").get(server)).stop();
+        } catch (ReflectiveOperationException another) {
+            throw new IllegalStateException(
+                    "unsupported Ratis version: an internal field or method is not accessible", another);
+        }
+    }
+
+    static Field field(Object owner, String name) throws NoSuchFieldException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+}

@@ -1,0 +1,301 @@
+package dev.lockstep.disk.content;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.read.FileDigests;
+import dev.lockstep.disk.folder.FileHandle;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.Location;
+import dev.lockstep.disk.folder.Renames;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.Errno;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Names the files in the directories `staged` and `history`, verifies them against their digests, and caches the
+/// results. Thread-safe.
+public final class StoredFiles {
+    private static final int SET_ID = 06000;
+    private static final String PART = ".part-";
+    private static final Pattern DIGEST = Pattern.compile("01[0-9a-f]{64}");
+    private static final Logger log = LoggerFactory.getLogger(StoredFiles.class);
+
+    private final FolderRoot state;
+    private final RelativePath staged;
+    private final RelativePath history;
+    private final PartialDownloads partialDownloads;
+    private final AtomicLong parts = new AtomicLong();
+    /// The stat data of the files that are known to match their digests.
+    private final VerifiedStamps checked = new VerifiedStamps();
+    /// The large contents that a thread is currently verifying. Other threads wait for that result instead of
+    /// reading the file too, because peers repeat a request that takes long.
+    private final Map<Digest, CompletableFuture<Void>> reading = new ConcurrentHashMap<>();
+    /// The contents in the history that were found to be damaged since the last call of [#takeLost].
+    private final Set<Digest> lost = ConcurrentHashMap.newKeySet();
+
+    StoredFiles(FolderRoot state, RelativePath staged, RelativePath history, PartialDownloads partialDownloads) {
+        this.state = state;
+        this.staged = staged;
+        this.history = history;
+        this.partialDownloads = partialDownloads;
+    }
+
+    /// Forgets that a content was verified, so that the next check reads its file again.
+    void doubt(Digest digest) {
+        checked.remove(digest);
+    }
+
+    /// Returns whether a staged content was verified since its file last changed. If so, [StagedContents#take]
+    /// does not have to read the file.
+    boolean isStagedAndRead(Digest digest) throws IOException {
+        Stamp stamp = state.stat(stagedPath(digest));
+        return stamp != null && checked.contains(digest, stamp);
+    }
+
+    /// Returns whether a staged or history file exists and matches its digest. Reads the file unless it was
+    /// verified since its last change. Removes a damaged file, so that the content is fetched again.
+    boolean verifyOrRemove(RelativePath path, Digest digest) throws IOException {
+        Stamp stamp = state.stat(path);
+        if (stamp == null || checked.contains(digest, stamp)) {
+            return stamp != null;
+        }
+        return stamp.sizeBytes() <= Staging.PROMPT_BYTES_MAX
+                ? readOrRemove(path, digest, stamp)
+                : alone(digest, () -> {
+                    Stamp now = state.stat(path);
+                    return now != null && (checked.contains(digest, now) || readOrRemove(path, digest, now));
+                });
+    }
+
+    /// Verifies a file that was moved out of the folder. If the history has a hard link to the file, that link is
+    /// marked as verified too.
+    ///
+    /// @return whether the file holds the content
+    public boolean verifyDisplaced(FileHandle file, Stamp stamp, Content.File content) throws IOException {
+        Reading read = () -> {
+            boolean isRight =
+                    new Content.File(FileDigests.of(file, stamp.sizeBytes()), stamp.sizeBytes()).equals(content);
+            Stamp linked = isRight ? state.stat(historyPath(content.digest())) : null;
+            if (linked != null && linked.isUnchangedSince(stamp)) {
+                remember(content.digest(), stamp);
+            }
+            return isRight;
+        };
+        return stamp.sizeBytes() <= Staging.PROMPT_BYTES_MAX ? read.isRight() : alone(content.digest(), read);
+    }
+
+    @FunctionalInterface
+    private interface Reading {
+        boolean isRight() throws IOException;
+    }
+
+    /// Runs a verification after all other verifications of the same content have finished (single flight).
+    private boolean alone(Digest digest, Reading read) throws IOException {
+        CompletableFuture<Void> own = new CompletableFuture<>();
+        for (var other = reading.putIfAbsent(digest, own); other != null; other = reading.putIfAbsent(digest, own)) {
+            other.join();
+        }
+        try {
+            return read.isRight();
+        } finally {
+            reading.remove(digest);
+            own.complete(null);
+        }
+    }
+
+    private boolean readOrRemove(RelativePath path, Digest digest, Stamp stamp) throws IOException {
+        if (!isRight(path, digest)) {
+            log.atError()
+                    .addKeyValue("file", state.location().resolve(path.toString()))
+                    .log("damaged content removed; it will be fetched from a peer when needed");
+            state.unlinkIfThere(path);
+            if (path.parent().equals(history)) {
+                lost.add(digest);
+            }
+            return false;
+        }
+        remember(digest, stamp);
+        return true;
+    }
+
+    void remember(Digest digest, @Nullable Stamp stamp) {
+        if (stamp != null) {
+            checked.put(digest, stamp);
+        }
+    }
+
+    /// Returns up to `limit` contents that are staged or in the history.
+    public List<Digest> some(int limit) throws IOException {
+        return contents(List.of(staged, history), limit);
+    }
+
+    /// Returns up to `limit` staged contents.
+    public List<Digest> someStaged(int limit) throws IOException {
+        return contents(List.of(staged), limit);
+    }
+
+    private List<Digest> contents(List<RelativePath> directories, int limit) throws IOException {
+        List<Digest> found = new ArrayList<>();
+        for (RelativePath directory : directories) {
+            state.forEachItem(directory, item -> {
+                String name = item.name().toString();
+                if (found.size() < limit && isContentName(name)) {
+                    found.add(Digest.parse(name));
+                }
+                return found.size() < limit;
+            });
+        }
+        return found;
+    }
+
+    /// Returns the contents in the history that were found to be damaged since the last call.
+    public Set<Digest> takeLost() {
+        Set<Digest> taken = Set.copyOf(lost);
+        lost.removeAll(taken);
+        return taken;
+    }
+
+    public boolean hasLost() {
+        return !lost.isEmpty();
+    }
+
+    // --- files that were moved out of the folder ---
+
+    /// Moves a file that was displaced from the folder to the history.
+    ///
+    /// @param displaced a file with this content that has no other hard link, and that no process has open for
+    ///     writing
+    /// @param stamp the stat data that prove that the file holds the content
+    public void keepDisplaced(Digest digest, RelativePath displaced, Stamp stamp) throws IOException {
+        removeSetIdBits(displaced, stamp);
+        RelativePath path = historyPath(digest);
+        try {
+            Renames.toFree(new Location(state, displaced, false), new Location(state, path, false));
+            // Mark the file as verified, so that the next lookup does not have to read it again.
+            remember(digest, state.stat(path));
+        } catch (FolderException refused) {
+            if (refused.errno() != Errno.EXISTS) {
+                throw refused;
+            }
+            state.unlinkIfThere(displaced);
+        }
+    }
+
+    /// Creates a hard link in the history to a file that has not been verified yet. The file is verified when it
+    /// is first looked up in the history.
+    ///
+    /// @return false if the file system refuses to create the link
+    public boolean linkUnverified(Digest digest, RelativePath displaced, Stamp stamp) throws IOException {
+        removeSetIdBits(displaced, stamp);
+        try {
+            state.link(displaced, state, historyPath(digest));
+            return true;
+        } catch (FolderException refused) {
+            return refused.errno() == Errno.EXISTS;
+        }
+    }
+
+    /// Marks a link from [#linkUnverified] as verified, so that the file is not read again. Call this once the
+    /// file is known to hold the content and its other hard link has been removed.
+    public void markVerified(Digest digest, Stamp displaced) throws IOException {
+        Stamp linked = state.stat(historyPath(digest));
+        if (linked != null && linked.isSameInode(displaced)) {
+            remember(digest, linked);
+        }
+    }
+
+    /// Removes the link from [#linkUnverified] if the file turns out to hold a different content. The content is
+    /// reported as lost, because peers may have counted this copy.
+    public void unlinkUnverified(Digest digest, Stamp displaced) throws IOException {
+        Stamp linked = state.stat(historyPath(digest));
+        if (linked != null && linked.isSameInode(displaced)) {
+            state.unlinkIfThere(historyPath(digest));
+            lost.add(digest);
+        }
+    }
+
+    /// Clears the set-user-ID and set-group-ID bits, so that nobody can run an outdated program with the
+    /// privileges of its owner.
+    private void removeSetIdBits(RelativePath displaced, Stamp stamp) throws FolderException {
+        if ((stamp.mode() & SET_ID) != 0) {
+            state.chmod(displaced, stamp.mode() & ~SET_ID);
+        }
+    }
+
+    // --- leftovers ---
+
+    /// Removes partial files that a killed process left behind. Large partial files are passed to
+    /// [PartialDownloads], so that their transfers can be resumed.
+    public void removeParts() throws IOException {
+        state.forEachItem(staged, item -> {
+            String name = item.name().bytes().toUtf8();
+            int end = name.indexOf(PART);
+            if (end >= 0 && isContentName(name.substring(0, end))) {
+                partialDownloads.keep(Digest.parse(name.substring(0, end)), staged.child(item.name()));
+            } else if (end >= 0) {
+                state.unlinkIfThere(staged.child(item.name()));
+            }
+            return true;
+        });
+    }
+
+    /// Removes staged and history files that do not match their digests, because a power loss can leave files
+    /// incomplete. Reads only the files that have changed since the given time.
+    ///
+    /// @param sinceNanos the time in nanoseconds since 1970
+    /// @return the number of removed files
+    public int removeTorn(long sinceNanos) throws IOException {
+        int[] removed = {0};
+        for (RelativePath directory : List.of(staged, history)) {
+            state.forEachItem(directory, item -> {
+                RelativePath path = directory.child(item.name());
+                Stamp stamp = state.stat(path);
+                boolean isContent = isContentName(item.name().toString());
+                if (stamp != null
+                        && isContent
+                        && stamp.ctimeNanos() >= sinceNanos
+                        && !isRight(path, Digest.parse(item.name().toString()))) {
+                    state.unlinkIfThere(path);
+                    removed[0]++;
+                }
+                return true;
+            });
+        }
+        return removed[0];
+    }
+
+    private boolean isRight(RelativePath path, Digest digest) throws IOException {
+        try (FileHandle file = state.openRead(path)) {
+            return FileDigests.of(file, file.stamp().sizeBytes()).equals(digest);
+        }
+    }
+
+    static boolean isContentName(String name) {
+        return DIGEST.matcher(name).matches();
+    }
+
+    RelativePath stagedPath(Digest digest) {
+        return staged.child(Name.of(digest.toString()));
+    }
+
+    RelativePath historyPath(Digest digest) {
+        return history.child(Name.of(digest.toString()));
+    }
+
+    RelativePath partPath(Object of) {
+        return staged.child(Name.of(of + PART + parts.incrementAndGet()));
+    }
+}

@@ -1,0 +1,92 @@
+package dev.lockstep.disk.folder;
+
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.metadata.KeptAttributes;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.Errno;
+import dev.lockstep.disk.linux.NativeCalls;
+import dev.lockstep.disk.linux.Scratch;
+import dev.lockstep.disk.linux.SystemCall;
+
+/// Implements [EntryPermissions] for an entry that is identified by its path in a [NativeFolderRoot].
+///
+/// @param expected the stat data of the only inode that may be changed
+record PathPermissions(NativeFolderRoot root, RelativePath path, Stamp expected) implements EntryPermissions {
+    private static final int WORKING_DIRECTORY = -100;
+
+    @Override
+    public boolean chown(int owner, int group) throws FolderException {
+        String operation = "set owner of";
+        return root.atPlace(operation, path, expected, (scratch, place, _) -> {
+            long done = NativeCalls.call(
+                    scratch, SystemCall.FCHOWNAT, place, scratch.putNothing(), owner, group, Statx.EMPTY_PATH, 0);
+            return NativeFolderRoot.isAllowed(done, operation, path);
+        });
+    }
+
+    @Override
+    public void setMode(int mode) throws FolderException {
+        root.atPlace("set mode of", path, expected, (scratch, place, stamp) -> {
+            chmod(scratch, place, stamp, mode, path);
+            return true;
+        });
+    }
+
+    @Override
+    public boolean setLists(int mode, String lists) throws FolderException {
+        NativeFolderRoot.requirePermissionBits(mode);
+        return root.atPlace("set access control list of", path, expected, (scratch, place, stamp) -> {
+            if (stamp.kind() == Kind.FILE && (stamp.mode() & ~Attributes.MODE_MASK) != 0) {
+                chmod(scratch, place, stamp, stamp.mode() & Attributes.MODE_MASK, path);
+            }
+            AclAttributes.Call set = (name, value, size) -> NativeCalls.call(
+                    scratch, SystemCall.SETXATTR, scratch.putDescriptor(place), name, value, size, 0, 0);
+            return AclAttributes.write(scratch, stamp.kind(), mode, lists, set, path);
+        });
+    }
+
+    @Override
+    public int setDirectoryBits(int bits) throws FolderException {
+        root.atPlace("set mode of", path, expected, (scratch, place, stamp) -> {
+            if (stamp.kind() == Kind.DIRECTORY && stamp.directoryBits() != bits) {
+                setAllBits(scratch, place, stamp.withDirectoryBits(bits).mode(), path);
+            }
+            return true;
+        });
+        return root.atPlace("read mode of", path, expected, (_, _, stamp) -> stamp.directoryBits());
+    }
+
+    @Override
+    public void setKept(KeptAttributes attributes) throws FolderException {
+        root.atPlace("set extended attributes of", path, expected, (scratch, place, _) -> {
+            attributes.write(
+                    scratch,
+                    SystemCall.SETXATTR,
+                    (set, name, value, size) ->
+                            NativeCalls.call(scratch, set, scratch.putDescriptor(place), name, value, size, 0, 0));
+            return true;
+        });
+    }
+
+    /// @param place an `O_PATH` descriptor of the entry
+    static void chmod(Scratch scratch, int place, Stamp stamp, int mode, RelativePath path) throws FolderException {
+        NativeFolderRoot.requirePermissionBits(mode);
+        if (stamp.kind() == Kind.SYMLINK) {
+            throw FolderException.of(Errno.LOOP, "set mode of", path);
+        }
+        setAllBits(scratch, place, stamp.allowing(mode, null).mode(), path);
+    }
+
+    private static void setAllBits(Scratch scratch, int place, int all, RelativePath path) throws FolderException {
+        long done = NativeCalls.call(scratch, SystemCall.FCHMODAT2, place, scratch.putNothing(), all, Statx.EMPTY_PATH);
+        if (done < 0 && Errno.of((int) -done) == Errno.UNSUPPORTED) {
+            // Fall back to fchmodat(2), because kernels before 6.6 and some seccomp filters do not support
+            // fchmodat2.
+            done = NativeCalls.call(
+                    scratch, SystemCall.FCHMODAT, WORKING_DIRECTORY, scratch.putDescriptor(place), all, 0);
+        }
+        NativeFolderRoot.require(done, "set mode of", path);
+    }
+}

@@ -1,0 +1,33 @@
+package dev.lockstep.interfaces.api.request;
+
+import dev.lockstep.history.query.Changes;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+
+/// Parses a request parameter that specifies a point in time, either as a log index or as an RFC 3339 time.
+public final class PointInTimeParameter {
+    private static final Pattern LOG_INDEX = Pattern.compile("\\d{1,18}");
+
+    private PointInTimeParameter() {}
+
+    /// Converts the parameter to a log index.
+    ///
+    /// @param name the name of the parameter, for the error message
+    /// @return the given log index, or the log index of the last change before the given time. The result is
+    ///     empty if the journal does not reach back to that time.
+    /// @throws IllegalArgumentException if the text is neither a log index nor a time
+    public static OptionalLong logIndex(Changes changes, String name, String text) {
+        if (LOG_INDEX.matcher(text).matches()) {
+            return OptionalLong.of(Long.parseLong(text));
+        }
+        try {
+            return changes.before(Instant.parse(text));
+        } catch (DateTimeParseException malformed) {
+            throw new IllegalArgumentException(
+                    name + " must be a log index or a time such as 2026-12-21T13:00:00Z, not '" + text + "'",
+                    malformed);
+        }
+    }
+}

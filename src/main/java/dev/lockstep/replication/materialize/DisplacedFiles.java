@@ -1,0 +1,122 @@
+package dev.lockstep.replication.materialize;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.content.Staging;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.Location;
+import dev.lockstep.disk.folder.Renames;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.Errno;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Handles files that were moved out of the folder. An old revision is moved to the history, and a file with a
+/// user's changes is returned to the folder. Only the control loop uses this class.
+///
+/// @param beside the staging directory from which files can be renamed into the history; files in other
+///     directories have to be copied
+/// @param workers the threads that copy large files
+public record DisplacedFiles(FolderRoot folder, Location beside, ContentStore contents, Executor workers) {
+    private static final int NAMES_MAX = 1000;
+    private static final Logger log = LoggerFactory.getLogger(DisplacedFiles.class);
+
+    /// Moves a user's file back to its path in the folder. If that fails, the file gets a name that starts with
+    /// `recovered-`.
+    public void giveBack(Location file, RelativePath path) throws IOException {
+        // Files on another file system are staged near the top directory of that file system, and can be renamed
+        // only within it.
+        RelativePath top = file.directory().equals(beside)
+                ? RelativePath.ROOT
+                : file.path().parent().parent();
+        RelativePath to = path;
+        for (int number = 1; number <= NAMES_MAX; number++) {
+            try {
+                Renames.toFree(file, new Location(folder, to, true));
+                return;
+            } catch (FolderException refused) {
+                RelativePath directory = refused.errno() == Errno.EXISTS ? to.parent() : top;
+                to = directory.child(Name.of("recovered-" + number + "-" + Integer.toHexString(path.hashCode())));
+            }
+        }
+        throw new IOException("cannot return " + path + " to the folder: no free name was found");
+    }
+
+    /// Moves an old revision to the history. If the file is a reverted local change of which this node already
+    /// has a copy, the file is deleted instead.
+    void keep(Content content, Location file, Stamp stamp) throws IOException {
+        Content.File old =
+                content instanceof Content.File whole ? contents.undone().toKeep(whole) : null;
+        if (old == null) {
+            file.root().unlink(file.path());
+        } else if (old.equals(content) && stamp.links() == 1 && file.directory().equals(beside)) {
+            contents.files().keepDisplaced(old.digest(), file.path(), stamp);
+        } else if (old.sizeBytes() > Staging.PROMPT_BYTES_MAX) {
+            workers.execute(() -> copyLater(old, file));
+        } else {
+            copy(old, file);
+        }
+    }
+
+    /// Like [#keep], but always finishes before it returns. Used for files that the previous run of the node left
+    /// behind.
+    void keepNow(Content.File old, Location file, Stamp stamp) throws IOException {
+        if (file.directory().equals(beside) && old.equals(contents.undone().toKeep(old))) {
+            contents.files().keepDisplaced(old.digest(), file.path(), stamp);
+        } else {
+            copy(old, file);
+        }
+    }
+
+    /// Adds a file to the history as a hard link, so that the file also keeps its current name.
+    ///
+    /// @return false if the file has to be copied instead
+    boolean link(Content.File old, Location file, Stamp stamp) throws IOException {
+        return stamp.links() == 1
+                && old.equals(contents.undone().toKeep(old))
+                && file.directory().equals(beside)
+                && contents.files().linkUnverified(old.digest(), file.path(), stamp);
+    }
+
+    /// Like [#keep], but deletes the file if this node has the same content elsewhere, usually in the entry's
+    /// main file.
+    void keepSpare(Content content, Location file, Stamp stamp) throws IOException {
+        if (content instanceof Content.File old && contents.isOnDisk(old.digest())) {
+            file.root().unlink(file.path());
+        } else {
+            keep(content, file, stamp);
+        }
+    }
+
+    /// Copies the file to the history and deletes it. Renaming is not possible if the file is on another file
+    /// system, and not safe if programs can still write to it through another hard link.
+    private void copy(Content.File old, Location file) throws IOException {
+        copyToHistory(old, file);
+        file.root().unlink(file.path());
+    }
+
+    /// Copies the content to the history, except for bytes that the copy of a reverted file already has.
+    /// Thread-safe.
+    void copyToHistory(Content.File old, Location file) throws IOException {
+        Content.File lacking = contents.undone().toKeep(old);
+        if (lacking != null) {
+            contents.copyToHistory(lacking, file.root(), file.path());
+        }
+    }
+
+    private void copyLater(Content.File old, Location file) {
+        try {
+            copy(old, file);
+        } catch (IOException refused) {
+            // The file stays in the staging directory until the next start.
+            log.atWarn()
+                    .addKeyValue("cause", refused.toString())
+                    .log("copying an old revision to the history failed; the node retries at its next start");
+        }
+    }
+}

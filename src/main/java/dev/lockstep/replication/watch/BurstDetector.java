@@ -1,0 +1,47 @@
+package dev.lockstep.replication.watch;
+
+import java.util.List;
+
+/// Detects bursts of inotify events, and batches them by pausing between two reads. Without the pauses, every
+/// event would wake the reader thread and the control loop, and the events of one file would arrive separately.
+/// Not thread-safe.
+final class BurstDetector {
+    /// The number of events in quick succession that counts as a burst.
+    static final int EVENTS = 64;
+
+    /// The pause between two reads during a burst. The kernel queues 16,384 events by default, and no program
+    /// causes that many in this time.
+    static final long PAUSE_NANOS = 2_000_000;
+    /// The pause during a burst of deletions. It is longer because a slow disk needs milliseconds for each
+    /// deletion, and each batch becomes a separate commit.
+    static final long DELETING_PAUSE_NANOS = 40_000_000;
+
+    private int events;
+    private int deletions;
+    private long resumedNanos;
+
+    /// Returns how long to pause before the next read, or 0 if there is no burst.
+    ///
+    /// @param read the number of events that the last read returned
+    /// @param hints the hints that were created from those events
+    long pauseNanos(int read, List<Hint> hints, long nowNanos) {
+        long gapNanos = nowNanos - resumedNanos;
+        events = read + (gapNanos < PAUSE_NANOS / 2 ? Math.min(events, EVENTS) : 0);
+        deletions = hints.stream().allMatch(BurstDetector::isDeletion)
+                ? hints.size() + (gapNanos < DELETING_PAUSE_NANOS / 2 ? Math.min(deletions, EVENTS) : 0)
+                : 0;
+        if (deletions >= EVENTS && !hints.isEmpty()) {
+            return DELETING_PAUSE_NANOS;
+        }
+        return events >= EVENTS ? PAUSE_NANOS : 0;
+    }
+
+    /// Records that the pause has ended and the next read begins.
+    void resumed(long nowNanos) {
+        resumedNanos = nowNanos;
+    }
+
+    private static boolean isDeletion(Hint hint) {
+        return hint instanceof Hint.Dirty dirty && dirty.cause() == Hint.Cause.DELETED;
+    }
+}

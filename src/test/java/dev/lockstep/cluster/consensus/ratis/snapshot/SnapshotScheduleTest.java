@@ -1,0 +1,33 @@
+package dev.lockstep.cluster.consensus.ratis.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class SnapshotScheduleTest {
+    private final SnapshotSchedule pace = new SnapshotSchedule(1000, 16_000);
+
+    @Test
+    void newcomerReplaysTheLogIfItIsShortOrSmallComparedToASnapshot() {
+        pace.applied(1000);
+        assertThat(pace.requestIfCheaper(0)).isFalse();
+
+        pace.applied(1000);
+        assertThat(pace.requestIfCheaper(4000)).isFalse();
+        assertThat(pace.isDue(2, null)).isFalse();
+    }
+
+    @Test
+    void newcomerWaitsForOneSnapshotIfTheLogIsLong() {
+        pace.applied(2001);
+        assertThat(pace.requestIfCheaper(4000)).isTrue();
+        assertThat(pace.isDue(1, null)).isTrue();
+
+        pace.begun(1);
+        assertThat(pace.requestIfCheaper(4000)).isTrue();
+        assertThat(pace.isDue(2, null)).isFalse();
+
+        pace.finished();
+        assertThat(pace.requestIfCheaper(4000)).isFalse();
+    }
+}

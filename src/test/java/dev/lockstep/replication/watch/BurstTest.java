@@ -1,0 +1,54 @@
+package dev.lockstep.replication.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.replication.watch.Hint.Cause;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class BurstTest {
+    private static final long MILLISECOND = 1_000_000;
+
+    private final BurstDetector bursts = new BurstDetector();
+    private long nowNanos;
+
+    @Test
+    void infrequentSavesAreNotDelayed() {
+        assertThat(pauseAfter(1000, Cause.CLOSED, 3 * MILLISECOND)).isZero();
+    }
+
+    @Test
+    void savesInQuickSuccessionAreBatched() {
+        assertThat(pauseAfter(BurstDetector.EVENTS - 1, Cause.CLOSED, MILLISECOND / 10))
+                .isZero();
+        assertThat(pauseAfter(1, Cause.CLOSED, MILLISECOND / 10)).isEqualTo(BurstDetector.PAUSE_NANOS);
+    }
+
+    @Test
+    void deletionsOnASlowDiskAreBatchedUntilAFileIsSaved() {
+        assertThat(pauseAfter(BurstDetector.EVENTS - 1, Cause.DELETED, 3 * MILLISECOND))
+                .isZero();
+        assertThat(pauseAfter(1, Cause.DELETED, 3 * MILLISECOND)).isEqualTo(BurstDetector.DELETING_PAUSE_NANOS);
+        assertThat(pauseAfter(1, Cause.CLOSED, 3 * MILLISECOND)).isZero();
+        assertThat(pauseAfter(1, Cause.DELETED, 3 * MILLISECOND)).isZero();
+    }
+
+    @Test
+    void pauseBetweenDeletionsEndsTheBatching() {
+        long _ = pauseAfter(BurstDetector.EVENTS, Cause.DELETED, MILLISECOND);
+        assertThat(pauseAfter(1, Cause.DELETED, BurstDetector.DELETING_PAUSE_NANOS))
+                .isZero();
+    }
+
+    private long pauseAfter(int reads, Cause cause, long gapNanos) {
+        long pauseNanos = 0;
+        for (int i = 0; i < reads; i++) {
+            nowNanos += gapNanos;
+            pauseNanos = bursts.pauseNanos(1, List.of(new Hint.Dirty(RelativePath.of("f"), cause)), nowNanos);
+            nowNanos += pauseNanos;
+            bursts.resumed(nowNanos);
+        }
+        return pauseNanos;
+    }
+}

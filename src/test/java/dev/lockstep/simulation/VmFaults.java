@@ -1,0 +1,140 @@
+package dev.lockstep.simulation;
+
+import dev.lockstep.base.model.Limits;
+import dev.lockstep.simulation.Script.Happening;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
+
+/// Adds faults that are typical of virtual machines to a script: restored disks, wrong clocks and write errors.
+/// These faults have their own random generator, so adding them does not change the rest of the script.
+final class VmFaults {
+    private static final long SECOND = Duration.ofSeconds(1).toNanos();
+    private static final long HOURS = Duration.ofHours(2).toNanos();
+    /// The time in nanoseconds that a cluster needs to commit all changes and write them to all folders.
+    private static final long SETTLING = 9 * SECOND;
+
+    private final SplittableRandom random;
+    private final Script script;
+    private final List<Script.Line> lines;
+    private final long endNanos;
+
+    private VmFaults(Script script, int salt) {
+        this.random = new SplittableRandom(script.setting().seed() * 31 + salt);
+        this.script = script;
+        this.lines = new ArrayList<>(script.lines());
+        this.endNanos = (lines.isEmpty() ? 0 : lines.getLast().atNanos()) + SECOND;
+    }
+
+    /// Restores one machine from an image while programs are writing on all machines. Only one machine is
+    /// restored, because the restored and lost voters together must be a minority.
+    static Script withRestore(Script script) {
+        VmFaults mishaps = new VmFaults(script, 80);
+        int machine = mishaps.machine();
+        long takenNanos = mishaps.moment();
+        mishaps.add(takenNanos, new Happening.TakesImage(machine));
+        mishaps.restore(machine, takenNanos + 1 + mishaps.moment());
+        return mishaps.done();
+    }
+
+    /// Adds clock jumps of up to two hours.
+    static Script withWrongClocks(Script script) {
+        VmFaults mishaps = new VmFaults(script, 81);
+        for (int left = 1 + mishaps.random.nextInt(3); left > 0; left--) {
+            mishaps.stepClock(mishaps.machine(), mishaps.moment());
+        }
+        return mishaps.done();
+    }
+
+    /// Adds periods in which a node cannot write large files, or cannot write any file.
+    static Script withWriteErrors(Script script) {
+        VmFaults mishaps = new VmFaults(script, 82);
+        for (int left = 1 + mishaps.random.nextInt(2); left > 0; left--) {
+            int machine = mishaps.machine();
+            long atNanos = mishaps.moment();
+            mishaps.add(
+                    atNanos,
+                    new Happening.WritesFail(machine, mishaps.random.nextBoolean() ? 0 : Limits.INLINE_BYTES_MAX));
+            mishaps.add(
+                    atNanos + mishaps.random.nextLong(10 * SECOND), new Happening.WritesFail(machine, Long.MAX_VALUE));
+        }
+        return mishaps.done();
+    }
+
+    /// Returns a script that restores a machine from an image after all programs have ended. The restore must not
+    /// change any folder.
+    static Script restoreChangesNothing(long seed) {
+        VmFaults mishaps = new VmFaults(calm(seed, acts -> acts), 83);
+        int machine = mishaps.machine();
+        // No programs run on the restored machine, because its image could otherwise contain uncommitted changes.
+        mishaps.lines.removeIf(line -> line.happening() instanceof Happening.Acts acts && acts.machine() == machine);
+        mishaps.add(mishaps.moment(), new Happening.TakesImage(machine));
+        mishaps.add(mishaps.endNanos + SETTLING, new Happening.IsFinal(machine));
+        mishaps.restore(machine, mishaps.endNanos + SETTLING + 1);
+        return mishaps.done();
+    }
+
+    /// Returns a script in which programs continue to write on a disconnected machine. That machine loses power
+    /// some seconds after the programs have ended.
+    static Script workOutlastsPowerLoss(long seed) {
+        VmFaults mishaps =
+                new VmFaults(calm(seed, acts -> new Happening.Acts(1, acts.step(), acts.afterOperations())), 84);
+        long lossNanos = mishaps.endNanos + mishaps.random.nextLong(SETTLING, 8 * SETTLING);
+        mishaps.add(SECOND + mishaps.moment() / 2, new Happening.CutOff(1));
+        // Only even seeds get a wrong clock. In odd seeds the scan may pause early, and the node then needs the
+        // clock to determine when an unread change was made.
+        if (seed % 2 == 0) {
+            mishaps.stepClock(1, mishaps.random.nextLong(lossNanos));
+        }
+        mishaps.add(lossNanos, new Happening.IsFinal(1));
+        mishaps.add(lossNanos, new Happening.PowerLost(1, 0));
+        return mishaps.done();
+    }
+
+    /// Returns the script of a seed with only its programs and without any faults.
+    private static Script calm(long seed, UnaryOperator<Happening.Acts> change) {
+        Script script = ScriptWriter.write(
+                seed, Soak.OPTIONS.withPowerLosses(false).withRules(false).withHardLinks(false));
+        return script.with(script.lines().stream()
+                .filter(line ->
+                        line.happening() instanceof Happening.Acts acts && !(acts.step() instanceof UserStep.Sneak))
+                .map(line -> new Script.Line(line.atNanos(), change.apply((Happening.Acts) line.happening())))
+                .toList());
+    }
+
+    private void restore(int machine, long atNanos) {
+        boolean isFolderOnly = random.nextBoolean();
+        boolean isCopied = isFolderOnly && script.setting().seed() % 4 >= 2;
+        add(
+                atNanos,
+                isCopied ? new Happening.RestoresBackup(machine) : new Happening.RestoresImage(machine, isFolderOnly));
+        if (random.nextBoolean()) {
+            stepClock(machine, atNanos);
+        }
+        add(atNanos + 1 + random.nextLong(3 * SECOND), new Happening.Started(machine));
+    }
+
+    private void stepClock(int machine, long atNanos) {
+        add(atNanos, new Happening.ClockSteps(machine, random.nextLong(-HOURS, HOURS)));
+    }
+
+    private int machine() {
+        return 1
+                + random.nextInt(
+                        script.setting().hasWitness() ? 2 : script.setting().machines());
+    }
+
+    private long moment() {
+        return random.nextLong(endNanos);
+    }
+
+    private void add(long atNanos, Happening happening) {
+        lines.add(new Script.Line(atNanos, happening));
+    }
+
+    private Script done() {
+        return script.with(lines);
+    }
+}
