@@ -130,9 +130,8 @@ public final class Catalog implements AutoCloseable {
 
         /// Returns the next page of all entries, sorted by id.
         ///
-        /// @param after the last id of the previous page, even if that entry has been deleted; the id of the
-        root
-        ///     for the first page
+        /// @param after the last id of the previous page, even if that entry has been deleted, or the id
+        ///     of the root for the first page
         List<Entry> entriesAfter(EntryId after, int limit);
 
         /// @return null if the entry does not exist
