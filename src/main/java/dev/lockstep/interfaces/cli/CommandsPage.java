@@ -37,11 +37,12 @@ final class CommandsPage {
     private static final List<Shared> SHARED = List.of(
             new Shared(
                     "The node to ask",
-                    "This command accepts the options that select [the node to ask](#the-node-to-ask).",
+                    "To choose which node this command contacts, use [`--api`, `--config`, `--data` or"
+                            + " `--folder`](#the-node-to-ask).",
                     CommandSpec.forAnnotatedObject(new ApiOptions())),
             new Shared(
                     "Settings of a node",
-                    "This command accepts the [settings of a node](#settings-of-a-node).",
+                    "This command also accepts every [node setting](#settings-of-a-node) as an option.",
                     CommandSpec.forAnnotatedObject(new NodeOptions())));
 
     private CommandsPage() {}

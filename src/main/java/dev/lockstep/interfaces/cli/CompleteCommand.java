@@ -40,7 +40,7 @@ final class CompleteCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "WORD",
-            description = "The command line after `lockstep`, up to the word that is being typed.")
+            description = "The arguments typed so far, including the incomplete last word.")
     private List<String> words = new ArrayList<>();
 
     @Override

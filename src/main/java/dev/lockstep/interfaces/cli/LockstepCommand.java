@@ -66,8 +66,8 @@ import picocli.CommandLine.Command;
             "3:no node responds",
             "4:the command timed out, or no majority of the nodes responds",
             "5:the requested item was not found, or is no longer in the history",
-            "6:the current revision is not the expected one",
-            "7:the node cannot run until you fix the problem that its last log lines describe",
+            "6:there is a conflict, for example the file does not have the expected revision",
+            "7:the node cannot run until you fix a problem; see the end of the node's log",
             "8:with --check: a problem needs attention but is not urgent, for example a server is down or deletions"
                     + " are halted",
             "9:with --check: a problem is urgent, for example changes are waiting for a majority"

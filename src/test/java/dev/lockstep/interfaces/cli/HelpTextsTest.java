@@ -18,7 +18,7 @@ final class HelpTextsTest {
     }
 
     @Test
-    void everyCommandIsListedAndItsHelpHasExamples() {
+    void helpListsEveryCommandWithExamples() {
         CommandLine program = LockstepCommand.withAllCommands();
 
         assertThat(below(program))

@@ -28,7 +28,7 @@ final class ManPagesTest {
     }
 
     @Test
-    void eachCommandHasAPageWithAllItsOptionsAndSubcommands() {
+    void manPagesListAllOptionsAndSubcommands() {
         assertThat(program.getSubcommands().values().stream()
                         .map(CommandLine::getCommandSpec)
                         .filter(ManPagesTest::isShown))
@@ -40,7 +40,7 @@ final class ManPagesTest {
     }
 
     @Test
-    void pagesContainNoPlaceholdersOrAccidentalRoffRequests() {
+    void manPagesContainNoPlaceholdersOrUnexpectedRoffMacros() {
         assertThat(pages.values().stream().flatMap(String::lines))
                 .noneMatch(line -> line.contains("${") || line.contains("`"))
                 .filteredOn(line -> line.startsWith(".") || line.startsWith("'"))

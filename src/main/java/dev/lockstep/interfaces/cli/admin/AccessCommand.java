@@ -64,7 +64,7 @@ public final class AccessCommand implements Callable<Integer> {
 
         @Option(
                 names = "--all-folders",
-                description = "Use the same secret for all folders that this server currently has.")
+                description = "Create the credential, with the same secret, for every current folder of this server.")
         private boolean isForAll;
 
         @Override
@@ -111,7 +111,7 @@ public final class AccessCommand implements Callable<Integer> {
 
         @Option(
                 names = "--all-folders",
-                description = "Revoke the credential in every folder of this server that has it.")
+                description = "Revoke the credential for all folders of this server.")
         private boolean isForAll;
 
         @Override

@@ -24,9 +24,9 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "dashboard",
-        description = "Print the address of the dashboard. If other machines can reach the dashboard, the address is"
-                + " also a sign-in link, which works once, in one browser, within five minutes. The link is valid for"
-                + " all folders of this server. With --folder, --role or --name, it is valid for only one folder.")
+        description = "Print the URL of the dashboard. If other machines can reach the dashboard, the URL is also a"
+                + " sign-in link. The link works only once and expires after five minutes. It gives access to all"
+                + " folders of this server, or to only one folder if you use --folder, --role or --name.")
 public final class DashboardCommand implements Callable<Integer> {
     private static final String LINK = "/v1/access/link";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -41,14 +41,14 @@ public final class DashboardCommand implements Callable<Integer> {
 
     @Option(
             names = "--name",
-            description = "Name under which the journal records changes made in that browser (default:"
+            description = "User name that the journal records for changes made with this sign-in link (default:"
                     + " ${DEFAULT-VALUE}).")
     private String name = "browser";
 
     @Option(
             names = "--all-folders",
-            description = "Print one line for each folder of this server, with the path of the folder and a sign-in"
-                    + " link that is valid for all folders.")
+            description = "Print the path and the sign-in link of every folder of this server. Each link gives access"
+                    + " to all folders.")
     private boolean isForAll;
 
     @Spec

@@ -9,8 +9,8 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "invite",
-        description = "Print the command that adds one server to the cluster. The printed command can be used once,"
-                + " and expires after an hour.")
+        description = "Print a `lockstep join` command to run on a new server. The printed command works only once and"
+                + " expires after an hour.")
 public final class InviteCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();

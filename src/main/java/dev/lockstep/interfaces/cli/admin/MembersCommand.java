@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "members",
-        description = "List or change the members of the cluster. You can make changes on any member, but only one"
-                + " change at a time.",
+        description = "List or change the members of the cluster. You can run this command on any member. Only one"
+                + " membership change can run at a time.",
         subcommands = {
             MembersCommand.Remove.class,
             MembersCommand.Replace.class,
@@ -32,7 +32,7 @@ public final class MembersCommand implements Callable<Integer> {
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
 
     private static final String FORCE =
-            "Continue even if, without NODE, the cluster loses its majority or the last" + " copy of a file.";
+            "Continue even if the cluster would lose its majority or the last copy of a file.";
 
     @Mixin
     private ApiOptions api = new ApiOptions();
@@ -70,7 +70,7 @@ public final class MembersCommand implements Callable<Integer> {
 
     @Command(
             name = "remove",
-            description = "Remove NODE from the cluster, after the other members have copies of its files. The folder"
+            description = "Copy the files of NODE to the other members, then remove NODE from the cluster. The folder"
                     + " on NODE is left unchanged and is no longer replicated.")
     static final class Remove implements Callable<Integer> {
         @Mixin
@@ -90,8 +90,8 @@ public final class MembersCommand implements Callable<Integer> {
 
     @Command(
             name = "replace",
-            description = "Replace NODE after it has lost its state, so that it can rejoin with an empty state"
-                    + " directory.")
+            description = "Allow NODE to rejoin the cluster with an empty state directory. Use this command if NODE"
+                    + " has lost its state directory.")
     static final class Replace implements Callable<Integer> {
         @Mixin
         private ApiOptions api = new ApiOptions();
@@ -108,15 +108,15 @@ public final class MembersCommand implements Callable<Integer> {
                     "/v1/members/replace",
                     new RequestBodies.Dismiss(node, isForced),
                     CHANGE_TIMEOUT,
-                    "the old store of " + node + " has been dropped; start " + node
-                            + " with its usual command to make it rejoin");
+                    "the cluster has dropped the old identity of " + node + ". To rejoin, start " + node
+                            + " with its usual command");
         }
     }
 
     @Command(
             name = "address",
-            description = "Set the address of NODE. This is needed only if NODE cannot reach any member, because a"
-                    + " node normally announces its address when it starts.")
+            description = "Set the address of NODE. A node normally announces its own address when it starts, so you"
+                    + " need this command only if NODE cannot reach any member.")
     static final class At implements Callable<Integer> {
         @Mixin
         private ApiOptions api = new ApiOptions();
@@ -142,7 +142,7 @@ public final class MembersCommand implements Callable<Integer> {
                 client.post("/v1/members/remove", new RequestBodies.Dismiss(node, isForced), CHANGE_TIMEOUT);
         if (answer.statusCode() == HttpURLConnection.HTTP_OK
                 && Boolean.FALSE.equals(answer.as(Responses.Done.class).changed())) {
-            LogFormat.tell(LogFormat.UNCHANGED + node + " was removed before");
+            LogFormat.tell(LogFormat.UNCHANGED + node + " has already been removed");
             return ExitCode.OK;
         }
         return ApiOptions.print(answer, node + REMOVED);

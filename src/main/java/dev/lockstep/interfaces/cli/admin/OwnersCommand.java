@@ -30,14 +30,14 @@ public final class OwnersCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "KIND",
-            description = "Specify `numbers` to switch to numeric user and group ids. Files of root then remain owned"
-                    + " by root, and directories keep their setgid and sticky bits.")
+            description = "Specify `numbers` to switch to numeric user and group ids. With numeric ids, root's files"
+                    + " are owned by root on all servers, and directories keep their setgid and sticky bits.")
     private String kind = "";
 
     @Option(
             names = "--convert",
-            description = "With `numbers`: also convert the existing files. On all servers, they get the owners and"
-                    + " mode bits that they have on this server.")
+            description = "With `numbers`: also convert the existing files. Their owners and mode bits are copied from"
+                    + " this server to all other servers.")
     private boolean isConverting;
 
     @Override
@@ -75,9 +75,9 @@ public final class OwnersCommand implements Callable<Integer> {
                 + (isConverting ? "; entries converted: " + answer.converted() : ""));
         long left = Objects.requireNonNullElse(answer.left(), 0L);
         if (left > 0) {
-            System.err.println("lockstep: warning: entries not converted: " + left + ". These entries are being"
-                    + " changed, or this server could not set their owner (see lockstep status). Repeat the command"
-                    + " here or on another server");
+            System.err.println("lockstep: warning: " + left + " files or directories were not converted. Either they"
+                    + " are being modified, or this server could not set their owner. Check `lockstep status`, then"
+                    + " repeat the command here or on another server");
         }
         return ExitCode.OK;
     }

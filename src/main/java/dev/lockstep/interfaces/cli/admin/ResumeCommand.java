@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "resume",
-        description = "Resume replication on a server that halted because too many files are missing, or because its"
-                + " folder was restored to an older state.")
+        description = "Resume replication on a halted server. A server halts if too many files are missing from its"
+                + " folder, or if the folder was restored to an older state.")
 public final class ResumeCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -36,8 +36,8 @@ public final class ResumeCommand implements Callable<Integer> {
 
     @Option(
             names = "--rollback",
-            description = "Confirm that the folder was restored on purpose. All servers get the files of this folder,"
-                    + " and newer files are deleted.")
+            description = "Confirm that this folder was restored to an older state on purpose. All servers are rolled"
+                    + " back to that state, and newer files are deleted.")
     private boolean isRollback;
 
     @Override
@@ -47,8 +47,9 @@ public final class ResumeCommand implements Callable<Integer> {
                         .count()
                 != 1) {
             LogFormat.tell(
-                    "specify exactly one option: --restore to fetch the missing files again, --deletions to delete"
-                            + " them on all servers, or --rollback to apply a restored folder to all servers");
+                    "specify exactly one option: --restore (fetch the missing files again), --deletions (delete the"
+                            + " missing files on all servers) or --rollback (roll all servers back to the state of"
+                            + " this folder)");
             return ExitCode.WRONG_USAGE;
         }
         return api.runOnAll(nodes -> {
@@ -59,7 +60,8 @@ public final class ResumeCommand implements Callable<Integer> {
             }
             for (ClusterView.Row other : nodes.getFirst().cluster().nodes()) {
                 if (other.halted()) {
-                    LogFormat.tell("this server is not halted: run this command on " + other.node());
+                    LogFormat.tell("replication is not halted on this server. Run this command on the halted server, "
+                            + other.node());
                     return ExitCode.FAILED;
                 }
             }
@@ -72,7 +74,7 @@ public final class ResumeCommand implements Callable<Integer> {
             return post(
                     node,
                     "rollback",
-                    "all servers will get the files of this folder; newer files remain in the history");
+                    "all servers will be rolled back to the state of this folder; newer files remain in the history");
         }
         return isRestore
                 ? post(node, "restore", "the missing files are being restored; lockstep status shows the progress")

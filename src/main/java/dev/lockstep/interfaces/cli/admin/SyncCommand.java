@@ -39,27 +39,28 @@ public final class SyncCommand implements Callable<Integer> {
 
     @Option(
             names = "--up",
-            description = "Also wait until every server that responds has written the changes to its folder. Servers"
-                    + " that do not respond are listed, and catch up when they return. Files that a server cannot"
-                    + " write are listed, too.")
+            description = "Also wait until every reachable server has written the changes to its folder. Unreachable"
+                    + " servers catch up later. The command lists the unreachable servers, and any files that a server"
+                    + " cannot write.")
     private boolean isUp;
 
     @Option(
             names = "--from-all",
-            description = "Wait for incoming changes instead: wait until this folder has everything that was saved at"
-                    + " or below PATH on the servers that respond. Servers that do not respond are listed.")
+            description = "Wait for incoming instead of outgoing changes. The command returns when this folder has"
+                    + " every change that was saved at or below PATH on any reachable server. Unreachable servers"
+                    + " are listed.")
     private boolean isFromAll;
 
     @Parameters(
             arity = "0..1",
             paramLabel = "PATH",
-            description = "With --from-all: the directory or file to wait for. It does not have to exist yet (default:"
-                    + " the whole folder).")
+            description = "With --from-all: the directory or file to wait for (default: the whole folder). The path"
+                    + " does not have to exist yet.")
     private @Nullable String path;
 
     @Option(
             names = "--scan",
-            description = "Scan the whole folder first, to find changes that cause no file system events, such as"
+            description = "Scan the whole folder first. The scan finds changes that inotify does not report, such as"
                     + " writes through mmap.")
     private boolean isScan;
 
@@ -95,8 +96,8 @@ public final class SyncCommand implements Callable<Integer> {
             ApiClient.Answer response =
                     client.post(uri, new RequestBodies.Gather(isScan, millis), round.plus(ANSWER_MAX));
             if (response.statusCode() == 404) {
-                throw new IOException("the node runs an older build, which lacks --from-all: restart the node with"
-                        + " the current version");
+                throw new IOException("the node runs an older version that lacks --from-all. Restart the node with the"
+                        + " current version");
             }
             GatherReport report = response.as(GatherReport.class);
             // If the request failed before its timeout, waiting longer will not fix the failure.
@@ -117,15 +118,16 @@ public final class SyncCommand implements Callable<Integer> {
             System.out.println(response.text());
         } else if (report.done()) {
             System.out.println((path == null ? "the folder" : path) + " is up to date as of log index " + report.index()
-                    + ", with the changes of every server that responds");
+                    + ", and has the changes from all reachable servers");
         }
         for (String server : report.absent()) {
-            System.err.println("lockstep: " + server + " does not answer: changes that it has not sent yet are missing"
-                    + " from this folder");
+            System.err.println("lockstep: " + server + " does not answer, so its latest changes may be missing from"
+                    + " this folder");
         }
         for (String server : report.older()) {
             System.err.println("lockstep: " + server
-                    + " runs an older build, so the command waits for all changes in its" + " folder");
+                    + " runs an older build, so this command waits for that server's whole folder, not only for the"
+                    + " given path");
         }
         return settled(report.done(), report.unsettled());
     }
@@ -141,10 +143,12 @@ public final class SyncCommand implements Callable<Integer> {
             System.out.println("committed up to log index " + report.index() + where(isEverywhere, isUp, report));
         }
         for (String server : report.absent()) {
-            System.err.println("lockstep: " + server + " does not answer, and will get the changes when it returns");
+            System.err.println("lockstep: " + server
+                    + " does not answer. It will get the changes when it is back online");
         }
         for (String server : report.joining()) {
-            System.err.println("lockstep: " + server + " is still joining, and was not waited for");
+            System.err.println("lockstep: " + server
+                    + " is still joining the cluster, so this command did not wait for it");
         }
         for (PathProblem file : report.changing()) {
             System.err.println("lockstep: " + (file.path().isEmpty() ? "a file" : file.path())

@@ -20,8 +20,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "trace",
-        description = "Show the stages that the most recent edits of a file went through on each node, and how long"
-                + " each stage took.")
+        description = "Show how long each stage of replication took on each node, for the most recent edits of a file.")
 public final class TraceCommand implements Callable<Integer> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
 

@@ -21,18 +21,18 @@ public final class TransferLeaderCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "NODE", description = "Name of the new leader.")
     private String node = "";
 
-    @Option(names = "--pin", description = "Make NODE the leader whenever it is online and up to date.")
+    @Option(names = "--pin", description = "Make NODE the leader whenever NODE is online and up to date.")
     private boolean isPinned;
 
     @Option(
             names = "--unpin",
-            description = "Remove the pin, so that the cluster chooses its leader again. Do not specify NODE.")
+            description = "Undo --pin, so that the cluster elects its leader freely again. Do not specify NODE.")
     private boolean isUnpinned;
 
     @Override
     public Integer call() throws InterruptedException {
         if (isUnpinned ? isPinned || !node.isEmpty() : node.isEmpty()) {
-            LogFormat.tell("specify the NODE that should become the leader, or only --unpin");
+            LogFormat.tell("specify either the NODE that should become the leader, or --unpin without other arguments");
             return ExitCode.WRONG_USAGE;
         }
         if (isUnpinned) {
@@ -40,7 +40,7 @@ public final class TransferLeaderCommand implements Callable<Integer> {
                     "/v1/leader/unpin",
                     new RequestBodies.Empty(),
                     Duration.ofSeconds(40),
-                    "no node is pinned; the cluster chooses its leader");
+                    "no node is pinned as the leader; the cluster chooses its leader by election");
         }
         return api.submit(
                 isPinned ? "/v1/leader/pin" : "/v1/leader/transfer",

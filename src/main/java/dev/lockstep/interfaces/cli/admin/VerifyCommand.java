@@ -17,7 +17,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "verify", description = "Compare the catalogs and folders of all nodes and list the differences.")
+@Command(name = "verify", description = "Check that all nodes have the same files and the same catalog (the replicated"
+        + " list of files), and list any differences.")
 public final class VerifyCommand implements Callable<Integer> {
     private static final Duration STEP = Duration.ofSeconds(2);
     /// The client's timeout is generous, because the node applies its own timeout to each step of the comparison,

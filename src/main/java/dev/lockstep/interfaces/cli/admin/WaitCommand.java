@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "wait",
-        description = "Wait until this server's folder has all changes up to a log index that `lockstep sync` has"
-                + " printed. Files that the server cannot write are listed.")
+        description = "Wait until this server's folder has all changes up to the given log index. Use the index that"
+                + " `lockstep sync` prints. The command lists any files that the server cannot write.")
 public final class WaitCommand implements Callable<Integer> {
     /// The longest wait in one request. It is below the limit that the API sets for one request.
     private static final int STEP_SECONDS_MAX = 20;
@@ -35,10 +35,11 @@ public final class WaitCommand implements Callable<Integer> {
     @Parameters(
             index = "1..*",
             paramLabel = "PATH",
-            description = "Wait for these files or directories, and fail if this server cannot write them in time.")
+            description = "Wait for these files or directories, and fail if this server cannot write them before"
+                    + " the timeout.")
     private List<String> paths = new ArrayList<>();
 
-    @Option(names = "--strict", description = "Fail if there is any file that this server cannot write in time.")
+    @Option(names = "--strict", description = "Fail unless this server can write all files before the timeout.")
     private boolean isStrict;
 
     @Option(

@@ -240,7 +240,7 @@ public final class ApiClient {
         if (data != null && announced.isEmpty()) {
             throw new IOException(
                     "no demo nodes have run in " + data.toAbsolutePath().normalize()
-                            + ": --data must be the directory that `lockstep demo` was started with");
+                            + ". Use the same --data directory as for `lockstep demo`");
         }
         Path usual = Candidate.usualConfiguration();
         boolean isNamed = System.getenv("LOCKSTEP_CONFIG") != null;
@@ -262,7 +262,7 @@ public final class ApiClient {
 
     private static String wayOut(@Nullable String given, @Nullable Path data, @Nullable Path config) {
         if (given != null) {
-            return "check the address, and that the node is running there";
+            return "check that the address is correct and that the node is running";
         }
         if (data != null) {
             return "start the demo: lockstep demo --data " + data;
@@ -276,7 +276,7 @@ public final class ApiClient {
         }
         String start = InstalledService.howToStart();
         return start == null
-                ? "start a node (lockstep demo), or specify a running one (--api HOST:PORT, --data DIR)"
+                ? "start a node (lockstep demo), or select a running node (--api HOST:PORT, --data DIR)"
                 : "start the node: " + start;
     }
 

@@ -21,13 +21,14 @@ import picocli.CommandLine.Spec;
 public final class ApiOptions {
     @Option(
             names = "--api",
-            description = "Address of the node to ask, as HOST:PORT (default: a node on this machine).")
+            description = "API address of the node to contact, as HOST:PORT (default: a node on this machine).")
     private @Nullable String api;
 
-    @Option(names = "--data", description = "Data directory of the demo to ask (default: data).")
+    @Option(names = "--data",
+            description = "Contact the `lockstep demo` cluster that uses this data directory (default: data).")
     private @Nullable Path data;
 
-    @Option(names = "--config", description = "Configuration file of the node to ask.")
+    @Option(names = "--config", description = "Configuration file of the node to contact.")
     private @Nullable Path config;
 
     @Option(
@@ -78,7 +79,8 @@ public final class ApiOptions {
                     .flatMap(file -> Folders.folder(file).stream())
                     .toList();
             throw new PathResolver.Outside(folder + " is not a folder of this server"
-                    + (known.isEmpty() ? "; specify the node with --api, --data or --config" : ", which has " + known));
+                    + (known.isEmpty() ? "; specify the node with --api, --data or --config"
+                    : "; the folders of this server are " + known));
         }
         return meant.orElse(config);
     }
@@ -209,8 +211,8 @@ public final class ApiOptions {
         if (refused.statusCode() != HttpURLConnection.HTTP_UNAVAILABLE) {
             return refused(refused);
         }
-        System.err.println("lockstep: no majority of the nodes answers; add --local to read this node's own state,"
-                + " which may be out of date");
+        System.err.println("lockstep: no majority of the nodes answers. Add --local to read from this node alone; the"
+                + " result may then be out of date");
         return ExitCode.of(refused.statusCode());
     }
 

@@ -108,8 +108,8 @@ public final class Moment {
             return now.toInstant().minusSeconds(Amount.seconds(typed, 0));
         } catch (DateTimeParseException | IllegalArgumentException malformed) {
             throw new IllegalArgumentException(
-                    "not a point in time: " + typed + "; write it like 184221, 13:00, 2h, yesterday or"
-                            + " 2026-12-21T13:00, or use a name that was created with `lockstep mark`",
+                    "not a point in time: " + typed + "; write it like 184221 (a log index), 13:00, 2h, yesterday or"
+                            + " 2026-12-21T13:00, or use a name from `lockstep mark`",
                     malformed);
         }
     }

@@ -24,7 +24,7 @@ final class PortOwner {
         OptionalInt user = new SocketTable(Machine.real()).listener(address.port());
         if (user.isPresent() && !isTrusted(user.getAsInt())) {
             throw new IOException("the process listening at " + address + " belongs to user " + user.getAsInt()
-                    + ", who is not root, the service user or you; to connect anyway, add --api " + address);
+                    + ", who is not root, the service user or you. To connect anyway, add --api " + address);
         }
     }
 

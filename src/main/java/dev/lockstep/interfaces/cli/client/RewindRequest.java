@@ -54,7 +54,7 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
             System.out.println(last);
         }
         if (result.undo() == null) {
-            System.err.println("lockstep: interrupted after " + result.done() + " of "
+            System.err.println("lockstep: the rewind was interrupted after " + result.done() + " of "
                     + result.of() + " changes: "
                     + Objects.toString(result.error(), "the node closed the connection")
                     + "; run the same command again to continue");

@@ -171,7 +171,8 @@ public final class VolumeNode implements NodeApi {
         try (InputStream lines = client().openPost(uri("rewind", path), asked)) {
             Responses.Rewound result = ApiClient.read(RewindRequest.last(lines), Responses.Rewound.class);
             if (result.undo() == null) {
-                throw new IOException("interrupted after " + result.done() + " of " + result.of() + " changes: "
+                throw new IOException("the rewind was interrupted after " + result.done() + " of " + result.of()
+                        + " changes: "
                         + Objects.toString(result.error(), "the node closed the connection")
                         + "; run the same command again to continue");
             }

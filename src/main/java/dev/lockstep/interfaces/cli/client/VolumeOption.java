@@ -51,7 +51,8 @@ public final class VolumeOption {
                 (fitting.isEmpty() ? all : fitting).stream().map(Volume::name).toList();
         if (names.size() > 1) {
             throw new IllegalArgumentException(
-                    "several claims have had the name " + typed + "; specify one of the" + " volumes " + names);
+                    "several volumes were created for Kubernetes claims named " + typed
+                            + "; specify one of these volumes: " + names);
         }
         return names.stream().findFirst().orElseThrow(() -> VolumeRefused.unknown(name));
     }

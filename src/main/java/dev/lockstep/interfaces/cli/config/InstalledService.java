@@ -26,8 +26,8 @@ public final class InstalledService {
     /// to fix the cause first.
     public static final String ENDED = "systemd will not restart the service automatically";
     private static final String UNIT = "lockstep.service";
-    public static final String LIMITS = "choose another folder, or allow access: run `systemctl edit lockstep`"
-            + " and add the two lines [Service] and ReadWritePaths=FOLDER";
+    public static final String LIMITS = "choose another folder, or give the service write access. To give access, run"
+            + " `systemctl edit lockstep` and add ReadWritePaths=FOLDER in a [Service] section";
     /// The properties of the systemd unit that determine where the service can write.
     private static final String SANDBOX = "User,Group,AmbientCapabilities,CapabilityBoundingSet,NoNewPrivileges,"
             + "SecureBits,ProtectSystem,ProtectHome,ReadWritePaths,ReadOnlyPaths,InaccessiblePaths,PrivateTmp";

@@ -91,7 +91,7 @@ public final class NodeOptions {
                     .tunedBy(new Tuning.Fixed(ReloadableSettings.values(settings)));
         }
         if (!settings.has(SettingsTable.LISTEN)) {
-            throw new InvalidConfiguration("no listen address is configured for the other servers: add listen" + " = \""
+            throw new InvalidConfiguration("no listen address is configured. Add listen = \""
                     + OwnAddress.EXAMPLE + "\" to " + file() + ", or pass --listen " + OwnAddress.EXAMPLE);
         }
         Address own = settings.get(SettingsTable.LISTEN);
@@ -268,8 +268,8 @@ public final class NodeOptions {
     private void requireOwnFile(NodeHome home) throws InvalidConfiguration {
         String other = Files.exists(file()) ? ConfigFile.read(file()).get(SettingsTable.FOLDER) : null;
         if (other != null && !Path.of(other).equals(home.folder())) {
-            throw new InvalidConfiguration(file() + " already configures the node of the folder " + other
-                    + ": choose another file with --config, or remove the existing file");
+            throw new InvalidConfiguration(file() + " is already the configuration file of the folder " + other
+                    + ". Choose another file with --config, or remove the existing file");
         }
     }
 

@@ -91,7 +91,8 @@ final class ReloadableSettings implements Tuning {
 
     private synchronized void limit(RateLimits read) {
         if (!read.equals(rates)) {
-            LogFormat.tell("the rates have changed: send " + text(read.send()) + ", receive " + text(read.receive()));
+            LogFormat.tell("the maximum transfer rates have changed: send " + text(read.send()) + ", receive "
+                    + text(read.receive()));
         }
         rates = read;
     }

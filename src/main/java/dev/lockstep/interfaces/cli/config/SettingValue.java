@@ -75,15 +75,15 @@ record SettingValue(String text, String origin, boolean isSaved) {
                 .replaceFirst("^\\$(HOME\\b|\\{HOME})", home())
                 .replaceFirst("^file://(?=/)", "");
         if (!meant.equals(text)) {
-            throw wrong("the path " + text + " does not exist (paths are used literally); write it like " + meant);
+            throw wrong("the path " + text + " does not exist (Lockstep does not expand or trim paths);"
+                    + " write it like " + meant);
         }
         if (text.startsWith("~") || text.contains("$")) {
             throw wrong("the path " + text + " does not exist (~ and $ are not expanded); write the absolute path");
         }
         if (isSaved && !path.isAbsolute()) {
-            throw wrong("the relative path " + text + " does not exist in "
-                    + Path.of("").toAbsolutePath()
-                    + ", where lockstep was started; write the absolute path, such as /srv/shared");
+            throw wrong("the relative path " + text + " does not exist in the working directory "
+                    + Path.of("").toAbsolutePath() + "; write the absolute path, such as /srv/shared");
         }
         return Optional.of(path.toAbsolutePath().normalize());
     }

@@ -69,8 +69,8 @@ public final class SettingsTable {
             TakesEffect.ON_RESTART,
             "203.0.113.7:8001",
             value -> value.address(OwnAddress.EXAMPLE),
-            "The address (HOST:PORT) that the other nodes connect to if it differs from the listen"
-                    + " address, for example behind NAT. See docs/offices.md.");
+            "The address (HOST:PORT) that the other nodes connect to. Set it only if that address differs from the"
+                    + " listen address, for example behind NAT. See docs/offices.md.");
 
     static final Setting<Optional<Path>> SECRET_FILE = Setting.withExample(
             "secret-file",
@@ -101,41 +101,43 @@ public final class SettingsTable {
             TakesEffect.ON_RELOAD,
             AS_LARGE_AS_FOLDER,
             value -> value.parse(SettingsTable::historyBytes),
-            "The maximum total size of the old versions on this node: a number followed by K, M, G or T."
-                    + " The value \"folder\" means 10G plus the largest size that the folder has had within"
-                    + " history-age.");
+            "The maximum total size of the old versions on this node: a number followed by K, M, G or T. The value"
+                    + " \"folder\" means 10G plus the peak size of the folder during the history-age period.");
 
     static final Setting<Long> HISTORY_COUNT = Setting.withDefault(
             "history-count",
             TakesEffect.ON_RELOAD,
             Integer.toString(Retention.COUNT_FLOOR),
             value -> value.parse(Amount::count),
-            "The maximum number of old versions on this node. If this is not set, the limit is the default"
-                    + " plus the largest number of entries that the folder has had within history-age.");
+            "The maximum number of old versions on this node. If you do not set it, the limit grows with the folder:"
+                    + " the peak number of files and directories during the history-age period is added to"
+                    + " the default.");
 
     static final Setting<Duration> CHECK_EVERY = Setting.withDefault(
             "check-every",
             TakesEffect.ON_RELOAD,
             "30d",
             SettingsTable::duration,
-            "How often the node slowly reads all its files and old versions again to detect disk corruption:"
-                    + " a number followed by h, d or w. 0d disables the check.");
+            "How often the node checks its files and old versions for disk corruption: a number followed by h, d or w."
+                    + " The check slowly reads all data in the background. 0d disables the check.");
 
     static final Setting<Duration> UNDONE_AGE = Setting.withDefault(
             "undone-age",
             TakesEffect.ON_RELOAD,
             "0d",
             SettingsTable::duration,
-            "How long a reader keeps its copies of the local changes that it has reverted: a number"
-                    + " followed by m, h, d or w. 0d keeps them until you delete them. See docs/readers.md.");
+            "A read-only node (a reader) reverts local changes, and saves a copy of each changed file. This setting is"
+                    + " how long those copies are kept: a number followed by m, h, d or w. 0d keeps the copies until"
+                    + " you delete them. See docs/readers.md.");
 
     static final Setting<Boolean> OWNERS = Setting.withDefault(
             "owners",
             TakesEffect.ON_RESTART,
             OwnerKinds.NAMES,
             value -> value.parse(OwnerKinds::isNumbers),
-            "How file owners are replicated: \"names\" or \"numbers\". The value \"numbers\" permanently"
-                    + " switches the whole cluster to numeric user and group IDs, including root. See docs/owner.md.");
+            "How file owners are replicated: \"names\" or \"numbers\". The value \"numbers\" permanently switches the"
+                    + " whole cluster to numeric user and group IDs, also for files that root owns. See"
+                    + " docs/owner.md.");
 
     static final Setting<Long> SEND_RATE = Setting.withDefault(
             "send-rate",

@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "bench",
-        description = "Measure how long changes take to replicate between three nodes on this machine, and"
-                + " compare that with the speed of the disk alone. The nodes run in a temporary directory.")
+        description = "Measure how long changes take to replicate between three nodes on this machine. For comparison,"
+                + " also measure the same writes without Lockstep. The nodes run in a temporary directory.")
 public final class BenchCommand implements Callable<Integer> {
     private static final int FILE_BYTES = 4096;
     private static final int EDIT_BYTES = 100;
@@ -36,18 +36,19 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Option(
             names = "--edits",
-            description = "Number of small files that are written one after the other (default: ${DEFAULT-VALUE}).")
+            description = "Number of small files in the latency test, which writes one file at a time (default:"
+                    + " ${DEFAULT-VALUE}).")
     private int edits = 1000;
 
     @Option(
             names = "--files",
-            description = "Number of small files that are copied together (default: ${DEFAULT-VALUE}).")
+            description = "Number of small files in the bulk copy test (default: ${DEFAULT-VALUE}).")
     private int files = 10_000;
 
     @Option(
             names = "--large",
             converter = Amount.Mebibytes.class,
-            description = "Size of the large file: MiB, or with a unit such as 4G (default: ${DEFAULT-VALUE}).")
+            description = "Size of the large test file, in MiB or with a unit such as 4G (default: ${DEFAULT-VALUE}).")
     private int largeMebibytes = 1024;
 
     private final Random random = new Random();
@@ -94,7 +95,7 @@ public final class BenchCommand implements Callable<Integer> {
         if (!cluster.start()) {
             return false;
         }
-        row("", "the disk alone", "replicated to 2 nodes");
+        row("", "without Lockstep", "replicated to 2 nodes");
         edits(cluster, alone, "a small edit, cold start");
         burst(cluster, alone, sources, files + " files of 4 KiB");
         burst(cluster, alone, sources, "the same number of files again");

@@ -54,7 +54,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
         if (!isPortRange(raftPort) || !isPortRange(httpPort) || Math.abs(raftPort - httpPort) < nodes) {
             System.err.println("lockstep: --raft-port and --http-port must be 1 to " + (PORT_MAX - nodes + 1)
-                    + ", and must differ by at least " + nodes);
+                    + ", and the two ports must differ by at least " + nodes);
             return ExitCode.WRONG_USAGE;
         }
         List<String> options;
@@ -118,7 +118,7 @@ public final class DemoCommand implements Callable<Integer> {
                     + "        # simulates a crash of node1; the other nodes keep working");
         }
         System.out.println();
-        System.out.println("Ctrl-C stops all nodes. Run the same command to start them again with their data.");
+        System.out.println("Ctrl-C stops all nodes and keeps their data. Run the same command to restart them.");
     }
 
     private static int watch(LocalNodes cluster) throws InterruptedException {

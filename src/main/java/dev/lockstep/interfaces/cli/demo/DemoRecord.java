@@ -24,8 +24,9 @@ final class DemoRecord {
                 && Long.parseLong(pid) != ProcessHandle.current().pid()
                 && Machine.real().isLockstep(Long.parseLong(pid))) {
             throw new IOException(
-                    "a demo is already running in " + data + " (pid " + pid + "): use it, or stop it with `kill " + pid
-                            + "`; a second demo needs its own --data, --raft-port and --http-port");
+                    "a demo is already running in " + data + " (pid " + pid + "). To stop it, run `kill " + pid
+                            + "`. To start a second demo, choose different values for --data, --raft-port and"
+                            + " --http-port");
         }
     }
 
@@ -40,7 +41,7 @@ final class DemoRecord {
         if (!made.equals(due)) {
             throw new IOException(data + " holds a cluster that was created with " + String.join(", ", made)
                     + ", not with " + String.join(", ", due)
-                    + ": use the same options as at the first start, or choose another --data");
+                    + ". Use the original options, or choose another --data directory");
         }
     }
 

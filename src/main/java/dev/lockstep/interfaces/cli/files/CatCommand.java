@@ -36,8 +36,8 @@ public final class CatCommand implements Callable<Integer> {
 
     @Option(
             names = "--local",
-            description = "Read only this node's own state. This works without a majority, but the result may be out"
-                    + " of date.")
+            description = "Answer from this node's data alone. This works without a majority, but the result may be"
+                    + " out of date.")
     private boolean isLocal;
 
     @Override

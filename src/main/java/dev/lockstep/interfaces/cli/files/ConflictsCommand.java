@@ -79,7 +79,7 @@ public final class ConflictsCommand implements Callable<Integer> {
 
         @Option(
                 names = "--node",
-                description = "Resolve only the conflicts whose copy contains the changes of this node.")
+                description = "Resolve only the conflicts whose conflict copy came from the given node.")
         private @Nullable String node;
 
         @Option(names = "--dry-run", description = "Only list the conflict copies, and change nothing.")

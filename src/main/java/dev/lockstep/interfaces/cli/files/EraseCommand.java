@@ -32,8 +32,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 @Command(
         name = "erase",
-        description = "Permanently remove the old versions of a file or directory from all members. The command shows"
-                + " its plan first, and never changes a current file.")
+        description = "Permanently remove the old versions of a file or directory from all members. The command first"
+                + " shows what it would erase. Current files are never changed.")
 public final class EraseCommand implements Callable<Integer> {
     /// How long to wait for pending changes to be committed, such as a deletion that the user made just before
     /// running this command.
@@ -48,7 +48,7 @@ public final class EraseCommand implements Callable<Integer> {
     @Mixin
     private VolumeOption volume = new VolumeOption();
 
-    @Parameters(paramLabel = "PATH", description = "A file or directory in the folder, which may have been deleted.")
+    @Parameters(paramLabel = "PATH", description = "A current or deleted file or directory in the folder.")
     private String path = "";
 
     @Option(
@@ -64,7 +64,8 @@ public final class EraseCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean isAgreed;
 
-    @Option(names = "--json", description = "Print the plan as JSON. With --yes, the JSON also includes the result.")
+    @Option(names = "--json",
+            description = "Print what would be erased as JSON. With --yes, the JSON also includes the result.")
     private boolean isJson;
 
     @Option(
@@ -79,13 +80,14 @@ public final class EraseCommand implements Callable<Integer> {
         // An empty path must not select the whole folder, because it may come from an unset variable in a script.
         if (path.isBlank()) {
             System.err.println(
-                    "lockstep: the path is empty; specify a file or directory, or the folder itself to erase all old"
-                            + " versions");
+                    "lockstep: the path is empty. Specify a file or directory. To erase all old versions, specify the"
+                            + " folder itself");
             return ExitCode.WRONG_USAGE;
         }
         if (!isDry && !isAgreed && !isJson && !Consent.canAsk()) {
             System.err.println(
-                    "lockstep: there is no terminal to ask for confirmation; add --dry-run to see the plan, or --yes");
+                    "lockstep: cannot ask for confirmation without a terminal. Add --yes to erase, or --dry-run to see"
+                            + " what would be erased");
             return ExitCode.WRONG_USAGE;
         }
         return api.run(this::erase);
@@ -127,8 +129,8 @@ public final class EraseCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         System.err.println("lockstep: the erasure is not finished on " + String.join(", ", unfinished)
-                + "; the erasure continues automatically, also on members that return later, and"
-                + " lockstep status lists it until it is finished");
+                + ". The erasure continues in the background, and offline members catch up later. Run"
+                + " `lockstep status` to see whether it has finished");
         return ExitCode.NOT_IN_TIME;
     }
 
@@ -174,7 +176,8 @@ public final class EraseCommand implements Callable<Integer> {
                     + " To erase a current version, change or delete its file first.");
         }
         if (!plan.shared().isEmpty()) {
-            lines.add("The same content is also in these files or in their history, and is not erased there:");
+            lines.add("The following files, or their old versions, have the same content. That content is not"
+                    + " erased there:");
             plan.shared().forEach(one -> lines.add("  " + one));
         }
         if (plan.hasMoreShared()) {

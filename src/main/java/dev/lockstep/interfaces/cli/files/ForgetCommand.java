@@ -13,7 +13,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "forget",
-        description = "Stop replicating ignored files that the cluster already has. The files remain on every node.")
+        description = "Stop replicating files that match .lockstepignore but were added before the ignore rule. The"
+                + " files remain on every node.")
 public final class ForgetCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();

@@ -28,8 +28,7 @@ public final class IgnoredCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "PATH",
             arity = "1..*",
-            description = "Path in the folder. A path that does not exist is treated as a directory if it ends with a"
-                    + " slash.")
+            description = "Path in the folder. To test a directory that does not exist yet, end the path with a slash.")
     private List<String> paths = new ArrayList<>();
 
     @Option(names = "--json", description = "Print the API's JSON, one line for each path.")
@@ -55,7 +54,7 @@ public final class IgnoredCommand implements Callable<Integer> {
 
     private static String generated(IgnoreCheck.Ruling answer) {
         return answer.generated() != null && !answer.ignored()
-                ? "; generated, so the first version wins (" + answer.generated() + ")"
+                ? "; treated as a generated file, so in a conflict the first version wins (" + answer.generated() + ")"
                 : "";
     }
 
@@ -69,7 +68,7 @@ public final class IgnoredCommand implements Callable<Integer> {
         if (answer.ignored() || isExcepted) {
             return path + ": " + (isExcepted ? "not " : "") + "ignored by " + rule;
         }
-        return path + ": still replicated, because it was added before the rule " + rule + "; to stop replicating it:"
-                + " lockstep forget " + path;
+        return path + ": still replicated, because the path existed before the ignore rule " + rule
+                + "; to stop replicating it: lockstep forget " + path;
     }
 }

@@ -54,7 +54,7 @@ public final class JournalCommand implements Callable<Integer> {
                     + " forgotten, dropped, undone or erased.")
     private @Nullable String what;
 
-    @Option(names = "--node", description = "Show only changes that were made on this node.")
+    @Option(names = "--node", description = "Show only changes that were made on the given node.")
     private @Nullable String node;
 
     @Option(

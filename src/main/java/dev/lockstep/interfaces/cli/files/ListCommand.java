@@ -35,7 +35,8 @@ public final class ListCommand implements Callable<Integer> {
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
     private String path = "";
 
-    @Option(names = "--deleted", description = "Also list the deleted files below the directory that can be restored.")
+    @Option(names = "--deleted",
+            description = "Also list the restorable deleted files in the directory and its subdirectories.")
     private boolean isDeleted;
 
     @Option(
@@ -54,8 +55,8 @@ public final class ListCommand implements Callable<Integer> {
 
     @Option(
             names = "--local",
-            description = "Read only this node's own state. This works without a majority, but the result may be out"
-                    + " of date.")
+            description = "Answer from this node's data alone. This works without a majority, but the result may be"
+                    + " out of date.")
     private boolean isLocal;
 
     @Override

@@ -23,8 +23,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 @Command(
         name = "mark",
-        description = "Give the current point in time a name, which you can then use in any command that accepts a"
-                + " MOMENT. Without NAME, list the existing marks. Marks are stored in the file .lockstepmarks.")
+        description = "Give a name to the current point in time. Any command that accepts a MOMENT also accepts such a"
+                + " name, which is called a mark. Without NAME, list the existing marks. Marks are stored in the file"
+                + " .lockstepmarks.")
 public final class MarkCommand implements Callable<Integer> {
     private static final Pattern NAME = Pattern.compile("(?![/#-])[^\\s\\p{Cc}]{1,100}");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -39,8 +39,8 @@ public final class PublishCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "DIRECTORY PATH",
             arity = "1..2",
-            description = "The directory to copy, and the path in the folder at which it is published. With --back,"
-                    + " specify only the path.")
+            description = "DIRECTORY is the directory to copy. PATH is the symlink in the folder that will point to"
+                    + " the copy. With --back, specify only PATH.")
     private Path[] paths = {};
 
     @Option(names = "--back", description = "Roll back to the release before the current one.")
@@ -110,20 +110,20 @@ public final class PublishCommand implements Callable<Integer> {
     private static int follow(ApiClient client, String path) throws IOException {
         SyncReport report = client.sync(ANSWER_MAX).as(SyncReport.class);
         for (String server : report.absent()) {
-            System.err.println("lockstep: " + server + " does not answer, and will switch to the release when it has"
-                    + " all files");
+            System.err.println("lockstep: " + server + " does not answer. That server will switch to the release after"
+                    + " receiving all files");
         }
         for (String server : report.joining()) {
-            System.err.println("lockstep: " + server + " is still joining, and will switch to the release when it has"
-                    + " all files");
+            System.err.println("lockstep: " + server + " is still joining the cluster. That server will switch to the"
+                    + " release after receiving all files");
         }
         if (report.done()) {
             System.out.println("published on every server that answers"
                     + (report.joining().isEmpty() ? "" : ", except " + String.join(", ", report.joining())));
             return ExitCode.OK;
         }
-        System.err.println("lockstep: some servers do not have all files yet; " + path + " will switch to the release"
-                + " on each server when its files have arrived");
+        System.err.println("lockstep: some servers do not have all files yet. Each server will point " + path
+                + " to the release after receiving all files");
         return ExitCode.NOT_IN_TIME;
     }
 }

@@ -58,8 +58,7 @@ record Releases(Path link, InstantSource clock) {
             throw new Refused(from + " is not a directory");
         }
         if (Files.isRegularFile(link, LinkOption.NOFOLLOW_LINKS)) {
-            throw new Refused(link + " is a file; the path of a release must be a symlink or a directory,"
-                    + " or must not exist");
+            throw new Refused(link + " is a file. Publish the release to a symlink, a directory or a new path");
         }
         Files.createDirectories(directory());
         if (directory().toRealPath().startsWith(from.toRealPath())) {

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "restore",
-        description = "Make an old revision of a file its newest revision. This also works for a deleted file. A"
-                + " deleted directory is restored with everything that was deleted in it.")
+        description = "Restore an old revision of a file, or a deleted file. The restored content becomes the newest"
+                + " revision. A deleted directory is restored together with its contents.")
 public final class RestoreCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();

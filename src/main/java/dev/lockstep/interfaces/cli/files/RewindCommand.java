@@ -45,7 +45,7 @@ public final class RewindCommand implements Callable<Integer> {
 
     @Option(
             names = "--node",
-            description = "Revert only the changes that this node has made since MOMENT. Files that another node"
+            description = "Revert only the changes that the given node has made since MOMENT. Files that another node"
                     + " changed afterwards are left unchanged.")
     private @Nullable String node;
 
@@ -70,8 +70,8 @@ public final class RewindCommand implements Callable<Integer> {
             return ExitCode.WRONG_USAGE;
         }
         if (!isDry && !isAgreed && !isJson && !Consent.canAsk()) {
-            System.err.println("lockstep: there is no terminal to ask for confirmation; add --dry-run to see what"
-                    + " would change, or --yes");
+            System.err.println("lockstep: cannot ask for confirmation without a terminal. Add --yes to rewind, or"
+                    + " --dry-run to see what would change");
             return ExitCode.WRONG_USAGE;
         }
         return api.run(client -> {

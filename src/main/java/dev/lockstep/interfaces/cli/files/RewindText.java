@@ -17,7 +17,8 @@ record RewindText(String path, @Nullable String node) {
         BACK(Responses.Preview::back, "comes back", "come back", ""),
         OLDER(Responses.Preview::older, "is reverted", "are reverted", ""),
         MOVED(Responses.Preview::moved, "moves back", "move back", ""),
-        GONE(Responses.Preview::gone, "is deleted", "are deleted", "created later; --keep-new keeps them"),
+        GONE(Responses.Preview::gone, "is deleted", "are deleted",
+                "created after that time; add --keep-new to keep them"),
         LOST(
                 Responses.Preview::lost,
                 "cannot be restored",
@@ -54,11 +55,12 @@ record RewindText(String path, @Nullable String node) {
         StringBuilder text = new StringBuilder(
                 isEmpty(plan)
                         ? node == null
-                                ? where + " is already as it was after " + moment
-                                : where + " has no remaining changes that " + node + " made since " + moment
+                                ? where + " is already in the state that it had at log index " + moment
+                                : where + " has no changes by " + node + " to revert since log index " + moment
                         : node == null
-                                ? where + " as it was after " + moment + ":"
-                                : where + " without the changes of " + node + " since " + moment + ":");
+                                ? where + " would be reverted to log index " + moment + ":"
+                                : where + " would lose the changes that " + node + " has made since log index "
+                                        + moment + ":");
         for (Section part : Section.values()) {
             int files = part.files.applyAsInt(plan);
             int directories = plan.directories().getOrDefault(part.key(), 0);

@@ -59,7 +59,7 @@ public final class SearchCommand implements Callable<Integer> {
                 LogFormat.tell(
                         found.isEmpty()
                                 ? "no current or deleted file in the folder matches the search"
-                                : "there are more results: add a word, or increase -n");
+                                : "more results exist than are shown. Add a search word, or increase -n");
             }
             return found.isEmpty() ? ExitCode.NOT_FOUND : ExitCode.OK;
         });

@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "usage",
-        description = "Show the size of each entry of a directory and the size of its old versions, largest first.")
+        description = "For each file and subdirectory of a directory, show the current size and the size of the old"
+                + " versions. The largest are listed first.")
 public final class UsageCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
@@ -39,8 +40,8 @@ public final class UsageCommand implements Callable<Integer> {
 
     @Option(
             names = "--local",
-            description = "Read only this node's own state. This works without a majority, but the result may be out"
-                    + " of date.")
+            description = "Answer from this node's data alone. This works without a majority, but the result may be"
+                    + " out of date.")
     private boolean isLocal;
 
     @Override

@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "watch",
-        description = "Print every change once, as soon as it is in this server's folder. The command runs until it is"
-                + " stopped.")
+        description = "Print each change as soon as it has been written to this server's folder. Each change is"
+                + " printed once. The command runs until you stop it.")
 public final class WatchCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
@@ -48,7 +48,8 @@ public final class WatchCommand implements Callable<Integer> {
             names = "--run",
             paramLabel = "COMMAND",
             description =
-                    "Instead of printing the changes, run COMMAND after them, like a hook" + " (see `lockstep hooks`).")
+                    "Run COMMAND after each batch of changes instead of printing the changes. COMMAND runs in the same"
+                            + " way as a hook" + " (see `lockstep hooks`).")
     private @Nullable String command;
 
     @Override

@@ -28,9 +28,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "doctor",
-        description = "Check this server's nodes, their folders and the machine, and print every problem with"
-                + " advice on how to fix it. With --folder, check only that directory, which does not have to be"
-                + " replicated yet.")
+        description = "Check this server's nodes, their folders and the machine, and print every problem with advice"
+                + " on how to fix it. With --folder, check only the given directory, even if it is not replicated yet.")
 public final class DoctorCommand implements Callable<Integer> {
     private static final Duration LINES_TIMEOUT = Duration.ofMinutes(3);
 
@@ -39,8 +38,8 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Option(
             names = "--check",
-            description = "If this server has no problem but the cluster needs attention, exit with status 8"
-                    + " (act later) or 9 (act now).")
+            description = "If this server has no problem but the cluster needs attention, exit with status 8 (not"
+                    + " urgent) or 9 (urgent).")
     private boolean isCheck;
 
     private int ofCluster = ExitCode.OK;

@@ -57,8 +57,8 @@ final class FolderCheck {
             if (!FolderProbe.replacesAtomically(folder)) {
                 findings.warning(
                         "the file system of " + folder + " cannot swap two files atomically",
-                        "a file is briefly missing while it is replaced with a version from another node; ext4,"
-                                + " xfs and btrfs do not have this problem");
+                        "on this file system, a file disappears briefly when an update from another node replaces it."
+                                + " To avoid this, use ext4, xfs or btrfs");
             }
             String refusal = InstalledService.refusal(folder);
             if (refusal == null) {
@@ -103,8 +103,8 @@ final class FolderCheck {
                 if (name.equals(".git")) {
                     found.putIfAbsent(
                             "found a git repository: " + directory,
-                            "this is safe if only one server commits; otherwise, push to a bare repository"
-                                    + " outside the folder");
+                            "a git repository is safe only if you commit on a single server. Otherwise, push to a bare"
+                                    + " repository outside the folder");
                     return FileVisitResult.SKIP_SUBTREE;
                 }
                 return FileVisitResult.CONTINUE;
@@ -115,8 +115,8 @@ final class FolderCheck {
                 if (DATABASE.matcher(String.valueOf(file.getFileName())).matches()) {
                     found.putIfAbsent(
                             "found files of a running database: " + file.getParent(),
-                            "move the database out of the folder and use its own replication; database dumps are"
-                                    + " safe to keep in the folder");
+                            "move the database out of the folder, and use the database's built-in replication."
+                                    + " Database dumps are safe to keep in the folder");
                 }
                 return ++visited[0] < VISITED_MAX ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
             }

@@ -45,8 +45,8 @@ public final class PlaceOffers {
                     .poll(() -> of(node), PlaceOffers::hasHeardOthers)
                     .tellOffers();
         } catch (IOException unknown) {
-            LogFormat.tell("could not list the directories that other servers have added; run `lockstep place`"
-                    + " later to see them: " + unknown.getMessage());
+            LogFormat.tell("could not list the directories that other servers have added (" + unknown.getMessage()
+                    + "). Run `lockstep place` later to see the list");
         }
     }
 
@@ -70,7 +70,8 @@ public final class PlaceOffers {
         tellOffers();
         if (!unheard().isEmpty()) {
             LogFormat.tell("no answer from " + String.join(", ", unheard())
-                    + ", which may have added more directories to " + ShellWord.of(cluster.folder()));
+                    + ", so the list may not show all directories that were added to "
+                    + ShellWord.of(cluster.folder()));
         }
     }
 

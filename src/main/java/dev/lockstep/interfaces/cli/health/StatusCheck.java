@@ -24,8 +24,8 @@ final class StatusCheck {
         } else {
             findings.problem(
                     "no majority of the members is connected, so changes cannot be committed",
-                    "start the other nodes, and check that no firewall blocks their ports; `lockstep members`"
-                            + " lists them");
+                    "start the other nodes, and check that no firewall blocks their ports. To see their addresses, run"
+                            + " `lockstep members`");
         }
         status.misfits().forEach(why -> findings.problem(why, "see docs/upgrading.md"));
         for (LoosePlace place : status.loosePlaces()) {
@@ -34,7 +34,8 @@ final class StatusCheck {
         if (status.deletionsHalted() != null) {
             findings.problem(
                     "deletions are halted: " + status.deletionsHalted(),
-                    "restore the missing files, or, if they were deleted on purpose, run: lockstep resume --deletions");
+                    "restore the missing files. If they were deleted on purpose, run this instead: lockstep resume"
+                            + " --deletions");
         }
         if (!status.watch().equals("ok")) {
             findings.warning(
@@ -45,7 +46,7 @@ final class StatusCheck {
             findings.warning(status.noLeases(), "see docs/open-files.md");
         }
         entries(status.unplaceable(), "cannot be written into the folder", findings);
-        entries(status.noRoom(), "do not fit on a majority of the servers", findings);
+        entries(status.noRoom(), "need more free disk space on a majority of the servers", findings);
         entries(status.unreadable(), "cannot be read", findings);
         String owners = status.ownersUnset();
         if (!owners.isEmpty()) {

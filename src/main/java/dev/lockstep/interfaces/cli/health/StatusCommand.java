@@ -26,8 +26,8 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "status",
-        description = "Show the state of the cluster and its nodes, and what to do about problems. With a path,"
-                + " show which servers have that file or directory, and why the other servers do not.")
+        description = "Show the state of the cluster and its nodes, and what to do about problems. With a path, show"
+                + " which servers have that file or directory, and why it is missing on any other server.")
 public final class StatusCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
@@ -41,13 +41,14 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print the status of one node as JSON, as the API returns it.")
     private boolean isJson;
 
-    @Option(names = "--wide", description = "Also show each node's lag, pending changes, entries and address.")
+    @Option(names = "--wide",
+            description = "Also show each node's lag, pending changes, number of files and directories, and address.")
     private boolean isWide;
 
     @Option(
             names = "--check",
-            description = "Exit with status 8 (act later) or 9 (act now) if any folder needs attention, for"
-                    + " example because a server is down.")
+            description = "Exit with status 8 (not urgent) or 9 (urgent) if any folder needs attention, for example"
+                    + " because a server is down.")
     private boolean isCheck;
 
     @Override

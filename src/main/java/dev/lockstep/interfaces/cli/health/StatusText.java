@@ -139,14 +139,15 @@ final class StatusText {
             append(
                     text,
                     "",
-                    "A complete rewind reaches back to " + Moment.local(Instant.ofEpochMilli(history.completeSince()))
+                    "The whole folder can be rewound to any time since "
+                            + Moment.local(Instant.ofEpochMilli(history.completeSince()))
                             + ".");
         }
         if (history.deletedSince() / 1000 < history.completeSince() / 1000) {
             append(
                     text,
                     "",
-                    "Deleted and overwritten files can be restored back to "
+                    "Files can be restored if they were deleted or overwritten after "
                             + Moment.local(Instant.ofEpochMilli(history.deletedSince())) + ".");
         }
         history.warnings().forEach(warning -> append(text, "", warning));

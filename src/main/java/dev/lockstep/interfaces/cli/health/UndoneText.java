@@ -7,13 +7,14 @@ import java.util.List;
 
 /// Describes the local changes that a node has reverted ("undone"), for `status` and `doctor`.
 record UndoneText(UndoneStatus undone) {
-    private static final String REMEDY = "delete the copies that you do not need, or set undone-age (docs/readers.md)";
+    private static final String REMEDY = "delete the copies that you do not need, or set undone-age to delete them"
+            + " automatically (see docs/readers.md)";
 
     /// Returns the lines for `status`. The list is empty if the node has not reverted any change.
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         if (undone.changes() > 0) {
-            lines.add(changes());
+            lines.add("the node has reverted " + changes());
         }
         if (undone.files() > 0) {
             lines.add(copies());
@@ -39,8 +40,8 @@ record UndoneText(UndoneStatus undone) {
     }
 
     private String changes() {
-        return count(undone.changes(), "change", "changes") + " since the node started"
-                + (undone.lastWritten() == null ? "" : ", such as " + undone.lastWritten());
+        return count(undone.changes(), "local change", "local changes") + " since startup"
+                + (undone.lastWritten() == null ? "" : ", for example in the file " + undone.lastWritten());
     }
 
     private String copies() {

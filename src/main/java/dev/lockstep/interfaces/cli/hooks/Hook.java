@@ -95,8 +95,8 @@ public record Hook(
         boolean isOpen = attributes.permissions().contains(PosixFilePermission.OTHERS_WRITE)
                 || attributes.permissions().contains(PosixFilePermission.GROUP_WRITE);
         if (isOthers || isOpen) {
-            throw new InvalidConfiguration(file + " may be changed by other users, who could use it to run"
-                    + " commands; to fix this, run: chown root " + file + " && chmod 644 " + file);
+            throw new InvalidConfiguration(file + " may be changed by other users, so they could make the hook service"
+                    + " run any command. To fix this, run: chown root " + file + " && chmod 644 " + file);
         }
     }
 
@@ -166,8 +166,8 @@ public record Hook(
                 ? USUAL_TIMEOUT
                 : Duration.ofSeconds(Amount.seconds(SavedText.withOrdinarySpaces(value.toString()), 1));
         if (given.isZero()) {
-            warn.accept("timeout = " + value + " would kill every command immediately, so the hook uses "
-                    + USUAL_TIMEOUT.toMinutes() + " minutes; write a duration such as \"12h\"");
+            warn.accept("timeout = " + value + " would kill the command immediately, so the default of "
+                    + USUAL_TIMEOUT.toMinutes() + " minutes is used. Write a duration such as \"12h\"");
         }
         return given.isZero() ? USUAL_TIMEOUT : given;
     }

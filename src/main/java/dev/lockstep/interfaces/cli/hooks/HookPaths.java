@@ -19,21 +19,22 @@ record HookPaths(Map<Path, String> mounted) {
         List<String> problems = new ArrayList<>();
         patterns.forEach(pattern -> problem(pattern).ifPresent(problems::add));
         if (!patterns.isEmpty() && patterns.stream().allMatch(pattern -> pattern.startsWith("!"))) {
-            problems.add("paths contains only exceptions (patterns that start with !), so nothing matches; add"
-                    + " \"*\" as the first pattern");
+            problems.add("the paths setting contains only exceptions (patterns that start with !), so no file matches."
+                    + " Add \"*\" as the first pattern");
         }
         return problems;
     }
 
     private Optional<String> problem(String pattern) {
         if (pattern.isBlank() || pattern.startsWith("#")) {
-            return nothing(pattern, "it is empty or a comment; remove it");
+            return nothing(pattern, "the pattern is empty or a comment; remove it");
         }
         if (List.of(pattern.split("/")).contains("..")) {
             return nothing(pattern, "paths are relative to the top of the folder, and cannot contain ..");
         }
         if (pattern.equals(IgnoreRules.FILE.toString()) || pattern.equals("/" + IgnoreRules.FILE)) {
-            return nothing(pattern, "patterns never match that file; omit the paths setting to watch all files");
+            return nothing(pattern,
+                    "patterns never match .lockstepignore itself; omit the paths setting to watch all files");
         }
         if (pattern.startsWith("./")) {
             return Optional.of("the path " + pattern + " matches nothing; write \"" + pattern.substring(1) + "\"");

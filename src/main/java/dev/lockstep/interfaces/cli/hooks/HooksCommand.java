@@ -116,7 +116,8 @@ public final class HooksCommand implements Callable<Integer> {
                         + (hook.folder() == null
                                 ? "the first folder was removed"
                                 : hook.folder() + " is not a folder of this server")
-                        + "; set folder = \"DIR\" to a folder that `lockstep folders` lists");
+                        + ". Set folder = \"DIR\" in the hook's section; run `lockstep folders` to see the"
+                        + " valid folders");
                 continue;
             }
             ApiClient.Connection node =
@@ -226,8 +227,8 @@ public final class HooksCommand implements Callable<Integer> {
     }
 
     private InvalidConfiguration replicated() {
-        return new InvalidConfiguration(file + " is in the folder, so any server could change it: move the hooks"
-                + " file out of the replicated folder");
+        return new InvalidConfiguration(file + " is inside the replicated folder, so any server could change the"
+                + " hooks. Move the hooks file out of the folder");
     }
 
     /// Reports failing hooks to the node, so that `lockstep status` shows them on every server.

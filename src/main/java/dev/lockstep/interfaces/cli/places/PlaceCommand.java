@@ -38,9 +38,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "place",
         description = "Replicate a directory that is outside the folder, without moving it. The directory is"
-                + " bind-mounted into the folder, also after a reboot. Run the same command on the other"
-                + " servers. Run it again if the directory is no longer replicated. Without DIRECTORY, list the"
-                + " added directories, including those that only other servers have added.")
+                + " bind-mounted into the folder, and the mount persists across reboots. Run the same command on the"
+                + " other servers. If the directory stops being replicated, run the command again. Without DIRECTORY,"
+                + " list the added directories, including those that only other servers have added.")
 public final class PlaceCommand implements Callable<Integer> {
     private static final int NAMED_MAX = 3;
 
@@ -71,7 +71,8 @@ public final class PlaceCommand implements Callable<Integer> {
                     + " become the newest version.")
     private boolean isOurs;
 
-    @Option(names = "--open", description = "Continue even if more users will be able to read some of the files.")
+    @Option(names = "--open",
+            description = "Continue even if adding the directory makes some files readable by more users.")
     private boolean isOpen;
 
     @Option(
@@ -82,7 +83,7 @@ public final class PlaceCommand implements Callable<Integer> {
 
     @Option(
             names = "--yes",
-            description = "Do not ask before deleting files from the cluster that are missing on this server.")
+            description = "If files are missing on this server, delete them on all servers without asking.")
     private boolean isAgreed;
 
     private final Places places = Places.ofMachine();
@@ -178,8 +179,8 @@ public final class PlaceCommand implements Callable<Integer> {
         }
         for (Path one : own.stream().map(Folders::real).toList()) {
             if (one.startsWith(real) || real.startsWith(one)) {
-                throw new IOException(one + " is private to this server and must not be replicated: choose a"
-                        + " directory that does not overlap it");
+                throw new IOException(one + " is private to this server and must not be replicated. Choose a directory"
+                        + " that is neither above nor inside that path");
             }
         }
     }
@@ -220,7 +221,7 @@ public final class PlaceCommand implements Callable<Integer> {
         node.accept(mount);
         System.out.println(real + " is replicated as " + mount.point());
         if (Files.exists(aside(real))) {
-            System.out.println("The displaced files were moved to " + aside(real));
+            System.out.println("The files that were replaced or removed are saved in " + aside(real));
         }
     }
 
@@ -303,9 +304,9 @@ public final class PlaceCommand implements Callable<Integer> {
     private void requireDecided(TreeMerge merge) throws IOException {
         List<Path> different = isOurs || isTheirs ? List.of() : merge.different();
         if (!different.isEmpty()) {
-            throw new IOException(merge.ours() + " differs from " + merge.theirs() + " in "
-                    + different.size() + " of its files, such as " + some(different)
-                    + ": add --theirs to keep the cluster's files, or --ours to keep the local files");
+            throw new IOException(merge.ours() + " and " + merge.theirs() + " differ in " + different.size()
+                    + " of their files, such as " + some(different) + ". Add --theirs to keep the cluster's files, or"
+                    + " --ours to keep the local files");
         }
     }
 
@@ -334,7 +335,8 @@ public final class PlaceCommand implements Callable<Integer> {
             throw new IOException("the permissions of " + winner
                     + " would let more users read the private files in "
                     + some(opened.stream().map(restricted::resolve).toList())
-                    + ": give both sides the same permissions, or add --open");
+                    + ". Give the local files and the cluster's files the same permissions, or add --open to allow the"
+                    + " wider access");
         }
     }
 
@@ -345,9 +347,9 @@ public final class PlaceCommand implements Callable<Integer> {
         for (Path above = from.getParent(); above != null && !to.startsWith(above); above = above.getParent()) {
             if (rights.isBarrier(above, winner)) {
                 throw new IOException(above + " keeps users out of " + from
-                        + ", but they could read the same files through " + to
-                        + ": restrict the permissions of " + winner
-                        + " itself (for example with chmod 700), or add --open");
+                        + ", but those users would be able to read the same files through " + to
+                        + ". Restrict the permissions of " + winner + " (for example with chmod 700), or add --open to"
+                        + " allow the wider access");
             }
         }
     }
@@ -401,13 +403,13 @@ public final class PlaceCommand implements Callable<Integer> {
             node.accept(mount);
         }
         places.remove(mount);
-        System.out.println(real + " is no longer replicated; " + mount.point() + " has a copy"
-                + (node == null ? "" : ", which is still replicated"));
+        System.out.println(real + " is no longer replicated; " + mount.point() + " contains a copy of the files"
+                + (node == null ? "" : ", and that copy is still replicated"));
         if (node == null) {
             LogFormat.tell("the node of " + mount.folder()
-                    + " does not respond; after its next start, it will not replicate "
-                    + mount.point() + " until you run `lockstep resume --deletions`, which deletes the cluster's"
-                    + " files that are missing from this copy");
+                    + " does not respond. To replicate " + mount.point() + " again, start the node and run"
+                    + " `lockstep resume --deletions`. Warning: if files are missing from " + mount.point()
+                    + ", that command deletes them on all servers");
         }
     }
 

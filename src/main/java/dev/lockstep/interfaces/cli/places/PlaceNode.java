@@ -71,17 +71,17 @@ final class PlaceNode {
         if (missing.isEmpty()) {
             return;
         }
-        LogFormat.tell("this server has no copy of " + missing.size() + " of the cluster's entries. This command"
-                + " will delete them on all servers, unless they were only just created. Deleted files remain in"
-                + " the history. The missing entries are:");
+        LogFormat.tell("this server has no copy of " + missing.size() + " of the cluster's files and directories. If"
+                + " you continue, they are deleted on all servers, except for any that were just created. Deleted"
+                + " files remain in the history. The missing paths are:");
         missing.stream().limit(NAMED_MAX).forEach(path -> System.err.println("  " + path));
         if (missing.size() > NAMED_MAX) {
             System.err.println("  and " + (missing.size() - NAMED_MAX) + " more");
         }
         if (!isAgreed && !Consent.ask("Delete them?")) {
-            throw new IOException("nothing was deleted; to keep the missing files, copy them into "
-                    + place.directory() + " from the old directory or from another server, preserving their"
-                    + " owners, and then repeat this command");
+            throw new IOException("nothing was deleted. To keep the missing files, copy them from the old directory or"
+                    + " from another server into " + place.directory()
+                    + ", with their owners preserved. Then repeat this command");
         }
         givenUp.addAll(missing);
     }

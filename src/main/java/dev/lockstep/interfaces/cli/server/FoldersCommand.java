@@ -37,7 +37,8 @@ import tools.jackson.databind.json.JsonMapper;
         description = "List this server's folders, or stop, start or remove one folder without affecting the others.",
         subcommands = {FoldersCommand.Stop.class, FoldersCommand.Start.class, FoldersCommand.Remove.class})
 public final class FoldersCommand implements Callable<Integer> {
-    private static final String CONFIG = "Configuration file of the first folder.";
+    private static final String CONFIG =
+            "The main configuration file, which belongs to the first folder that was set up on this server.";
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
     /// The timeout for stopping or starting a node. It is long because a stopping node first waits until all data
     /// that programs have written is on disk.
@@ -143,8 +144,8 @@ public final class FoldersCommand implements Callable<Integer> {
                 wanted.turnOff(node != null && isAlone(node));
             }
             if (!Polling.every(ASK_AGAIN).atMost(WAIT_MAX).until(() -> !isRunning(file))) {
-                throw new IOException("the node of " + folder + " is still running; if it runs an older version,"
-                        + " restart the service or `lockstep node`, then repeat this command");
+                throw new IOException("the node of " + folder + " is still running, possibly because it runs an older"
+                        + " version. Restart the service or `lockstep node`, then repeat this command");
             }
             return isChanged;
         }
@@ -179,7 +180,8 @@ public final class FoldersCommand implements Callable<Integer> {
 
     @Command(
             name = "start",
-            description = "Start a folder that was stopped or failed to start, using its current configuration.")
+            description = "Start replicating a folder that was stopped or failed to start. The folder's configuration"
+                    + " file is read again.")
     static final class Start extends FolderSubcommand {
         @Override
         int give(Path file) throws IOException, InterruptedException {
@@ -216,8 +218,8 @@ public final class FoldersCommand implements Callable<Integer> {
                     // The service exits when its last folder is stopped, so it may have to be started again.
                     var _ = InstalledService.run("systemctl", "start", "--no-block", "lockstep");
                 } else if (System.nanoTime() - begun > UNSUPERVISED_MAX.toNanos()) {
-                    LogFormat.tell(folder + " is enabled again, but no Lockstep process is running to start it:"
-                            + " run `lockstep node`");
+                    LogFormat.tell(folder + " is enabled again, but Lockstep is not running. Run `lockstep node` to"
+                            + " start replicating the folder");
                     return ExitCode.UNREACHABLE;
                 }
                 if (System.nanoTime() - begun > WAIT_MAX.toNanos()) {
@@ -253,8 +255,8 @@ public final class FoldersCommand implements Callable<Integer> {
             Path kept = file.resolveSibling(file.getFileName() + ".removed");
             Files.copy(file, kept, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
             forget(file);
-            return done("is removed, but its files are kept. Its history is in " + config.state()
-                    + ", and its configuration is in " + kept);
+            return done("is removed from Lockstep, but its files are kept. The folder's history is in "
+                    + config.state() + ", and its configuration is saved in " + kept);
         }
 
         /// Refuses to remove a folder that still contains a directory added with `lockstep place`. Deleting the
@@ -273,13 +275,13 @@ public final class FoldersCommand implements Callable<Integer> {
             if (node != null) {
                 List<String> members = node.members();
                 if (members.size() > 1) {
-                    throw new IOException(folder + " still has the members " + String.join(", ", members)
-                            + ": run `lockstep leave --folder " + folder
-                            + "`, then repeat this command; or add --force");
+                    throw new IOException("the cluster of " + folder + " still has the members "
+                            + String.join(", ", members) + ". Run `lockstep leave --folder " + folder
+                            + "` first, or add --force");
                 }
             } else if (!new FolderSwitch(file).wasAlone() && !ExitReason.isOfRemoval(config.state())) {
-                throw new IOException("other servers may still depend on " + folder + ", but its node does not"
-                        + " answer: start the node with `lockstep folders start`, or add --force");
+                throw new IOException("other servers may still depend on " + folder + ", and the folder's node does"
+                        + " not answer. Start the node with `lockstep folders start`, or add --force");
             }
         }
 

@@ -66,13 +66,13 @@ public final class JoinCommand implements Callable<Integer> {
 
     @Option(
             names = "--witness",
-            description = "Join as a witness, which votes but does not store the folder. With a witness, a"
-                    + " cluster of two servers survives the failure of one. A witness needs no --folder.")
+            description = "Join as a witness: a node that votes but does not store the folder. With a witness, a"
+                    + " two-server cluster keeps working if either server fails. A witness needs no --folder.")
     private boolean isWitness;
 
     @Option(
             names = "--reader",
-            description = "Join as a reader, which receives the folder but never votes. Changes made on a reader"
+            description = "Join as a reader: a node that receives the folder but never votes. Changes made on a reader"
                     + " are reverted.")
     private boolean isReader;
 
@@ -140,7 +140,7 @@ public final class JoinCommand implements Callable<Integer> {
         } catch (StartRefused | IOException refused) {
             LogFormat.tell(String.valueOf(refused.getMessage()));
             if (isMember) {
-                LogFormat.tell("this server has already joined the cluster; fix the problem above, then start"
+                LogFormat.tell("this server has joined the cluster despite the error above. Fix the error, then start"
                         + " the node: " + Objects.requireNonNullElse(InstalledService.howToStart(), "lockstep node"));
             }
             return ExitCode.FAILED;
@@ -171,11 +171,11 @@ public final class JoinCommand implements Callable<Integer> {
 
     private void requireSameOrder(Identity known, NodeConfig config, Invitation invitation)
             throws StartRefused, IOException {
-        String howToRejoin = "; to join again, remove this node with `lockstep members remove` on a member, stop"
-                + " the node, and run: rm -r " + config.state();
+        String howToRejoin = ". To join again: (1) run `lockstep members remove` for this node on a member, (2) stop"
+                + " this node, (3) run: rm -r " + config.state();
         if (!known.isInvitedBy(invitation, config.state())) {
             throw new StartRefused(config.node() + " already belongs to cluster " + known.cluster()
-                    + ", and the token is not from a known member of that cluster" + howToRejoin);
+                    + ", but the token is not from a known member of that cluster" + howToRejoin);
         }
         JoinTerms.Duty duty = JoinTerms.read(config.state()).duty();
         if (duty != terms().duty()) {
@@ -279,24 +279,27 @@ public final class JoinCommand implements Callable<Integer> {
         System.err.printf(
                 Locale.ROOT,
                 "%nThe folder %s already contains files. Joining has this effect on them:%n%n"
-                        + "  %,10d  identical: are left unchanged%n"
+                        + "  %,10d  identical: these files are left unchanged%n"
                         + "  %,10d  only here: %s%n%s"
                         + "  %,10d  different: %s%n"
-                        + "  %,10d  missing here: are copied to this folder%n"
+                        + "  %,10d  missing here: these files are copied to this folder%n"
                         + "  %10d  deleted%n%n",
                 config.folder(),
                 plan.same(),
                 plan.onlyHere(),
-                precedence == Precedence.THEIRS ? "are moved out of the folder" : "are copied to all other nodes",
+                precedence == Precedence.THEIRS ? "these files are moved out of the folder"
+                        : "these files are copied to all other nodes",
                 plan.ignored() == 0
                         ? ""
                         : String.format(
-                                Locale.ROOT, "  %,10d  ignored by the cluster: are left unchanged%n", plan.ignored()),
+                                Locale.ROOT, "  %,10d  ignored by the cluster: these files are left unchanged%n",
+                                        plan.ignored()),
                 plan.different(),
                 switch (precedence) {
                     case LOG -> "the local file becomes a conflict copy next to the cluster's file";
-                    case OURS -> "the local file replaces the cluster's file, which is kept in the history";
-                    case THEIRS -> "the cluster's file replaces the local file, which is moved out of the folder";
+                    case OURS -> "the local file replaces the cluster's file; the replaced file is kept in the history";
+                    case THEIRS -> "the cluster's file replaces the local file; the replaced file is moved out of"
+                            + " the folder";
                 },
                 plan.missing(),
                 0);
@@ -308,7 +311,8 @@ public final class JoinCommand implements Callable<Integer> {
         if (precedence == Precedence.THEIRS) {
             System.err.println("Files that are moved out are kept in " + config.undone() + ".");
         } else if (precedence == Precedence.LOG && plan.different() + plan.onlyHere() > 0) {
-            System.err.println("If this folder is an older copy, add --theirs. If it is the newer copy, add --ours.");
+            System.err.println("If the cluster has the newer files, add --theirs. If this folder has the newer files,"
+                    + " add --ours.");
         }
         return isAgreed || Consent.ask("Join?");
     }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "leave",
-        description = "Remove this server from its cluster, after the other members have received its files. The"
+        description = "Copy this server's files to the other members, then remove this server from its cluster. The"
                 + " folder is left unchanged, but is no longer replicated.")
 public final class LeaveCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -62,7 +62,7 @@ public final class LeaveCommand implements Callable<Integer> {
     private int leave(ApiClient client, NodeConfig config, Path file) throws IOException, InterruptedException {
         if (!client.status().folder().equals(config.folder().toString())) {
             throw new IOException("the node that responded is not the node configured in " + file
-                    + ": use `lockstep members remove`");
+                    + ". Use `lockstep members remove` instead");
         }
         if (!isForced) {
             requireCommitted(client.sync(PATIENCE), config);

@@ -15,15 +15,15 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "node",
-        description = "Run this server's nodes, one for each folder, in the foreground. Use the same command to"
-                + " start them again.")
+        description = "Run this server's nodes, one for each folder, in the foreground. Use the same command for every"
+                + " later start.")
 public final class NodeCommand implements Callable<Integer> {
     @Mixin
     private NodeOptions options = new NodeOptions();
 
     @Option(
             names = "--peers",
-            description = "For a cluster on one machine, the list of all nodes including this node:"
+            description = "Only for a cluster on one machine: the list of all nodes, including this node. Example:"
                     + " node1=127.0.0.1:8001,node2=...")
     private @Nullable String peers;
 

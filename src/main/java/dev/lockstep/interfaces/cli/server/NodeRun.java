@@ -101,7 +101,7 @@ public final class NodeRun {
                 }
             }
             boolean _ = Thread.interrupted();
-            LogFormat.tell(config.node() + " starts again with its new key");
+            LogFormat.tell(config.node() + " is restarting with its new key");
             beside = _ -> {};
         }
     }
@@ -148,8 +148,8 @@ public final class NodeRun {
             LogFormat.tell(config.node() + " runs: folder " + config.folder() + ", state " + config.state()
                     + ", peers on " + node.address() + ", API on http://" + api.address());
             if (!config.hasKeys()) {
-                LogFormat.tell("listening on this machine only: nodes do not authenticate each other, and the"
-                        + " API needs no credential");
+                LogFormat.tell("this node accepts only local connections. Nodes do not authenticate each other, and"
+                        + " the API needs no credential");
             }
 
             companion.accompany(ApiClient.at(api.address()));

@@ -20,16 +20,16 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "recover",
-        description = "Make this stopped node the only member of its cluster, after a majority of the members"
-                + " has been permanently lost. The node keeps all its data. Changes that only the lost members"
-                + " had are lost. Never start a lost member again with its old state.")
+        description = "Recover a cluster that has permanently lost a majority of its members. This node must be"
+                + " stopped. It becomes the only member and keeps all its data. Changes that existed only on the lost"
+                + " members cannot be recovered. Never start a lost member again with its old state directory.")
 public final class RecoverCommand implements Callable<Integer> {
     @Mixin
     private NodeOptions options = new NodeOptions();
 
     @Option(
             names = "--peers",
-            description = "For a cluster on one machine, the same list of nodes as for `lockstep node`.")
+            description = "Only for a cluster on one machine: the list of nodes that you pass to `lockstep node`.")
     private @Nullable String peers;
 
     @Option(names = "--yes", description = "Confirm that the other members are permanently lost.")
@@ -38,8 +38,8 @@ public final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (!isAgreed) {
-            LogFormat.tell("this command permanently removes all other members, and data that only they have is"
-                    + " lost; if those members cannot be recovered, add --yes to confirm");
+            LogFormat.tell("this command permanently removes all other members. Data that exists only on those members"
+                    + " will be lost. If they cannot be recovered, add --yes to confirm");
             return ExitCode.WRONG_USAGE;
         }
         try {
@@ -50,7 +50,7 @@ public final class RecoverCommand implements Callable<Integer> {
             }
             System.out.println(config.node() + " is the only member now; given up are "
                     + lost.stream().map(member -> member.node().value()).toList()
-                    + ". Start it"
+                    + ". Start this node"
                     + (peers == null
                             ? ": " + Objects.requireNonNullElse(InstalledService.howToStart(), "lockstep node")
                             : " as usual")

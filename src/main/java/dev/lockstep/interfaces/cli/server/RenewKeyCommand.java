@@ -29,7 +29,7 @@ public final class RenewKeyCommand implements Callable<Integer> {
     @Option(
             names = "--timeout",
             converter = Amount.Seconds.class,
-            description = "How long to wait for the node to be a member again (default: 180 seconds).")
+            description = "How long to wait for the node to rejoin the cluster (default: 180 seconds).")
     private int timeoutSeconds = 180;
 
     @Override
@@ -39,8 +39,8 @@ public final class RenewKeyCommand implements Callable<Integer> {
             if (!Polling.every(ASK_AGAIN)
                     .atMost(Duration.ofSeconds(timeoutSeconds))
                     .until(() -> hasJoined(client, store))) {
-                LogFormat.tell("the new key " + store + " is not in use after " + timeoutSeconds + " s; the node"
-                        + " continues the renewal in the background, and its log shows what it is waiting for");
+                LogFormat.tell("the new key " + store + " is not in use after " + timeoutSeconds + " s. The node"
+                        + " continues the renewal in the background. See the node's log for the cause of the delay");
                 return ExitCode.NOT_IN_TIME;
             }
             System.out.println("the new key is " + store);

@@ -36,7 +36,8 @@ record RepeatedSetup(NodeOptions options, NodeConfig config, Identity identity) 
             NodeRun.asInstalled(options, config, _ -> {});
         } else if (isChanged) {
             LogFormat.tell(
-                    changed + (isStale ? "; they take effect when the node is started again" : "; they apply now"));
+                    changed + (isStale ? "; the new settings take effect at the node's next start"
+                            : "; the new settings apply now"));
         } else {
             LogFormat.tell(LogFormat.UNCHANGED + member + (isRunning ? ", and is running" : ""));
         }

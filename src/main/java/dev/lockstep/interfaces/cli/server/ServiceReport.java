@@ -78,10 +78,11 @@ final class ServiceReport {
         if (progress != null && progress.isIncomplete() && status.hasQuorum()) {
             return status.folder() + ": catching up, " + new CatchUpText(progress).line();
         }
-        String leader = status.leader() == null ? "no leader, changes are on hold" : "leader " + status.leader();
+        String leader = status.leader() == null ? "no leader, so changes cannot be committed" : "leader "
+                + status.leader();
         return status.folder() + ": " + status.entries() + " entries, " + leader
                 + (status.inSync()
                         ? ", in sync"
-                        : ", " + status.pending() + " to send, " + status.toPlace() + " to write");
+                        : ", " + status.pending() + " changes to send, " + status.toPlace() + " to write to disk");
     }
 }

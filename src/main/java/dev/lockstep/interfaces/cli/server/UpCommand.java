@@ -38,15 +38,14 @@ public final class UpCommand implements Callable<Integer> {
             names = "--with",
             required = true,
             paramLabel = "HOSTS",
-            description = "Comma-separated list of the machines to contact, each as HOST or HOST:PORT. The first"
-                    + " three machines create the cluster, once all of them respond.")
+            description = "Comma-separated list of the machines to contact, each as HOST or HOST:PORT. The first three"
+                    + " machines in the list create the cluster as soon as all three respond.")
     private String with = "";
 
     @Option(
             names = "--timeout",
             converter = Amount.Seconds.class,
-            description = "Give up if this machine has not become a member within this time, given in seconds or"
-                    + " with a unit such as 5m.")
+            description = "How long to wait for this machine to become a member, in seconds or with a unit such as 5m.")
     private int timeoutSeconds;
 
     @Option(
@@ -67,8 +66,8 @@ public final class UpCommand implements Callable<Integer> {
             NodeConfig config = options.fresh(seeds::own);
             awaitDisk(config);
             Secret secret = config.secret()
-                    .orElseThrow(() -> new InvalidConfiguration("no secret is configured: add --secret-file"
-                            + " FILE; the file must contain the same secret of at least 32 random characters on"
+                    .orElseThrow(() -> new InvalidConfiguration("no secret is configured. Add --secret-file FILE. The"
+                            + " secret in FILE must have at least 32 random characters, and must be the same on"
                             + " every machine"));
             Optional<Identity> member = Identity.read(config.state());
             if (member.isPresent()) {

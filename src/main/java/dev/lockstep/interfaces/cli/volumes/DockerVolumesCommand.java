@@ -34,7 +34,7 @@ final class DockerVolumesCommand implements Callable<Integer> {
     @Option(
             names = "--state",
             paramLabel = "DIR",
-            description = "Directory that stores the list of mounts. It must be a directory that is emptied on reboot"
+            description = "Directory that stores the list of mounts. The directory must be emptied at every reboot"
                     + " (default: /run/lockstep-volumes).")
     private Path state = Path.of("/run/lockstep-volumes");
 

@@ -19,8 +19,9 @@ import picocli.CommandLine.Option;
 /// Runs the Kubernetes volume driver. The fixed paths below must match the Helm chart and `container.sh`.
 @Command(
         name = "kubernetes",
-        description = "Run the Kubernetes volume driver. The driver forms the cluster, creates volumes for claims, and"
-                + " mounts them for the kubelet. The Helm chart runs this command alongside each node.")
+        description = "Run the Kubernetes volume driver. The driver sets up the Lockstep cluster, creates volumes for"
+                + " PersistentVolumeClaims, and mounts them for the kubelet. The Helm chart runs this command"
+                + " alongside each node.")
 final class KubernetesVolumesCommand implements Callable<Integer> {
     private static final Path FOLDER = Path.of("/srv/shared");
     private static final Path PRIVATE = Path.of("/srv/.lockstep");

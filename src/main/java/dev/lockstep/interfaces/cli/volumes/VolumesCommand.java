@@ -142,7 +142,7 @@ public final class VolumesCommand implements Callable<Integer> {
         return json;
     }
 
-    @Command(name = "restore", description = "Restore a removed volume, together with the files that it had.")
+    @Command(name = "restore", description = "Restore a removed volume and its files.")
     static final class Restore implements Callable<Integer> {
         @Mixin
         private ApiOptions api = new ApiOptions();

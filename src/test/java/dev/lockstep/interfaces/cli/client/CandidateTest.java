@@ -110,7 +110,7 @@ final class CandidateTest {
     }
 
     @Test
-    void clientRefusesPortOnWhichAnotherUserListens() throws Exception {
+    void clientRefusesAPortOwnedByAnotherUser() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can run a process as another user");
         Process stranger = new ProcessBuilder(
                         "setpriv",

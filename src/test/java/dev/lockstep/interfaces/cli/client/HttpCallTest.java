@@ -70,7 +70,7 @@ final class HttpCallTest {
     }
 
     @Test
-    void bodyEndsAfterContentLengthBytes() throws Exception {
+    void contentLengthHeaderDeterminesWhereTheBodyEnds() throws Exception {
         CompletableFuture<String> request = answer("HTTP/1.1 200 OK\r\ncontent-length: 4\r\n\r\nfourrest");
         assertThat(client().get("/v1/status").text()).isEqualTo("four");
         assertThat(request.get()).startsWith("GET /v1/status HTTP/1.1\r\nHost: localhost\r\n");

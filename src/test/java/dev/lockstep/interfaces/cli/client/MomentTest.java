@@ -25,12 +25,12 @@ final class MomentTest {
         "2026-12-01T13:00,      2026-12-01T12:00:00Z",
         "2026-12-01T13:00:00Z,  2026-12-01T13:00:00Z"
     })
-    void logIndexesTimesDatesAndDurationsAreParsed(String typed, String meant) {
+    void parserAcceptsLogIndexesTimesDatesAndDurations(String typed, String meant) {
         assertThat(Moment.parse(typed, NOW)).isEqualTo(meant);
     }
 
     @Test
-    void formattedTimeUsesTheLocalZoneAndCanBeParsedAgain() {
+    void formattedLocalTimeCanBeParsedAgain() {
         String shown = Moment.whole("2026-12-21T08:56:07.25Z", NOW.getZone());
 
         assertThat(shown).isEqualTo("2026-12-21T09:56:07+01:00");
@@ -38,9 +38,9 @@ final class MomentTest {
     }
 
     @Test
-    void invalidTimeIsRejectedWithAnExample() {
+    void errorForAnInvalidTimeShowsAValidExample() {
         for (String typed : new String[] {"", "soon", "25:00", "2 fortnights", "-5"}) {
-            assertThatThrownBy(() -> Moment.parse(typed, NOW)).hasMessageContaining("write it like 184221, 13:00");
+            assertThatThrownBy(() -> Moment.parse(typed, NOW)).hasMessageContaining("write it like 184221 (a log index), 13:00");
         }
     }
 }

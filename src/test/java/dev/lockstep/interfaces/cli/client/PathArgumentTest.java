@@ -22,7 +22,7 @@ final class PathArgumentTest {
         "\u00e4\ud83d\ude00, %C3%A4%F0%9F%98%80,",
         "../x, ../x,"
     })
-    void escapesAndRevisionSuffixesAreParsed(String text, String uri, String revision) throws IOException {
+    void parserDecodesByteEscapesAndRevisionSuffixes(String text, String uri, String revision) throws IOException {
         assertThat(PathArgument.parse(text, path -> path))
                 .isEqualTo(new PathArgument(uri, Optional.ofNullable(revision)));
     }

@@ -106,7 +106,7 @@ class PathResolverTest {
         "node2/docs, a/b, a/b",
         "other/docs, c, c",
     })
-    void typedPathIsResolvedDependingOnTheCurrentDirectory(String current, String typed, String path) throws Exception {
+    void pathIsRelativeToTheWorkingDirectoryOrFolderRoot(String current, String typed, String path) throws Exception {
         Files.createDirectories(home.resolve("elsewhere"));
         assertThat(PathResolver.find(typed.replace("HOME", home.toString()), home.resolve(current), client))
                 .isEqualTo(path);
@@ -114,7 +114,7 @@ class PathResolverTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"HOME/other/docs/c", "./c", "./docs", ".", "HOME/sharedx", "/etc/passwd", "../x", ".."})
-    void errorForPathOutsideTheFolderNamesTheFolder(String typed) {
+    void pathOutsideTheFolderIsRejectedWithTheFolderLocation(String typed) {
         assertThatThrownBy(
                         () -> PathResolver.find(typed.replace("HOME", home.toString()), home.resolve("other"), client))
                 .isInstanceOf(PathResolver.Outside.class)
@@ -125,7 +125,7 @@ class PathResolverTest {
 
     /// `./a` refers to the file in the current directory, not to the entry with the same name in the folder.
     @Test
-    void fileOutsideTheFolderIsNotMistakenForAnEntryWithTheSameName() throws Exception {
+    void fileOutsideTheFolderIsNotMistakenForAReplicatedFile() throws Exception {
         Files.createFile(home.resolve("a"));
         assertThatThrownBy(() -> PathResolver.find("./a", home, client)).isInstanceOf(PathResolver.Outside.class);
         assertThat(PathResolver.find("a", home, client)).isEqualTo("a");

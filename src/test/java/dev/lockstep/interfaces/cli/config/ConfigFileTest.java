@@ -32,7 +32,7 @@ class ConfigFileTest {
     }
 
     @Test
-    void writingKeepsCommentsAndOtherSettings() throws IOException {
+    void savingASettingPreservesCommentsAndOtherSettings() throws IOException {
         Path path = directory.resolve("lockstep.toml");
         Files.writeString(path, "# mine\n#id = \"example\"\nid = \"old\"\nhistory-age = \"3d\"\n");
         new ConfigFile(path, Map.of("id", "new", "http", "127.0.0.1:9002")).write();
@@ -59,7 +59,7 @@ class ConfigFileTest {
     }
 
     @Test
-    void writingPreservesOwnerModeAndSymlink() throws Exception {
+    void savingThroughASymlinkPreservesOwnerAndPermissions() throws Exception {
         Path real = Files.writeString(directory.resolve("real"), "id = \"old\"\n");
         Files.setPosixFilePermissions(real, PosixFilePermissions.fromString("rw-r-----"));
         // This only succeeds as root. For other users, the test runs with the original owner.

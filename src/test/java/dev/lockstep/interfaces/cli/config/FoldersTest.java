@@ -32,7 +32,7 @@ final class FoldersTest {
     }
 
     @Test
-    void eachFolderGetsItsOwnConfigurationFileAndPort() throws IOException {
+    void eachFolderGetsASeparateConfigurationFileAndPort() throws IOException {
         List<Path> files = List.of(setUp("shared"), setUp("photos"), setUp("old/photos"), setUp("photos"));
 
         assertThat(files.stream().map(file -> home.relativize(file).toString()))
@@ -46,7 +46,7 @@ final class FoldersTest {
     }
 
     @Test
-    void folderContainingAPathIsFoundEvenThroughASymlink() throws IOException {
+    void lookupOfTheContainingFolderFollowsSymlinks() throws IOException {
         Path first = setUp("shared");
         Path photos = setUp("photos");
         Path link = Files.createSymbolicLink(home.resolve("link"), Files.createDirectory(home.resolve("photos")));

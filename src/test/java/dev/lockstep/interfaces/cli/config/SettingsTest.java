@@ -89,7 +89,7 @@ class SettingsTest {
     /// The encoding cannot be guessed reliably, because the same bytes mean different letters in other code
     /// pages.
     @Test
-    void missingNonAsciiPathIsRejectedIfTheFileIsNotUtf8() throws Exception {
+    void latin1FileWithANonexistentAccentedPathIsRejected() throws Exception {
         Files.write(file, right().replace("B\u00fcro", "M\u00fcll").getBytes(StandardCharsets.ISO_8859_1));
         assertThatThrownBy(() -> config("--config", file.toString()))
                 .isInstanceOf(InvalidConfiguration.class)
@@ -126,7 +126,7 @@ class SettingsTest {
     }
 
     @Test
-    void historyLimitsAcceptUnlimitedAgeAndTheFolderSize() throws Exception {
+    void historyLimitsAcceptTheSpecialValuesZeroAndFolder() throws Exception {
         assertThat(withLine("history-age = \"0d\"").tuned().retention().age()).isEqualTo(Retention.UNLIMITED_AGE);
         assertThat(withLine("history-bytes = \"folder\"").tuned().retention()).isEqualTo(Retention.DEFAULT);
         assertThat(withLine("history-bytes = \"20G\"").tuned().retention().isAsFolder())
@@ -216,7 +216,7 @@ class SettingsTest {
                 "HISTORY_AGE = \"3d\"|FILE: no such key: HISTORY_AGE|did you mean history-age?",
                 "ID = \"web1\"|FILE: no such key: ID|did you mean id?",
             })
-    void errorForInvalidLineGivesItsLocationAndACorrection(String line, String where, String right) {
+    void invalidSettingIsReportedWithLocationAndSuggestedFix(String line, String where, String right) {
         assertThatThrownBy(() -> withLine(line.replace("\\n", "\n")))
                 .isInstanceOf(InvalidConfiguration.class)
                 .hasMessageContainingAll(
@@ -243,7 +243,7 @@ class SettingsTest {
 
     /// The service must be able to read a TLS key that root has created and that only root may read.
     @Test
-    void privateKeyFileIsReadableWithTheDacOverrideCapability() throws Exception {
+    void dacOverrideCapabilityMakesThePrivateKeyReadable() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can grant capabilities");
         Path closed = Files.writeString(home.resolve("web.key"), "no certificate");
         Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("rw-------"));

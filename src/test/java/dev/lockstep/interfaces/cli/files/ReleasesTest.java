@@ -36,7 +36,7 @@ final class ReleasesTest {
     }
 
     @Test
-    void symlinkPointsToNewestReleaseAndCanBeRolledBack() throws Exception {
+    void rollbackPointsTheSymlinkToThePreviousRelease() throws Exception {
         publish("one");
         publish("two");
         publish("three");
@@ -67,7 +67,7 @@ final class ReleasesTest {
     }
 
     @Test
-    void existingDirectoryAtThePublishedPathBecomesARelease() throws Exception {
+    void publishingOverADirectoryKeepsTheDirectoryAsARelease() throws Exception {
         Files.writeString(Files.createDirectory(site).resolve("old"), "old");
         publish("new");
         assertThat(site.resolve("css/a.css")).hasContent("new");

@@ -46,7 +46,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void wideTableHasTheColumnsOfTheFirstRelease() {
+    void wideStatusTableKeepsTheColumnsOfVersion1() {
         ClusterView cluster = cluster("""
                 {"node": "web1", "role": "leader", "placed": 7, "why": "in step", "note": null, "behind": 1,
                  "pending": 2, "toPlace": 3, "entries": 4, "address": "10.0.0.1:8001"}""");
@@ -58,7 +58,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void shortStatesStayOnOneLine() {
+    void shortNodeStateIsNotWrapped() {
         assertThat(StatusText.of(cluster(node(1, "7", "at work", "2 changes left")), Map.of()))
                 .endsWith("\nNODE                             ROLE      PLACED  STATE\n" + LONG_NAME
                         + "1  follower       7  at work (2 changes left)\n");
@@ -92,7 +92,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void statusReportsTheChangesThatAReaderHasReverted() {
+    void statusReportsRevertedChangesOnAReadOnlyNode() {
         assertThat(checked("""
                 , "undone": {"changes": 0, "lastWritten": null, "files": 0, "bytes": 0, "unsent": 0, "isLarge": false}
                 """)).isEmpty();
@@ -100,7 +100,7 @@ final class StatusTextTest {
                 , "undone": {"changes": 3, "lastWritten": "a", "files": 1, "bytes": 9, "unsent": 2, "isLarge": true}
                 """))
                 .contains(
-                        "web1 undone: 3 changes since the node started, such as a\n",
+                        "web1 undone: the node has reverted 3 local changes since startup, for example in the file a\n",
                         "1 copy",
                         "2 versions are not",
                         "WARNING");

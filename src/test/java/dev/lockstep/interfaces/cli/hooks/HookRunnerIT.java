@@ -59,7 +59,7 @@ final class HookRunnerIT {
     }
 
     @Test
-    void firstRunIsRepeatedAfterRestartIfTheCommandFailed() throws Exception {
+    void failedInitialHookRunIsRepeatedAfterARestart() throws Exception {
         start("false");
         waitsForChanges.await();
         start("false");
@@ -67,7 +67,7 @@ final class HookRunnerIT {
     }
 
     @Test
-    void firstRunIsRepeatedAfterRestartIfTheCommandWasInterrupted() {
+    void interruptedInitialHookRunIsRepeatedAfterARestart() {
         start("tail -f /dev/null");
         awaitRuns(1);
         start("tail -f /dev/null");
@@ -77,7 +77,7 @@ final class HookRunnerIT {
     /// The service reports that it has started at this point, and the caller relies on no later change being
     /// missed.
     @Test
-    void hookReportsReadinessOnlyAfterSavingItsLogIndex() throws Exception {
+    void hookSavesTheLogIndexBeforeReportingReadiness() throws Exception {
         Hook hook = new Hook("hook", List.of(), "true", false, Duration.ofMinutes(1));
         ApiClient client =
                 ApiClient.at(new Address("127.0.0.1", node.getAddress().getPort()));
@@ -100,7 +100,7 @@ final class HookRunnerIT {
 
     /// The command imitates `nginx -t`, which prints the reason first and only "test failed" in its last line.
     @Test
-    void failureResultIncludesTheLastFiveOutputLines() throws Exception {
+    void failedHookReportsTheLastFiveLinesOfOutput() throws Exception {
         Hook hook = new Hook(
                 "hook",
                 List.of(),
@@ -114,7 +114,7 @@ final class HookRunnerIT {
 
     /// An upgrade restarts the hook service, but must not stop the daemons that hooks have started.
     @Test
-    void shutdownStopsRunningCommandButNotDaemonsOfEarlierCommands() throws Exception {
+    void shutdownStopsARunningHookButLeavesDaemonsRunning() throws Exception {
         Path hooks =
                 Files.writeString(Files.createDirectory(home.resolve("etc")).resolve("hooks.toml"), """
                 [earlier]
@@ -163,7 +163,7 @@ final class HookRunnerIT {
 
     /// This exit status tells systemd not to restart the service in a loop.
     @Test
-    void hooksFileInsideTheFolderIsRefusedAsAPermanentError() throws IOException {
+    void hooksFileInsideTheReplicatedFolderIsAFatalError() throws IOException {
         Path file = Files.writeString(home.resolve("hooks.toml"), "[hook]\nrun = \"true\"\n");
         int exitCode = new CommandLine(new HooksCommand())
                 .execute(

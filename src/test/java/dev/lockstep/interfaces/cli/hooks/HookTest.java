@@ -38,7 +38,7 @@ final class HookTest {
     }
 
     @Test
-    void wrongValuesCauseWarningsButTheHookIsStillLoaded() throws Exception {
+    void hookWithMinorMistakesIsLoadedWithWarnings() throws Exception {
         Path file = file("""
                 [a]
                 paths = ["/etc/nginx/sites/*.conf", "/etc/nginx/sites-old/"]
@@ -109,7 +109,7 @@ final class HookTest {
     }
 
     @Test
-    void commandReceivesTheChangesAndIsKilledAtTheTimeout() throws Exception {
+    void hookCommandReceivesTheChangesAndObeysTheTimeout() throws Exception {
         var change = JsonMapper.shared().readTree("{\"path\":\"a\"}");
         Hook says = new Hook(
                 "says",
@@ -131,7 +131,7 @@ final class HookTest {
     }
 
     @Test
-    void stateSurvivesARoundTripAndDamagedStateIsRejected() throws Exception {
+    void savedHookStateIsReadBackUnlessDamaged() throws Exception {
         Path file = directory.resolve("state");
         HookState.Ran ran = new HookState.Ran("7", Instant.parse("2026-12-21T14:03:11Z"));
         for (HookState state : List.of(
@@ -146,7 +146,7 @@ final class HookTest {
 
     @ParameterizedTest
     @EnumSource
-    void hookIsParsedIdenticallyInEveryEncodingAndLineEnding(SavedForm form) throws Exception {
+    void encodingAndLineEndingsDoNotAffectParsing(SavedForm form) throws Exception {
         String text = "# Reload\n[reload]\npaths\u00a0= [\u00a0\"nginx/\"]\nrun = \"true\"\ntimeout = \"5\u00a0m\"\n";
         Path file = Files.write(file(""), form.of(text));
 
@@ -190,7 +190,7 @@ final class HookTest {
                 "'/.lockstepignore'|omit the paths setting",
                 "'!/tmp/'|only exceptions"
             })
-    void pathsThatCannotMatchAreReported(String paths, String advice) throws Exception {
+    void pathPatternThatCanNeverMatchCausesAWarning(String paths, String advice) throws Exception {
         assertThat(read(file("[a]\nrun = \"true\"\npaths = [" + paths + "]"))).hasSize(1);
         assertThat(warnings).singleElement().asString().contains(advice);
     }

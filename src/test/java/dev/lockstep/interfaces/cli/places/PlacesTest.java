@@ -20,7 +20,7 @@ final class PlacesTest {
     Path home;
 
     @Test
-    void fstabLineIsAddedOnceAndOtherLinesAreUnchanged() throws IOException {
+    void addingAMountTwiceAddsOnlyOneFstabLine() throws IOException {
         byte[] before = "# M\u00fcller\nUUID=1 / ext4 defaults 0 1\n/a /b none bind 0 0\n"
                 .getBytes(StandardCharsets.ISO_8859_1);
         Places places = new Places(Files.write(home.resolve("fstab"), before));
@@ -42,7 +42,7 @@ final class PlacesTest {
 
     @ParameterizedTest
     @CsvSource({"LOG, theirs, true, ours", "THEIRS, theirs, false, ours", "OURS, ours, true, theirs"})
-    void mergeMovesTheLosingFileAside(Precedence precedence, String winner, boolean isOwnKept, String loser)
+    void mergeKeepsABackupOfTheReplacedFile(Precedence precedence, String winner, boolean isOwnKept, String loser)
             throws Exception {
         for (String side : List.of("theirs", "ours")) {
             Files.writeString(

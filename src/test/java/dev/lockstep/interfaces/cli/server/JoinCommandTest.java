@@ -19,7 +19,7 @@ final class JoinCommandTest {
 
     /// While a node is catching up, its member list still contains the server that the node replaces.
     @Test
-    void replacedServerWithTheSameNameIsNotMistakenForThisNode() {
+    void joiningNodeIsNotMistakenForAPredecessorWithTheSameName() {
         assertThat(JoinCommand.isVoter(members("11aa", true), SELF)).isFalse();
         assertThat(JoinCommand.isVoter(members(SELF.value(), false), SELF)).isFalse();
         assertThat(JoinCommand.isVoter(members(SELF.value(), true), SELF)).isTrue();

@@ -11,7 +11,7 @@ final class OwnNameResolverTest {
     /// If an address has no host name attached, asking for its name makes Java wait for a reverse DNS lookup. The
     /// test uses `toString`, which never makes a lookup.
     @Test
-    void fallbackAddressCarriesTheHostNameWhenDnsFails() throws Exception {
+    void fallbackAddressIncludesTheHostNameIfDnsFails() throws Exception {
         List<InetAddress> found = OwnNameResolver.promptly("web1", () -> {
             throw new UnknownHostException("web1");
         });

@@ -10,7 +10,7 @@ final class ServiceStartTest {
     private final ServiceStart start = new ServiceStart(() -> TimeUnit.SECONDS.toNanos(seconds));
 
     @Test
-    void serviceStartWaitsWhileTheNodeCatchesUp() {
+    void serviceIsNotReadyUntilTheNodeHasCaughtUp() {
         seconds = 3600;
         assertThat(start.isOver(false, true)).isFalse();
         seconds += 2;
@@ -20,7 +20,7 @@ final class ServiceStartTest {
     }
 
     @Test
-    void serviceCountsAsStartedAfterTenSecondsWithoutAMajority() {
+    void serviceReportsReadyAfterTenSecondsWithoutAQuorum() {
         seconds = 9;
         assertThat(start.isOver(false, false)).isFalse();
         seconds = 10;

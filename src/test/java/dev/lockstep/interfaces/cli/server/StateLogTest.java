@@ -32,7 +32,7 @@ final class StateLogTest {
     }
 
     @Test
-    void lossAndReturnOfTheMajorityAreEachLoggedOnce() {
+    void losingAndRegainingTheQuorumAreEachLoggedOnce() {
         for (boolean hasMajority : new boolean[] {true, false, false, false, false, true, true}) {
             states.see(hasMajority, null);
         }
@@ -43,7 +43,7 @@ final class StateLogTest {
     }
 
     @Test
-    void briefLossOfMajorityDuringAnElectionIsNotLogged() {
+    void briefQuorumLossDuringAnElectionIsNotLogged() {
         for (boolean hasMajority : new boolean[] {true, false, true, false, true}) {
             states.see(hasMajority, null);
         }
@@ -51,7 +51,7 @@ final class StateLogTest {
     }
 
     @Test
-    void haltAndResumptionOfDeletionsAreEachLoggedOnce() {
+    void haltingAndResumingDeletionsAreEachLoggedOnce() {
         states.see(true, "120 entries are missing");
         states.see(true, "121 entries are missing");
         states.see(true, null);

@@ -107,7 +107,7 @@ final class BusyNodeTest {
                 "dashboard",
                 "invite"
             })
-    void commandFailsAndPrintsTheErrorMessageFromTheNode(String command) {
+    void failingCommandPrintsTheErrorMessageOfTheNode(String command) {
         assertThat(run(command)).as(said()).isIn(ExitCode.FAILED, ExitCode.NOT_IN_TIME);
         assertThat(said()).contains(REASON).doesNotContain("Exception");
     }
@@ -137,7 +137,7 @@ final class BusyNodeTest {
                 "owners numbers",
                 "invite"
             })
-    void missingAndUnknownFieldsDoNotCrashAnyCommand(String command) {
+    void missingOrUnknownJsonFieldsDoNotCrashAnyCommand(String command) {
         errorsLeft.set(0);
         more = Stream.of(
                         "nodes",
@@ -181,7 +181,7 @@ final class BusyNodeTest {
         errorsLeft.set(3);
 
         assertThat(run("hooks run --file HOME/hooks.toml --state HOME/state")).isEqualTo(ExitCode.NEEDS_OPERATOR);
-        assertThat(said()).contains(REASON + "; retrying", "is in the folder");
+        assertThat(said()).contains(REASON + "; retrying", "is inside the replicated folder");
         assertThat(errorsLeft).hasValueLessThan(0);
     }
 }

@@ -71,7 +71,7 @@ class ExitCodeTest {
     /// Covers three cases of what is on the unmounted disk: the parent directory of the folder, both the folder
     /// and the state directory, or only the folder.
     @Test
-    void diskThatIsNotMountedYetIsARetryableFailure() throws Exception {
+    void unmountedDiskIsARetryableFailure() throws Exception {
         NodeConfig config = config("folder");
         assertThat(code(() -> config("disk/folder").check(Machine.real()))).isEqualTo(ExitCode.FAILED);
         assertThat(code(() -> LocalStore.open(config.home(), FILES).member())).isEqualTo(ExitCode.FAILED);
@@ -96,7 +96,7 @@ class ExitCodeTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0, 0", "0, 8, 8", "8, 3, 3", "3, 9, 9", "1, 8, 1", "0, 5, 5"})
-    void combinedExitStatusIsTheMoreSevereStatus(int one, int other, int code) {
+    void moreSevereOfTwoExitStatusesWins(int one, int other, int code) {
         assertThat(List.of(ExitCode.worse(one, other), ExitCode.worse(other, one)))
                 .containsOnly(code);
     }

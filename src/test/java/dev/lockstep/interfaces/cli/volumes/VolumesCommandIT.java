@@ -59,7 +59,7 @@ final class VolumesCommandIT {
     }
 
     @Test
-    void volumeCanBeListedRewoundRemovedAndRestoredByClaimName() throws Exception {
+    void volumeCommandsAcceptAKubernetesClaimName() throws Exception {
         assertThat(run(0, "volumes")).isEqualTo("no volumes\n");
         volumes.create(CLAIM, Map.of());
         volumes.create(CLAIM, Map.of());
@@ -96,7 +96,7 @@ final class VolumesCommandIT {
     }
 
     @Test
-    void restoredEmptyVolumeKeepsItsPermissions() throws Exception {
+    void emptyVolumeIsRestoredWithTheOriginalPermissions() throws Exception {
         VolumeName name = new VolumeName("cache");
         volumes.create(name, Map.of());
         Path directory = mounts.acquire(name, "id", "container web", Duration.ofMinutes(1), false);
