@@ -79,7 +79,8 @@ final class ChangeResources {
             case Answer.NoQuorum() ->
                 call.error(
                         HttpServletResponse.SC_SERVICE_UNAVAILABLE,
-                        "this node has not reached that log index, and no majority of the nodes is reachable");
+                        "this node has not reached the requested log index, and cannot contact a majority of the"
+                                + " nodes");
         }
     }
 
@@ -106,8 +107,9 @@ final class ChangeResources {
         call.json(
                 HttpServletResponse.SC_GONE,
                 new Unknown(
-                        "the requested changes are not available (the known changes start at log index " + first
-                                + "); get /v1/entries, then continue from its Lockstep-Index header",
+                        "the requested changes are not available (the change feed starts at log index " + first
+                                + "); request /v1/entries, and continue from the log index in that response's"
+                                + " Lockstep-Index header",
                         first));
     }
 

@@ -42,8 +42,8 @@ final class EraseResources {
         }
         if (asked.now() == null || asked.now() < 0) {
             throw new IllegalArgumentException(
-                    "the field 'now' is missing; request the plan first, then confirm it by sending its value of"
-                            + " 'now'");
+                    "the field 'now' is missing; request a preview of the erasure first, and copy 'now' from that"
+                            + " response");
         }
         Long index = found(
                 eraser.order(

@@ -106,8 +106,8 @@ final class HistoryResources {
                 new FolderHistory.Excerpt(call.parameter("after").map(HistoryResources::name), (int)
                         call.number("limit", FolderHistory.ENTRIES_MAX, 1, FolderHistory.ENTRIES_MAX));
         if (at.isPresent() && withDeleted) {
-            throw new IllegalArgumentException("'at' and 'deleted' cannot be combined, because deleted paths are"
-                    + " listed only for the current state");
+            throw new IllegalArgumentException("the parameters 'at' and 'deleted' cannot be combined, because deleted"
+                    + " paths cannot be listed for an earlier point in time");
         }
         call.load().awaitTurn();
         ReadResult.Found<Listing> found = found(

@@ -48,7 +48,7 @@ final class MetricsText {
         List<Figure> figures = figures(status);
         figures.add(gauge(
                 "lockstep_loop_longest_task_seconds",
-                "Duration of the longest task of the control loop in the last 5 to 10 minutes",
+                "Longest time that the node's control loop spent on a single task in the last 5 to 10 minutes",
                 longestTask));
         figures.add(gauge(
                 "lockstep_servers",
@@ -64,12 +64,13 @@ final class MetricsText {
                 members.readers().size()));
         figures.add(gauge(
                 "lockstep_stream_fallbacks",
-                "Number of file transfers since startup that fell back to remote procedure calls"
-                        + " because their connection failed",
+                "Number of file transfers since startup that used remote procedure calls because the streaming"
+                        + " connection failed",
                 streamFallbacks));
         for (FolderRegistry.Row row : folders) {
             List<Figure> own = row.status() == null ? new ArrayList<>() : figures(row.status());
-            own.add(flag("lockstep_up", "1 while the node of this folder is up and responds", row.status() != null));
+            own.add(flag("lockstep_up", "1 while the node that replicates this folder is running and"
+                    + " responding", row.status() != null));
             own.add(flag("lockstep_stopped", "1 if an administrator has stopped this folder", row.isStopped()));
             own.forEach(figure -> figures.add(figure.of(row.folder())));
         }
@@ -115,7 +116,8 @@ final class MetricsText {
 
     private static List<Figure> folder(NodeStatus status) {
         return List.of(
-                flag("lockstep_in_sync", "1 while the folder matches the catalog", status.inSync()),
+                flag("lockstep_in_sync", "1 while the folder matches the committed state of the"
+                        + " cluster", status.inSync()),
                 gauge("lockstep_entries", "Number of entries in the folder", status.entries()),
                 gauge(
                         "lockstep_pending_changes",
@@ -135,16 +137,16 @@ final class MetricsText {
                         status.unreadable().size()),
                 gauge(
                         "lockstep_unsupported_entries",
-                        "Number of entries whose type is not replicated",
+                        "Number of entries that are not replicated because of their file type",
                         status.unsupported().size()),
                 gauge(
                         "lockstep_files_without_room",
-                        "Number of local files that a majority of the servers has no free space for",
+                        "Number of local files that are waiting for free disk space on a majority of the servers",
                         status.noRoom().size()),
                 gauge(
                         "lockstep_contents_with_too_few_holders",
-                        "Number of file versions that this server lacks and that fewer than a"
-                                + " majority of the servers store; sum this metric over all servers",
+                        "Number of file versions that are missing on this server and stored on fewer than a majority"
+                                + " of the servers; add up the values of all servers",
                         status.holders().tooFew()),
                 gauge(
                         "lockstep_files_without_holder",
@@ -153,7 +155,7 @@ final class MetricsText {
                 gauge("lockstep_conflict_copies", "Number of conflict copies in the catalog", status.conflicts()),
                 gauge(
                         "lockstep_loose_places",
-                        "Number of directories added with lockstep place that are not replicated",
+                        "Number of directories that were added with lockstep place but are not being replicated",
                         status.loosePlaces().size()),
                 flag(
                         "lockstep_deletions_halted",
@@ -177,20 +179,21 @@ final class MetricsText {
                 gauge("lockstep_history_bytes", "Disk usage of the old versions on this node", bytes),
                 gauge(
                         "lockstep_history_complete_seconds",
-                        "How far back a complete rewind is possible",
+                        "Age of the oldest state to which the folder can be rewound without missing files",
                         Duration.ofMillis(nowMillis - history.completeSince())),
                 gauge(
                         "lockstep_history_deleted_seconds",
-                        "How far back the last versions of deleted and overwritten files are kept",
+                        "How far back the history has the last version of every deleted or overwritten file",
                         Duration.ofMillis(nowMillis - history.deletedSince())),
                 new Figure(
                         "lockstep_history_pruned_early",
-                        "1 if a limit caused the last version of a file to be pruned before history-age",
+                        "1 if a limit forced this node to prune the last version of a file before that version reached"
+                                + " history-age",
                         Labels.of("limit", Objects.requireNonNullElse(history.prunedEarlyBy(), "none")),
                         history.prunedEarlyBy() == null ? 0 : 1),
                 gauge(
                         "lockstep_erasing_members",
-                        "Number of members that have not finished an erasure",
+                        "Number of members that have not finished erasing the versions selected with lockstep erase",
                         history.erasing().size()));
     }
 
@@ -198,13 +201,13 @@ final class MetricsText {
         return List.of(
                 gauge(
                         "lockstep_undone_changes",
-                        "Number of local changes that this reader has reverted since startup",
+                        "Number of local changes that this read-only node has reverted since startup",
                         undone.changes()),
                 gauge("lockstep_undone_files", "Number of saved copies of reverted files", undone.files()),
                 gauge("lockstep_undone_bytes", "Total size of the saved copies of reverted files", undone.bytes()),
                 gauge(
                         "lockstep_undone_unsent",
-                        "Number of reverted versions that are not in the history yet",
+                        "Number of reverted file versions that are not recorded in the history yet",
                         undone.unsent()),
                 flag(
                         "lockstep_undone_large",
@@ -226,7 +229,8 @@ final class MetricsText {
     private static MetricSnapshot stages(List<StageTime> times) {
         HistogramSnapshot.Builder stages = HistogramSnapshot.builder()
                 .name("lockstep_stage_seconds")
-                .help("Latency of each stage in the replication of an edit, such as read, agreed and placed");
+                .help("Latency of each stage in the replication of an edit; the stages are named read, agreed"
+                        + " (committed) and placed (written to the folder)");
         for (StageTime one : times) {
             stages.dataPoint(HistogramSnapshot.HistogramDataPointSnapshot.builder()
                     .labels(Labels.of("stage", one.stage()))

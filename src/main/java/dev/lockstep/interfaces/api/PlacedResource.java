@@ -59,7 +59,7 @@ final class PlacedResource {
             call.error(
                     HttpServletResponse.SC_GATEWAY_TIMEOUT,
                     call.clearance().isGuest()
-                            ? "some changes are not written to the folder yet; the request needs" + " log index "
+                            ? "the folder does not contain all changes up to log index "
                                     + index
                             : missing.get());
         }

@@ -44,11 +44,11 @@ final class RenewingTls extends SslContextFactory.Server {
             if (!now.equals(problem)) {
                 log.atWarn()
                         .addKeyValue("cause", now)
-                        .log("the renewed certificate cannot be used; keeping the previous one");
+                        .log("the renewed certificate cannot be used; the previous certificate remains in use");
                 problem = now;
             }
         } catch (Exception unexpected) {
-            throw new IllegalStateException("cannot load a certificate that has already passed validation", unexpected);
+            throw new IllegalStateException("the certificate passed validation, but could not be loaded", unexpected);
         }
     }
 }

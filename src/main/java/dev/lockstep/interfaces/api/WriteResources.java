@@ -83,8 +83,8 @@ final class WriteResources {
                 || !rest.matches()
                 || Long.parseLong(rest.group(2)) + 1 != Long.parseLong(rest.group(3))) {
             throw new IllegalArgumentException(
-                    "partial writes are not supported; Content-Range is allowed only with Lockstep-Upload, and must"
-                            + " extend to the end of the file");
+                    "partial writes are not supported; use Content-Range only together with the header"
+                            + " Lockstep-Upload, and for a range that extends to the end of the file");
         }
         if (given != null && offset != Long.parseLong(rest.group(1))) {
             throw new IllegalArgumentException(
@@ -189,7 +189,8 @@ final class WriteResources {
                 call.error(
                         HttpServletResponse.SC_PRECONDITION_FAILED,
                         current.map(revision ->
-                                        path + " has revision " + revision + ", which is not what the request expected")
+                                        path + " has revision " + revision + ", but the request expected a different"
+                                                + " revision or no file")
                                 .orElse(path + " does not exist, but the request expected an existing file"));
             case WriteResult.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
             case WriteResult.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);

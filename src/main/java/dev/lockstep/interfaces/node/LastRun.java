@@ -68,8 +68,8 @@ public final class LastRun {
             loss = Optional.of(PowerLoss.of(now.syncedIndex(), now.syncedMillis(), beforeNanos));
             log.atWarn()
                     .addKeyValue("syncPoint", now.syncedIndex())
-                    .log("the previous run was interrupted by a power loss or a disk failure; checking all writes since"
-                            + " the last sync point");
+                    .log("the previous run was interrupted by a power loss or a disk failure; checking all writes"
+                            + " since the last recorded sync to disk");
         }
         now.write(files, home.state());
         if (loss.isPresent()) {
@@ -163,7 +163,8 @@ public final class LastRun {
         } catch (IOException failure) {
             // The previous sync point remains recorded, so the node only has to check more files after a power
             // loss.
-            log.atWarn().addKeyValue("cause", failure.toString()).log("the sync point could not be recorded");
+            log.atWarn().addKeyValue("cause", failure.toString()).log("the sync to disk could not be recorded in the"
+                    + " state directory");
         }
     }
 
@@ -173,7 +174,8 @@ public final class LastRun {
         try {
             record.write(files, home.state());
         } catch (IOException failure) {
-            log.atError().addKeyValue("cause", failure.toString()).log("the disk failure could not be recorded");
+            log.atError().addKeyValue("cause", failure.toString()).log("the disk failure could not be recorded in the"
+                    + " state directory");
         }
     }
 
@@ -190,7 +192,7 @@ public final class LastRun {
         } catch (IOException failure) {
             log.atWarn()
                     .addKeyValue("cause", failure.toString())
-                    .log("the final sync failed; the next start will check recent writes");
+                    .log("the sync to disk at shutdown failed; recent writes will be checked at the next start");
         }
     }
 }

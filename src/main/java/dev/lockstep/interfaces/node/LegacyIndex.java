@@ -154,7 +154,7 @@ final class LegacyIndex {
         } catch (FolderException unreadable) {
             log.atDebug()
                     .addKeyValue("cause", unreadable.toString())
-                    .log("a file could not be read; its old record is copied without a group");
+                    .log("a file could not be read; its folder index record is converted without the file's group");
         }
         return new Stamp(
                 old.kind(),

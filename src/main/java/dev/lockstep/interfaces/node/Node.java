@@ -204,8 +204,8 @@ public final class Node implements AutoCloseable {
     /// Proposes the deletions that were halted, after an administrator has confirmed them.
     public void resumeDeletions() throws IOException {
         if (status().olderFolder()) {
-            throw new IOException("the folder of " + id() + " was restored to an older state: choose between"
-                    + " lockstep resume --restore and lockstep resume --rollback");
+            throw new IOException("the folder of " + id() + " was restored to an older state: run either lockstep"
+                    + " resume --restore or lockstep resume --rollback");
         }
         replica.repairs().resumeDeletions();
     }
@@ -214,7 +214,8 @@ public final class Node implements AutoCloseable {
     public void rollBack() throws IOException {
         if (!status().olderFolder()) {
             throw new IOException("the folder of " + id()
-                    + " is not older than the cluster; to restore an earlier state, use lockstep rewind");
+                    + " was not restored to an older state, so there is nothing to roll back; to return to an earlier"
+                    + " state, use lockstep rewind");
         }
         replica.repairs().rollBack();
     }
@@ -225,7 +226,8 @@ public final class Node implements AutoCloseable {
         NodeStatus status = status();
         if (status.missing() == 0 && !status.olderFolder()) {
             throw new IOException(
-                    id() + " has not halted any deletions of missing files; run lockstep status for details");
+                    id() + " has not reported any missing files, so there is nothing to restore; run lockstep status"
+                            + " for details");
         }
         replica.repairs().restoreMissing();
     }

@@ -96,7 +96,7 @@ public final class OwnerConversion {
             Futures.await(CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)), PAGE_TIMEOUT);
         } catch (IOException undecided) {
             throw new IOException(
-                    "not all entries were converted: the cluster did not commit the changes in time; try again",
+                    "converting the file owners to numeric ids timed out before all changes were committed; try again",
                     undecided);
         }
         return results.stream().filter(CompletableFuture::join).count();

@@ -35,8 +35,9 @@ record StagingDirectory(FolderRoot root, RelativePath directory) {
         boolean isUsed = home.stat(ContentStore.STAGED) != null;
         RenameSupport support = RenameSupport.of(home, isUsed ? ContentStore.STAGED : RelativePath.ROOT, folder);
         if (isUsed && support == RenameSupport.OTHER_DEVICE) {
-            throw new StartRefused("the folder " + config.folder() + " was moved to another file system than its"
-                    + " state directory " + config.state() + "; move the staged files and the history with: "
+            throw new StartRefused("the folder " + config.folder() + " was moved to another file system without its"
+                    + " state directory " + config.state() + "; move the staged files and the history with this"
+                    + " command: "
                     + FolderMarker.moveIn(config.folder(), config.state()));
         }
         return support.isPossible() ? new StagingDirectory(home, RelativePath.ROOT) : inFolder;
@@ -65,8 +66,8 @@ record StagingDirectory(FolderRoot root, RelativePath directory) {
     /// Prints a warning if the file system of the folder cannot exchange two files atomically.
     void warnIfNotAtomic(FolderRoot folder, Consumer<String> tell) throws IOException {
         if (RenameSupport.of(root, staged(), folder) == RenameSupport.PLAIN) {
-            tell.accept("the file system of " + folder.location() + " cannot exchange two files atomically: a file"
-                    + " that another node has changed is briefly missing while it is replaced");
+            tell.accept("the file system of " + folder.location() + " cannot exchange two files atomically, so a file"
+                    + " is briefly missing while this node replaces it with a newer version");
         }
     }
 

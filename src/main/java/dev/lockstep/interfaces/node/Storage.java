@@ -69,8 +69,9 @@ record Storage(FolderStores stores, NativeFolderRoot folder, StagingDirectory st
     /// may lead to a different directory by now.
     private static void requireMarker(NativeFolderRoot folder, NodeConfig config) throws IOException, StartRefused {
         if (!folder.isMarked()) {
-            throw StartRefused.forNow("the folder " + config.folder()
-                    + " lost its marker while the node was starting; check that its file system is mounted");
+            throw StartRefused.forNow("the Lockstep marker of the folder " + config.folder() + " disappeared while the"
+                    + " node was starting; check that the folder's file system is"
+                    + " mounted");
         }
     }
 }

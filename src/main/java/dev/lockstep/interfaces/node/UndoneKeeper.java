@@ -123,7 +123,7 @@ final class UndoneKeeper {
             if (!hasFailed) {
                 log.atWarn()
                         .addKeyValue("cause", failure.toString())
-                        .log("checking the copies of reverted files failed");
+                        .log("the saved copies of reverted files could not be checked");
             }
             hasFailed = true;
         }
@@ -168,7 +168,7 @@ final class UndoneKeeper {
                     .addKeyValue("files", now.files())
                     .addKeyValue("bytes", now.bytes())
                     .addKeyValue("copies", directory)
-                    .log("the copies of reverted files use a lot of disk space; delete them, or set undone-age");
+                    .log("the copies of reverted files use a lot of disk space; delete the copies, or set undone-age");
         }
         wasLarge = now.isLarge();
     }

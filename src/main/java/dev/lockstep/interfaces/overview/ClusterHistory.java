@@ -44,10 +44,10 @@ public record ClusterHistory(long completeSince, long deletedSince, List<String>
 
     private static String cause(String limit) {
         return switch (limit) {
-            case "disk" -> "the disk had too little free space. lockstep usage shows the largest files.";
+            case "disk" -> "the disk had too little free space. Run lockstep usage to find the largest files.";
             case "records" ->
-                "the catalog reached its record limit. Add ignore rules for directories in which many files are"
-                        + " created and deleted.";
+                "the history reached its maximum number of records. Add ignore rules for directories in which many"
+                        + " files are created and deleted.";
             default -> "the limit " + limit + " was reached. Raise the limit to keep more versions.";
         };
     }

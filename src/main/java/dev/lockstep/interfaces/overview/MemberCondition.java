@@ -28,7 +28,7 @@ record MemberCondition(Severity tone, String why, @Nullable String note) {
                     "no data transferred for " + Words.duration(member.motion().stillMillis()));
         }
         if (member.motion().isSlow()) {
-            return new MemberCondition(Severity.BUSY, "slow", "its network link or its machine is busy");
+            return new MemberCondition(Severity.BUSY, "slow", "the network link or the machine is busy");
         }
         if (!report.getHasQuorum()) {
             String what =

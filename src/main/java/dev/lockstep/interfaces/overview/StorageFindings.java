@@ -38,8 +38,8 @@ final class StorageFindings {
         draft.steps.add(
                 new Advice("To list the affected files, run this on " + member.node() + ":", "lockstep status", null));
         draft.steps.add(
-                Advice.of("Copy each file from the folder of a former server, restore an older version, or delete"
-                        + " the file."));
+                Advice.of("For each affected file, do one of the following: copy it from a server that has left the"
+                        + " cluster, restore an older version, or delete it."));
         return draft;
     }
 
@@ -54,12 +54,13 @@ final class StorageFindings {
                 isLasting ? Severity.LATER : Severity.BUSY,
                 Words.count(count, "version") + (count == 1 ? " of a file is" : " of files are")
                         + " stored on too few servers.",
-                "The servers are copying each version to a majority. Until they finish, a single disk failure can"
+                "Each affected version is being copied to a majority of the servers. Until the copying has finished, a"
+                        + " single disk failure can"
                         + " destroy the last copy.");
         if (isLasting) {
             draft.steps.add(Advice.of(
-                    "Unless a large file is being transferred, check that the servers have free space and can reach"
-                            + " each other."));
+                    "If a large file is being transferred, wait. Otherwise, check that the servers have free disk"
+                            + " space and can reach each other."));
         }
         draft.warning = "Do not remove a server until the copying has finished.";
         return draft;
@@ -102,8 +103,8 @@ final class StorageFindings {
                 "The disk of " + member.node() + " is nearly full.",
                 Words.bytes(member.report().getFreeBytes())
                         + (facts.isWitness(member)
-                                ? " are free. While a server is offline, large files that do not fit on the witness"
-                                        + " cannot be committed."
+                                ? " are free. While a server is offline, a large file can be committed only if it fits"
+                                        + " on the witness's disk."
                                 : " are free, and old versions have already been pruned. The disk will soon be too"
                                         + " full for new files."));
         draft.node = member.node();

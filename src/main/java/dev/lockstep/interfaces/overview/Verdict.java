@@ -130,7 +130,8 @@ public record Verdict(
         draft.since = away.heardMillis();
         draft.steps.add(start("Check that the machine is running and reachable. If it is, start Lockstep on it", away));
         draft.steps.add(
-                Advice.of("If it will be offline for weeks, continue with one server (see docs/two-servers.md)."));
+                Advice.of("If the machine will be offline for weeks, continue with one server (see"
+                        + " docs/two-servers.md)."));
         return draft;
     }
 
@@ -157,8 +158,8 @@ public record Verdict(
                 ? silent.getFirst().node()
                 : "any " + Words.number(lacking) + " of the " + Words.number(silent.size());
         draft.steps.add(start("If the machines have failed, start " + which, silent.getFirst()));
-        draft.warning = "Do not create a new cluster or empty a state directory. Either would cause a split brain,"
-                + " in which the copies of the folder diverge.";
+        draft.warning = "Do not create a new cluster or empty a state directory. Either action would cause a split"
+                + " brain, in which the copies of the folder diverge.";
         return draft;
     }
 
@@ -218,7 +219,7 @@ public record Verdict(
                 "The directory is not mounted into the folder, so it neither sends nor receives changes.");
         draft.node = member.node();
         draft.steps.add(new Advice(
-                "To see the directory and the command that fixes it, run:",
+                "To find out which directory is affected and how to fix it, run:",
                 on(member, facts, "sudo lockstep doctor"),
                 null));
         return draft;
@@ -270,7 +271,7 @@ public record Verdict(
                 Severity.NOW,
                 "The folder of " + member.node() + " was restored to an older state.",
                 "The folder has outdated files. Changes on " + member.node()
-                        + " are not replicated until you choose one of these steps.");
+                        + " are not replicated until you run one of the following commands.");
         draft.node = member.node();
         draft.steps.add(new Advice(
                 "To bring the folder up to date and keep its local edits, run this on " + member.node() + ":",
@@ -387,7 +388,7 @@ public record Verdict(
                 Severity.BUSY,
                 "On " + member.node() + ", "
                         + MemberCondition.changing(member.report().getChanging()) + ".",
-                "Such a file is replicated when the application that writes it pauses or exits. Other files are not"
+                "A constantly changing file is replicated when the application stops writing to it. Other files are not"
                         + " delayed. Run lockstep status on "
                         + member.node() + " to see the file names.");
         draft.node = member.node();
@@ -405,8 +406,8 @@ public record Verdict(
                                         + (facts.left() == 1 ? " is" : " are"))
                         + " pending. No action is needed.",
                 Words.list(names(reading)) + (reading.size() == 1 ? " has" : " have")
-                        + " not finished scanning. Until the scan is complete, the other nodes may be missing any"
-                        + " number of files.");
+                        + " not finished scanning. Until the scan is complete, it is unknown how many files the other"
+                        + " nodes are missing.");
     }
 
     private static Finding burst(ClusterFacts facts) {
@@ -418,7 +419,7 @@ public record Verdict(
         MemberFacts source = facts.members().stream()
                 .max(Comparator.comparingLong(member -> member.report().getPending()))
                 .orElseThrow();
-        String from = source.report().getPending() == 0 ? "" : "Most of them come from " + source.node() + ". ";
+        String from = source.report().getPending() == 0 ? "" : "Most of the changes come from " + source.node() + ". ";
         long pace = slowest.pace().entries();
         Finding draft = new Finding(
                 "burst",
@@ -519,7 +520,7 @@ public record Verdict(
     private static String spareSentence(ClusterFacts facts, String nodes) {
         return facts.areAllHeld()
                 ? "Any " + Words.number(facts.spare()) + nodes + " can fail without interrupting replication."
-                : "The servers are checking that every file version is stored on a majority.";
+                : "The cluster is checking that every file version is stored on a majority of the servers.";
     }
 
     private static String sameness(ClusterFacts facts) {

@@ -58,7 +58,8 @@ final class VolumeRecords {
                 return;
             }
         }
-        throw new VolumeRefused(VolumeRefused.Reason.NOT_READY, "the volume " + name + " keeps changing; try again");
+        throw new VolumeRefused(VolumeRefused.Reason.NOT_READY, "the volume " + name + " could not be updated because"
+                + " of too many concurrent changes; try again");
     }
 
     Optional<Recorded> read(VolumeName name, Reading reading) throws IOException {
@@ -158,7 +159,7 @@ final class VolumeRecords {
 
     private static final class Damaged extends IOException {
         Damaged(VolumeName name, Exception cause) {
-            super("the record of the volume " + name + " is damaged: run lockstep restore " + path(name), cause);
+            super("the metadata file of the volume " + name + " is damaged: run lockstep restore " + path(name), cause);
         }
     }
 }

@@ -175,7 +175,7 @@ public final class Volumes {
                 case LIVE -> true;
                 case REMOVING -> continueRemoval(read);
                 case REMOVED -> {
-                    requireApart(name, "remove that volume first");
+                    requireApart(name, "remove the existing volume first");
                     node.rewind(name.path(), read.wholeAt(), read.index());
                     yield records.replace(read, read.volume().with(State.LIVE));
                 }

@@ -39,7 +39,7 @@ final class AlertRulesTest {
     }
 
     @Test
-    void everyRuleCoversAllFolders() throws IOException {
+    void everyAlertRuleCoversAllFolders() throws IOException {
         assertThat(Files.readString(RULES).lines().filter(line -> line.contains("expr:")))
                 .allSatisfy(rule -> assertThat(found(METRIC, rule))
                         .allMatch(metric -> rule.contains(metric.replaceFirst("_(folder_)?", "_folder_"))));
@@ -55,7 +55,7 @@ final class AlertRulesTest {
 
     /// This test needs `promtool`, which is in the Debian package prometheus.
     @Test
-    void rulesFireAlertsForTheRightServers() throws Exception {
+    void alertsAreRaisedForTheAffectedServers() throws Exception {
         assumeTrue(
                 Stream.of(String.valueOf(System.getenv("PATH")).split(File.pathSeparator))
                         .anyMatch(directory -> Files.isExecutable(Path.of(directory, "promtool"))),

@@ -147,7 +147,7 @@ final class ApiServerIT {
     @ValueSource(
             strings = {"evil.example:%d", "evil.example", "127.0.0.1.evil.example", "localhost.evil.example:%d", "[::2]"
             })
-    void foreignHostIsRefusedOnEveryPath(String host) throws IOException {
+    void foreignHostHeaderIsRefusedOnEveryPath(String host) throws IOException {
         for (String path : List.of("/v1/status", "/healthz", "/metrics", "/nowhere")) {
             assertThat(ask(request("GET", path, Map.of("Host", host.formatted(port)), ""))
                             .status())
@@ -232,7 +232,7 @@ final class ApiServerIT {
     }
 
     @Test
-    void missingHostIsRefused() throws IOException {
+    void requestWithoutHostHeaderIsRefused() throws IOException {
         assertThat(ask("GET /v1/status HTTP/1.1\r\nConnection: close\r\n\r\n").status())
                 .isEqualTo(400);
         assertThat(ask("GET /v1/status HTTP/1.0\r\n\r\n").status()).isEqualTo(403);
@@ -244,7 +244,7 @@ final class ApiServerIT {
     @ParameterizedTest
     @ValueSource(
             strings = {"http://evil.example", "null", "https://127.0.0.1:%d", "http://127.0.0.1:1", "http://localhost"})
-    void foreignOriginIsRefused(String origin) throws IOException {
+    void requestFromForeignOriginIsRefused(String origin) throws IOException {
         Map<String, String> headers = Map.of("Origin", origin.formatted(port), "Content-Type", "application/json");
         assertThat(ask(request("GET", "/v1/status", headers, "")).status()).isEqualTo(403);
         assertThat(ask(request("POST", "/v1/deletions/resume", headers, "{}")).status())
@@ -267,7 +267,7 @@ final class ApiServerIT {
     }
 
     @Test
-    void ownOriginIsAllowed() throws IOException {
+    void sameOriginRequestIsAllowed() throws IOException {
         Map<String, String> headers = Map.of("Origin", "http://127.0.0.1:" + port);
         assertThat(ask(request("GET", "/v1/status", headers, "")).status()).isEqualTo(200);
     }
@@ -358,7 +358,7 @@ final class ApiServerIT {
     /// The path has 4095 bytes, and each byte takes three characters in the URL. The request also has headers as
     /// large as browsers and other clients send.
     @Test
-    void longestLinuxPathWorksWithNonAsciiCharacters() throws IOException {
+    void nonAsciiPathOfMaximumLengthIsAccepted() throws IOException {
         String longest = ("%E6%96%87".repeat(85) + "/").repeat(15) + "%E6%96%87".repeat(85);
         Map<String, String> beside = Map.of("Cookie", "c=" + "x".repeat(4000), "User-Agent", "u".repeat(500));
         Answer made = ask(request("PUT", "/v1/files/" + longest, beside, ""));
@@ -395,7 +395,7 @@ final class ApiServerIT {
     }
 
     @Test
-    void clusterResponseSummarizesTheStateInOneSentence() throws IOException {
+    void clusterEndpointSummarizesClusterHealthInOneSentence() throws IOException {
         var cluster = JsonMapper.shared().readTree(get("/v1/cluster").body());
         assertThat(cluster.path("verdict").path("title").asString()).startsWith("node1 is ");
         assertThat(cluster.path("nodes").get(0).path("why").asString()).isEqualTo("in step");
@@ -446,7 +446,7 @@ final class ApiServerIT {
     }
 
     @Test
-    void commitsAreStreamedAsEventsAndReplayedAfterReconnecting() throws IOException {
+    void eventStreamDeliversMissedCommitsAfterAReconnect() throws IOException {
         String id;
         try (Socket socket = listen("")) {
             BufferedReader events = lines(socket);
@@ -500,7 +500,7 @@ final class ApiServerIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{}", "[]", "1", "null", "{\"node\":1}", "{\"node\":\"../x\"}", "{\"node\":\"node9\"}"})
-    void bodyThatNamesNoMemberIsRefused(String body) throws IOException {
+    void memberReplacementWithoutAValidMemberNameIsRefused(String body) throws IOException {
         assertThat(post("/v1/members/replace", "application/json", body).status())
                 .isIn(400, 409);
     }
@@ -569,7 +569,7 @@ final class ApiServerIT {
     // --- responses ---
 
     @Test
-    void responsesForbidFramingSniffingAndCaching() throws IOException {
+    void responseHeadersForbidFramingMimeSniffingAndCaching() throws IOException {
         for (String path : List.of("/v1/status", "/healthz", "/nowhere")) {
             assertThat(get(path).head())
                     .contains("X-Content-Type-Options: nosniff", "frame-ancestors 'none'", "Cache-Control: no-store");

@@ -116,7 +116,7 @@ final class ChangeResourcesIT {
 
     /// The entries in a moved directory move with it, and are not reported as separate changes.
     @Test
-    void directoryMoveMatchesFiltersForTheEntriesInsideIt() throws Exception {
+    void filterForAFileAlsoMatchesAMovedParentDirectory() throws Exception {
         Files.createDirectories(folder.resolve("new/certs"));
         Files.writeString(folder.resolve("new/certs/a.pem"), "one");
         long since = sync();
@@ -156,7 +156,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void entriesResponseNamesTheIndexFromWhichToFollowChanges() throws Exception {
+    void entriesEndpointReturnsAStartIndexForTheChangeFeed() throws Exception {
         Files.createDirectories(folder.resolve("d/e"));
         Files.writeString(folder.resolve("d/e/a"), "one");
         sync();
@@ -175,7 +175,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void lastParameterReturnsTheNewestChanges() throws Exception {
+    void parameterNamedLastSelectsTheNewestChanges() throws Exception {
         for (int i = 0; i < 5; i++) {
             Files.writeString(folder.resolve("f" + i), "text " + i);
             sync();
@@ -186,7 +186,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void placedReportsWhenTheNodeHasNotReachedTheIndex() throws Exception {
+    void waitingForAFutureLogIndexFailsWithStatus504() throws Exception {
         Files.writeString(folder.resolve("a"), "one");
 
         assertThat(get("/v1/placed/" + sync() + "?wait=20").statusCode()).isEqualTo(204);
@@ -199,7 +199,7 @@ final class ChangeResourcesIT {
     /// A file that cannot be written must not delay a client, such as a web application, that needs a different
     /// file.
     @Test
-    void placedWaitsOnlyForTheRequestedPath() throws Exception {
+    void unwritableFileDoesNotDelayClientsWaitingForOtherFiles() throws Exception {
         node().write("kept-open", "d/a b");
         String index;
         try (var _ = Files.newByteChannel(folder.resolve("kept-open"), StandardOpenOption.WRITE)) {

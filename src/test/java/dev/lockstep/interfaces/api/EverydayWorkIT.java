@@ -95,7 +95,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void archiveContainsTheSelectedEntriesAndTheirSubtrees() throws Exception {
+    void archiveContainsTheSelectedFilesAndDirectoryTrees() throws Exception {
         node().write("zip/a.txt", "zip/Größe/b.txt", "zip/..\\c");
         Files.write(node().folder().resolve("zip/Größe/large.jpg"), LARGE);
         Files.createDirectory(node().folder().resolve("zip/empty"));
@@ -116,7 +116,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void copyKeepsContentAndModeAndNeverOverwritesAFile() throws Exception {
+    void copyingPreservesContentAndModeButNeverOverwrites() throws Exception {
         node().write("copy/small");
         Files.setPosixFilePermissions(
                 Files.write(node().folder().resolve("copy/large"), LARGE),
@@ -216,7 +216,7 @@ final class EverydayWorkIT {
 
     @ParameterizedTest
     @CsvSource({"true, 300000", "false, 300000", "true, 250000", "false, 0"})
-    void uploadResumesWhetherOrNotTheNodeNoticedTheDisconnect(boolean isNoticed, int offset) throws Exception {
+    void uploadCanResumeAfterADetectedOrUndetectedDisconnect(boolean isNoticed, int offset) throws Exception {
         String upload = "upload-of-" + isNoticed + "-from-" + offset;
         String path = "/v1/files/upload/" + upload;
         Socket broken = begin(path, upload, 300_000);
@@ -237,7 +237,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void uploadedFileCanBeReadWhileItIsBeingWrittenToTheFolder() throws Exception {
+    void fileCanBeDownloadedImmediatelyAfterUpload() throws Exception {
         List<Callable<Object>> people = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             String path = "/v1/files/fresh/" + i;
@@ -291,7 +291,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void singleJournalRecordCanBeUndoneUnlessItsFileChangedLater() throws Exception {
+    void singleChangeCanBeUndoneUnlessTheFileChangedAgain() throws Exception {
         node().write("undo/edited", "undo/twice", "undo/gone/deleted");
         for (String name : List.of("edited", "twice")) {
             node().ask("PUT", "/v1/files/undo/" + name, "second");

@@ -94,7 +94,7 @@ final class KernelPermissionsIT {
     }
 
     @Test
-    void apiAllowsUnprivilegedUsersExactlyWhatTheKernelAllows() throws Exception {
+    void apiAndKernelGrantUnprivilegedUsersTheSameAccess() throws Exception {
         for (long seed = 1; seed <= Effort.of(4, 60); seed++) {
             RandomTree tree = new RandomTree(seed);
             Map<Guest, Set<String>> known = plant(tree);

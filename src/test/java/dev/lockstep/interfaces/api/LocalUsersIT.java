@@ -176,7 +176,7 @@ final class LocalUsersIT {
 
     /// A user id does not need to have an account. This is common for users in containers.
     @Test
-    void unixSocketIdentifiesAUserWithoutAnAccountByItsId() throws Exception {
+    void userWithoutAnAccountIsIdentifiedOnTheUnixSocket() throws Exception {
         assertThat(bySocket("1879048191", "GET /v1/files/open/all", "")).startsWith("HTTP/1.1 200");
         assertThat(bySocket("1879048191", "GET /v1/files/open/own", "")).startsWith("HTTP/1.1 403");
         assertThat(bySocket("4000000000", "GET /v1/files/open/own", "")).startsWith("HTTP/1.1 403");
@@ -208,15 +208,16 @@ final class LocalUsersIT {
     }
 
     @Test
-    void refusalExplainsTheReasonAndWhoIsAnAdministrator() throws Exception {
+    void permissionErrorNamesTheFileOwnerAndTheAdministrators() throws Exception {
         assertThat(as("nobody", "GET /v1/files/open/own", ""))
                 .contains(
-                        "open/own belongs to daemon and is private (0600); administrators are root and the group lockstep");
+                        "open/own belongs to daemon and is private (0600); the administrators are root and the members"
+                                + " of the group lockstep");
     }
 
     /// Hidden names must leak neither through the current entries nor through past changes.
     @Test
-    void changeFeedDoesNotRevealNamesThatPermissionsHide() throws Exception {
+    void fileNamesHiddenByPermissionsAreOmittedFromTheChangeFeed() throws Exception {
         make("hidden", "rwx------", "hidden/passwords", "rw-r--r--");
         make("hall", "rwxr-xr-x", "hall/visible", "rw-------");
         assertThat(as("root", "POST /v1/sync", "{}")).startsWith("HTTP/1.1 200");
@@ -241,7 +242,7 @@ final class LocalUsersIT {
     }
 
     @Test
-    void uploadedFileIsOwnedByTheUserWhoUploadedIt() throws Exception {
+    void uploadedFileIsOwnedByTheUploader() throws Exception {
         assertThat(as("games", "PUT /v1/files/shared/new", "new")).startsWith("HTTP/1.1 201");
         Path file = home.resolve("node1/shared/new");
         Awaitility.await("placed").atMost(Duration.ofSeconds(30)).until(() -> Files.exists(file));
@@ -251,7 +252,7 @@ final class LocalUsersIT {
     /// A user who may rename a private directory must not gain access to its former contents by creating a new
     /// directory with the same name.
     @Test
-    void reusingTheNameOfAPrivateDirectoryDoesNotExposeItsFiles() throws Exception {
+    void privateFilesStayHiddenWhenTheDirectoryNameIsReused() throws Exception {
         make("box/closed", "rwx------", "box/closed/note", "rw-r--r--");
         Path box = home.resolve("node1/box");
         Files.setPosixFilePermissions(box, PosixFilePermissions.fromString("rwxrwxrwx"));
@@ -272,7 +273,7 @@ final class LocalUsersIT {
 
     /// The old revision was readable by everybody when it was current.
     @Test
-    void readingAnOldRevisionAlsoRequiresTheCurrentPermissions() throws Exception {
+    void currentPermissionsAlsoProtectOldRevisions() throws Exception {
         make("open", "rwxr-xr-x", "open/closed", "rw-r--r--");
         assertThat(as("root", "POST /v1/sync", "{}")).startsWith("HTTP/1.1 200");
         String revision = as("nobody", "GET /v1/files/open/closed", "").replaceAll("(?s).*ETag: \"([^\"]*)\".*", "$1");
@@ -298,7 +299,7 @@ final class LocalUsersIT {
     }
 
     @Test
-    void meEndpointReportsWhetherTheUserMayAddFiles() throws Exception {
+    void apiReportsWhetherTheCallerMayAddFiles() throws Exception {
         assertThat(as("games", "GET /v1/me/shared", ""))
                 .contains("\"name\":\"games\",\"role\":\"guest\",\"mayAdd\":true");
         assertThat(as("games", "GET /v1/me/open", "")).contains("\"mayAdd\":false");

@@ -43,7 +43,7 @@ final class PathResourcesIT {
     }
 
     @Test
-    void filesAndDirectoriesAreMovedOnlyIfTheTargetIsFree() throws Exception {
+    void movingAPathNeverOverwritesAnExistingTarget() throws Exception {
         node.write("a/one", "a/two", "b");
         assertThat(status("POST", "/v1/move/a", "{\"to\": \"new/c\"}")).isEqualTo(204);
         assertThat(node.folder().resolve("new/c/two")).hasContent("a/two");
@@ -56,7 +56,7 @@ final class PathResourcesIT {
     }
 
     @Test
-    void directoryDeletionStopsWhenItsPreconditionNoLongerHolds() throws Exception {
+    void recursiveDeletionStopsWhenThePreconditionFails() throws Exception {
         node.write("d/e/file");
         AtomicInteger asked = new AtomicInteger();
         Optional<WriteResult> result = node.paths()
@@ -68,7 +68,7 @@ final class PathResourcesIT {
     }
 
     @Test
-    void directoryIsCreatedAndDeletedWithEverythingInIt() throws Exception {
+    void directoryCanBeCreatedAndDeletedRecursively() throws Exception {
         assertThat(status("PUT", "/v1/directories/d/e", "")).isEqualTo(204);
         assertThat(node.folder().resolve("d/e")).isEmptyDirectory();
         assertThat(status("PUT", "/v1/directories/d", "")).isEqualTo(409);

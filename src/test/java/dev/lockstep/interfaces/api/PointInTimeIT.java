@@ -209,7 +209,7 @@ final class PointInTimeIT {
     }
 
     @Test
-    void documentSavedByRenamingCanBeRewoundAndRestoredByItsName() throws Exception {
+    void fileReplacedByARenameCanBeRewoundAndRestored() throws Exception {
         Path report = node().folder().resolve("report");
         node().write("report");
         long then = node().sync();

@@ -45,7 +45,7 @@ final class RenewingTlsTest {
     }
 
     @Test
-    void renewedCertificateIsUsedOnlyWhenBothFilesAreComplete() throws Exception {
+    void renewedCertificateIsUsedOnlyWithTheMatchingKey() throws Exception {
         WebCertificate first = made("first");
         WebCertificate second = made("second");
         show("CERTIFICATE.pem", "first");

@@ -44,7 +44,7 @@ final class SearchResourcesIT {
     }
 
     @Test
-    void searchFindsFilesInAnyDirectoryByPartOfTheirName() throws Exception {
+    void searchMatchesPartialFileNamesInAllDirectories() throws Exception {
         node.write(
                 "team/a/handbook.md",
                 "team/old handbook.md",
@@ -76,7 +76,7 @@ final class SearchResourcesIT {
     }
 
     @Test
-    void deletedFilesAreGroupedByDeletionWithTheNewestFirst() throws Exception {
+    void filesDeletedTogetherAreListedAsOneGroup() throws Exception {
         node.write("one.txt", "dir/a", "dir/sub/b", "dir/sub/c", "kept/x", "kept/y", "kept/z", "again");
         node.delete("again");
         node.delete("one.txt");

@@ -116,7 +116,7 @@ final class StandardsIT {
     }
 
     @Test
-    void growingFileIsDownloadedAsItWasCommitted() throws Exception {
+    void downloadOfAGrowingFileContainsOnlyTheCommittedBytes() throws Exception {
         Path log = Files.write(
                 Files.createDirectory(node().folder().resolve("logs")).resolve("access.log"), noise(2));
         node().sync();
@@ -160,7 +160,7 @@ final class StandardsIT {
     }
 
     @Test
-    void rangeHeadAndConditionalRequestsDoNotReadTheWholeFile() throws Exception {
+    void wholeFileIsNotReadForHeadRangeOrConditionalRequests() throws Exception {
         sh("for i in $(seq 40); do cat large; done > $F/film");
         node().sync();
         String tag = ask("HEAD", "/v1/files/film", "", "Accept", "*/*")
@@ -227,7 +227,7 @@ final class StandardsIT {
     }
 
     @Test
-    void writesToIgnoredPathsAreRefusedUnlessTheFileIsAlreadyReplicated() throws Exception {
+    void apiRefusesToCreateIgnoredPaths() throws Exception {
         node().write("ignored/old.log", "ignored/file", "ignored/deleted.log");
         node().delete("ignored/deleted.log");
         Files.writeString(node().folder().resolve(".lockstepignore"), "/ignored/*.log\n/ignored/cache/\n");
@@ -261,7 +261,7 @@ final class StandardsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"move", "copy"})
-    void moveAndCopyRespectIfMatch(String how) throws Exception {
+    void moveAndCopyRequestsRespectTheIfMatchHeader(String how) throws Exception {
         String tag = node().ask("PUT", "/v1/files/" + how + "/file", "x")
                 .headers()
                 .firstValue("ETag")
@@ -275,7 +275,7 @@ final class StandardsIT {
     }
 
     @Test
-    void strictWaitFailsForAFileThatCannotBeWritten() throws Exception {
+    void strictWaitCommandFailsIfAFileCannotBeWritten() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can make a file immutable");
         node().write("wait/fixed/file", "wait/free/file");
         sh("chattr +i $F/wait/fixed/file");

@@ -19,7 +19,7 @@ final class CatalogDriverTest {
     /// Without this notification, clients that wait for the snapshot's log index would wait until the next
     /// commit.
     @Test
-    void installingSnapshotReportsItsLogIndex() throws IOException {
+    void listenerReceivesTheLogIndexOfAnInstalledSnapshot() throws IOException {
         Path snapshot = directory.resolve("snapshot");
         Catalog other = new Catalog(new MemoryStore());
         other.advance(7);

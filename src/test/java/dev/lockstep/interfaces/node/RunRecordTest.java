@@ -75,7 +75,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void previousRunReportsWhetherProcessWasKilled() throws Exception {
+    void nextRunDetectsWhetherTheProcessWasKilled() throws Exception {
         assertThat(followed()).isEqualTo(new PreviousRun(0, false, -60_000_000_000L, Optional.empty()));
         assertThat(followed()).isEqualTo(new PreviousRun(0, true, -60_000_000_000L, Optional.empty()));
         before.ended().write(new DurableFiles(), config.state());
@@ -83,14 +83,14 @@ final class RunRecordTest {
     }
 
     @Test
-    void rebootWithoutCleanShutdownStartsRecoveryFromLastSyncPoint() throws Exception {
+    void uncleanRebootStartsRecoveryFromTheLastDiskSync() throws Exception {
         RunRecord after = next("two", before);
         assertThat(after.isRecovering()).isTrue();
         assertThat(after.syncedIndex()).isEqualTo(7);
     }
 
     @Test
-    void shutdownRemainsCleanIfSyncPointIsRecordedAfterwards() throws Exception {
+    void diskSyncAfterACleanShutdownDoesNotTriggerRecovery() throws Exception {
         assertThat(next("two", before.ended().synced(8, 80)).isRecovering()).isFalse();
     }
 
@@ -120,7 +120,7 @@ final class RunRecordTest {
 
     /// When a container is killed and started again, the kernel can reuse the id of its mount namespace.
     @Test
-    void newNamespaceWithReusedIdIsNotMistakenForRemount() throws Exception {
+    void reusedMountNamespaceIdIsNotMistakenForARemount() throws Exception {
         RunRecord killed = RunRecord.begun(mounted(21, 27), _ -> 0, config.home(), Optional.empty());
         assertThat(RunRecord.begun(mounted(51, 57), _ -> 0, config.home(), Optional.of(killed))
                         .isRecovering())
@@ -132,7 +132,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void remountWithReusedMountIdIsDetectedByUniqueId() throws Exception {
+    void remountIsDetectedEvenIfTheMountIdIsReused() throws Exception {
         Optional<RunRecord> killed =
                 Optional.of(RunRecord.begun(mounted(21, 27), unique(100, 101), config.home(), Optional.empty()));
         assertThat(RunRecord.begun(mounted(21, 27), unique(100, 101), config.home(), killed)
@@ -215,7 +215,7 @@ final class RunRecordTest {
 
     /// Changes that a user makes after the node has exited are edits, not lost writes.
     @Test
-    void diskFailureMarksOnlyEarlierWritesAsPossiblyLost() throws Exception {
+    void onlyWritesBeforeADiskFailureAreTreatedAsLost() throws Exception {
         before.doubted().write(new DurableFiles(), config.state());
         FileTime failed = FileTime.fromMillis(before.syncedMillis() + 5_000);
         Files.setLastModifiedTime(config.state().resolve("run"), failed);
@@ -225,7 +225,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void recordIsReadBackUnchanged() throws Exception {
+    void runRecordSurvivesWritingAndReading() throws Exception {
         assertThat(RunRecord.read(home)).isEmpty();
         before.write(new DurableFiles(), home);
         assertThat(RunRecord.read(home)).contains(before);
@@ -234,7 +234,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void damagedOrMissingRecordStartsFullRecovery() throws Exception {
+    void damagedOrMissingRunRecordStartsFullRecovery() throws Exception {
         Files.writeString(home.resolve("run"), "garbage");
         assertThat(next("one", RunRecord.read(home).orElseThrow()).isRecovering())
                 .isTrue();

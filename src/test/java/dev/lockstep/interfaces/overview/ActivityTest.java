@@ -15,13 +15,13 @@ final class ActivityTest {
     }
 
     @Test
-    void singleChangeIsReportedWithItsPath() {
+    void singleChangeIsReportedWithTheFilePath() {
         Happening moved = new Happening(7, "web1", "moved", RelativePath.of("b/f"), RelativePath.of("a/f"), 10);
         assertThat(Activity.lines(List.of(moved))).containsExactly(new Line(7, "web1", "moved", "b/f", "a/f", 1, 10));
     }
 
     @Test
-    void changesByOneNodeInOneDirectoryShareALine() {
+    void changesAreGroupedByNodeAndDirectory() {
         assertThat(Activity.lines(List.of(edited("web1", "d/a"), edited("web1", "d/b"), edited("web2", "d/c"))))
                 .containsExactly(
                         new Line(7, "web1", "edited", "d/", null, 2, 20),

@@ -41,7 +41,7 @@ final class OfferedPlaceTest {
     }
 
     @Test
-    void newServerIsOfferedEachAbsoluteDirectoryOnce() {
+    void directoriesAddedOnOtherServersAreSuggestedToANewServer() {
         assertThat(offeredTo("new"))
                 .containsExactly(
                         new OfferedPlace("/etc/nginx/sites", "sites", List.of("web1", "off")),
@@ -50,12 +50,12 @@ final class OfferedPlaceTest {
     }
 
     @Test
-    void nameAlreadyAddedWithAnotherPathIsNotOffered() {
+    void directoryIsNotSuggestedIfTheNameIsAlreadyUsed() {
         assertThat(offeredTo("web2")).extracting(OfferedPlace::name).containsExactly("aliases");
     }
 
     @Test
-    void witnessIsOfferedNoDirectories() {
+    void noDirectoriesAreSuggestedToAWitness() {
         assertThat(offeredTo("witness")).isEmpty();
     }
 }

@@ -17,7 +17,7 @@ final class StallDetectorTest {
     }
 
     @Test
-    void stallTimeIsMeasuredFromTheLastByteThatABusyMemberFetched() {
+    void fetchingDataResetsTheStallTimer() {
         assertThat(stillAt(0) + stillAt(50)).as("an idle member is not stalled").isZero();
         report.setPending(1);
         assertThat(stillAt(100)).isZero();

@@ -130,7 +130,7 @@ final class VerdictTest {
 
     /// An exception while building the view would make the node exit whenever its dashboard is open.
     @Test
-    void viewCanBeBuiltForRandomCombinationsOfMemberStates() {
+    void clusterViewCanBeBuiltForRandomMemberStates() {
         for (int seed = 0; seed < 3_000; seed++) {
             Random random = new Random(seed);
             members.clear();
@@ -223,7 +223,7 @@ final class VerdictTest {
     }
 
     @Test
-    void faultToleranceIsNotClaimedWhileVersionsHaveTooFewCopies() {
+    void underReplicatedFilesAreReportedInsteadOfFaultTolerance() {
         well("web1");
         member("web2", Speed.NONE, report -> report.setIsCountingHolders(true));
         assertThat(facts().areAllHeld()).isFalse();
@@ -240,7 +240,7 @@ final class VerdictTest {
     }
 
     @Test
-    void filesThatNoServerStoresAreReportedOnlyAsLost() {
+    void lostFilesAreNotAlsoReportedAsUnwritable() {
         member(
                 "web1",
                 Speed.NONE,
@@ -251,7 +251,7 @@ final class VerdictTest {
     }
 
     @Test
-    void fileThatDoesNotFitOnAMajorityIsReported() {
+    void fileWaitingForDiskSpaceIsReported() {
         well("web1", "web2");
         member(
                 "web3",
@@ -262,7 +262,7 @@ final class VerdictTest {
     }
 
     @Test
-    void healthyClusterReportsItsSizeAndFaultTolerance() {
+    void healthyClusterReportsSizeAndFaultTolerance() {
         well("web1", "web2", "build", "studio", "vault");
         Verdict verdict = verdict();
         assertThat(verdict.kind()).isEqualTo("well");
@@ -275,7 +275,7 @@ final class VerdictTest {
     }
 
     @Test
-    void conflictsAreListedAsAnAdditionalFinding() {
+    void conflictsAreMentionedInAdditionToTheMainVerdict() {
         well("web1", "web2", "build");
         conflicts = 3;
         assertThat(verdict().also()).containsExactly("3 files were changed on two nodes at the same time.");
@@ -339,7 +339,7 @@ final class VerdictTest {
     }
 
     @Test
-    void fullDiskIsReportedWithItsNode() {
+    void fullDiskIsReportedWithTheNodeName() {
         well("web1", "web2");
         member(
                 "studio",
@@ -377,7 +377,7 @@ final class VerdictTest {
     }
 
     @Test
-    void haltedDeletionsSuggestMountingRestoringOrConfirming() {
+    void adviceForMissingFilesOffersThreeRemedies() {
         well("web1", "web2");
         member(
                 "studio",
@@ -400,7 +400,7 @@ final class VerdictTest {
     }
 
     @Test
-    void unmountedDiskSuggestsMountingOrConfirmingTheDeletions() {
+    void adviceForUnmountedDiskOffersRemountOrDeletion() {
         well("web1", "web2");
         String reason = "the disk of photos is not mounted; to delete on all nodes what is missing there: "
                 + "lockstep resume --deletions";
@@ -413,7 +413,7 @@ final class VerdictTest {
     }
 
     @Test
-    void exhaustedInotifyWatchesSuggestASysctlCommand() {
+    void adviceForInotifyLimitIncludesASysctlCommand() {
         member(
                 "web1",
                 Speed.NONE,
@@ -456,7 +456,7 @@ final class VerdictTest {
     }
 
     @Test
-    void constantlyChangingFileIsNotReportedAsBeingReplicated() {
+    void fileChangingTooFastToReadIsReported() {
         well("web1", "web2");
         member("host", Speed.NONE, report -> report.setPending(2).setChanging(1));
 
@@ -483,7 +483,7 @@ final class VerdictTest {
     }
 
     @Test
-    void smallLagIsReportedOnlyIfItPersists() {
+    void smallLagIsReportedOnlyWhenPersistent() {
         well("web1", "web2");
         member(
                 "studio",
@@ -498,7 +498,7 @@ final class VerdictTest {
     /// Each of these differences is enough by itself: a commit that is not written to the folder, a local change
     /// that is not committed, a large file that is still being read, and a late report.
     @Test
-    void foldersAreReportedAsEqualOnlyIfEveryMemberRecentlyConfirmedIt() {
+    void foldersAreReportedAsEqualOnlyWhenAllMembersConfirm() {
         well("web1", "web2");
         List<Consumer<Wire.NodeReport.Builder>> differences = List.of(
                 report -> report.setPlacedIndex(COMMITTED - 1),
@@ -528,7 +528,7 @@ final class VerdictTest {
     }
 
     @Test
-    void burstOfChangesIsReportedWithItsProgress() {
+    void progressIsReportedDuringABurstOfChanges() {
         member("web1", new Speed(100, 2_800), report -> report.setToPlace(38_700));
         member("build", new Speed(100, 2_800), report -> report.setPending(38_000));
         well("web2");
@@ -537,14 +537,14 @@ final class VerdictTest {
         assertThat(verdict.kind()).isEqualTo("burst");
         assertThat(verdict.title()).isEqualTo("100 000 changes are being replicated. No action is needed.");
         assertThat(verdict.text())
-                .isEqualTo("Most of them come from build. 61 300 have reached every node."
+                .isEqualTo("Most of the changes come from build. 61 300 have reached every node."
                         + " The rest will take about 13 seconds at 2 800 per second.");
         assertThat(verdict.done()).isEqualTo(61_300);
         assertThat(verdict.total()).isEqualTo(100_000);
     }
 
     @Test
-    void emptyClusterSuggestsSavingAFile() {
+    void adviceForEmptyFolderIsToSaveAFile() {
         well("web1", "web2", "build");
         entries = 0;
         assertThat(verdict().kind()).isEqualTo("first");
@@ -553,7 +553,7 @@ final class VerdictTest {
     }
 
     @Test
-    void clusterOfOneOrTwoNodesSuggestsAddingAServer() {
+    void adviceForOneOrTwoNodesIsToAddAServer() {
         well("web1");
         assertThat(verdict().title()).isEqualTo("web1 is the only node.");
         well("web2");
@@ -563,7 +563,7 @@ final class VerdictTest {
     }
 
     @Test
-    void mostUrgentFindingIsTheTitleAndOtherFindingsAreListed() {
+    void mostUrgentProblemBecomesTheTitle() {
         well("web1");
         member("web2", Speed.NONE, report -> report.setToPlace(7).setRefused(7).setIsDiskFull(true));
         silent("build", 3 * MINUTE);
@@ -585,7 +585,7 @@ final class VerdictTest {
     }
 
     @Test
-    void durationsSizesAndListsAreFormattedForPeople() {
+    void durationsSizesAndListsAreHumanReadable() {
         assertThat(Words.duration(1_000)).isEqualTo("1 second");
         assertThat(Words.duration(119_000)).isEqualTo("119 seconds");
         assertThat(Words.duration(3 * 24 * 60 * MINUTE)).isEqualTo("3 days");
@@ -598,7 +598,7 @@ final class VerdictTest {
 
     /// The incompatible version is reported even if no other member is reachable.
     @Test
-    void incompatibleVersionIsReportedBeforeOtherFindings() {
+    void incompatibleVersionIsReportedBeforeOtherProblems() {
         well("web1");
         silent("web2", MINUTE);
         silent("build", MINUTE);

@@ -66,7 +66,7 @@ final class VolumesTest {
     }
 
     @Test
-    void withoutMajorityOnlyStaleMountSucceedsAndIsRecordedLater() throws IOException {
+    void mountWithoutQuorumSucceedsOnlyIfStaleFilesAreAllowed() throws IOException {
         cluster.hasMajority = false;
         assertThatThrownBy(() -> mount(true))
                 .as("the volume's directory is not on this machine")
@@ -82,7 +82,7 @@ final class VolumesTest {
     }
 
     @Test
-    void volumeRemainsInUseIfRepeatedMountFails() throws IOException {
+    void mountedVolumeRemainsInUseIfASecondMountFails() throws IOException {
         mount(false);
         cluster.hasMajority = false;
         assertThatThrownBy(() -> mount(false)).isInstanceOf(VolumeRefused.class);
@@ -90,7 +90,7 @@ final class VolumesTest {
     }
 
     @Test
-    void restoredVolumeKeepsFilesAndLabelsButRecreatedVolumeIsEmpty() throws IOException {
+    void restoringAVolumeRecoversFilesButRecreatingDoesNot() throws IOException {
         cluster.save(NAME.path() + "/photo");
         here.remove(NAME);
         assertThatThrownBy(() -> mount(false)).hasMessageContaining("lockstep volumes restore uploads");
@@ -144,7 +144,7 @@ final class VolumesTest {
     }
 
     @Test
-    void stalledReconciliationDoesNotForgetMountOfRestartedContainer() throws IOException {
+    void delayedMountCleanupKeepsTheMountOfARestartedContainer() throws IOException {
         mount(false);
         there.release(NAME, "id");
         for (int point = 0; interleave(point, there::reconcile, () -> mount(false)); point++) {
@@ -163,7 +163,7 @@ final class VolumesTest {
     }
 
     @Test
-    void volumeIsNotRestoredIfItWouldContainAnotherVolume() throws IOException {
+    void restoreIsRefusedIfVolumesWouldBeNested() throws IOException {
         here.remove(NAME);
         here.create(new VolumeName("uploads/claim"), Map.of());
         assertThatThrownBy(() -> here.restore(NAME)).hasMessageContaining("with the volume uploads/claim");
@@ -171,7 +171,7 @@ final class VolumesTest {
     }
 
     @Test
-    void damagedRecordDoesNotAffectOtherVolumes() throws IOException {
+    void damagedMetadataOfOneVolumeDoesNotAffectOtherVolumes() throws IOException {
         cluster.put("volumes/.records/logs.json", false, "{\"state\": ");
         assertThat(here.list()).extracting(Volume::name).containsExactly(NAME);
         assertThatThrownBy(() -> here.remove(new VolumeName("logs")))

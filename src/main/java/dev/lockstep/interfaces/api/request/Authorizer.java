@@ -137,9 +137,8 @@ public final class Authorizer {
             case Route.GuestRule.Allowed(Fields shown) -> new Pass(guest, clearance, shown);
             case Route.GuestRule.AsOnDisk _
             when request.getParameter("at") != null ->
-                forbidden("only administrators may read the folder as it was at an earlier time ("
-                        + FolderAccess.ADMINISTRATORS
-                        + "); request a specific revision of the file instead");
+                forbidden("only administrators may read the folder as it was at an earlier time; request a specific"
+                        + " revision of the file instead (" + FolderAccess.ADMINISTRATORS + ")");
             case Route.GuestRule.AsOnDisk(Wish wish, Fields shown) ->
                 clearance
                         .refusal(wish, PathParameter.of(request), ApiCall.revision(request))

@@ -93,8 +93,8 @@ public final class PathParameter {
     }
 
     private static IllegalArgumentException malformed() {
-        return new IllegalArgumentException("not a path inside the folder: percent-encode each name and put"
-                + " one / between names; a name must not be empty, '.', '..' or longer than " + Name.BYTES_MAX
-                + " bytes, and must not contain a slash or a zero byte");
+        return new IllegalArgumentException("not a path inside the folder: percent-encode each name, and separate the"
+                + " names with one slash. Each name must have 1 to " + Name.BYTES_MAX + " bytes, must not be '.' or"
+                + " '..', and must not contain a slash or a zero byte");
     }
 }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// block.
 public final class FolderAccess implements AutoCloseable {
     public static final String GROUP = "lockstep";
-    public static final String ADMINISTRATORS = "administrators are root and the group " + GROUP;
+    public static final String ADMINISTRATORS = "the administrators are root and the members of the group " + GROUP;
 
     private static final int STICKY = 01000;
     private static final int FOR_OTHERS = 077;

@@ -24,7 +24,8 @@ public record LeasePermission(Path proc) {
     private static final int FILE_SYSTEM_USER = 3;
     private static final int SAMPLED_MAX = 1_000;
     private static final String RISK =
-            "writes to an open file can be lost if another server replaced the file over a minute earlier: ";
+            "if a program keeps a file open for over a minute after another server has replaced the file, later writes"
+                    + " can be lost. Cause: ";
 
     /// Returns a one-line warning with the risk, its cause and the remedy if the node cannot take leases. Returns
     /// empty if the node can take leases, or if the check is inconclusive. Also returns empty if the node runs as
@@ -51,8 +52,8 @@ public record LeasePermission(Path proc) {
         }
         return Optional.of(RISK
                 + (isInFirstNamespace
-                        ? "the node needs CAP_LEASE for other users' files; start its container with --cap-add LEASE,"
-                                + " or set AmbientCapabilities=CAP_LEASE in its systemd unit"
+                        ? "the node needs CAP_LEASE for other users' files; start the node's container with --cap-add"
+                                + " LEASE, or set AmbientCapabilities=CAP_LEASE in the systemd unit"
                         : "in a user namespace, CAP_LEASE does not apply to other users' files; run the node outside"
                                 + " the namespace, or start its container with --userns=host --cap-add LEASE"));
     }

@@ -196,7 +196,7 @@ public record NodeConfig(
         requireLoopback(
                 "the HTTP address",
                 http,
-                "this address does not use TLS; for access from other machines and containers,"
+                "the HTTP address does not use TLS; for access from other machines and containers,"
                         + " use --https 0.0.0.0:9443 with --https-certificate and --https-key");
         if (hasKeys()) {
             checkOwnAddress();
@@ -212,7 +212,7 @@ public record NodeConfig(
         }
         if (listen.port() == 0) {
             throw new InvalidConfiguration(
-                    "--listen has port 0: specify the port that " + address + " is forwarded to");
+                    "--listen has port 0: specify the local port that receives the connections to " + address);
         }
         if (canonical(http).equals(canonical(listen))) {
             throw new InvalidConfiguration(
@@ -222,8 +222,8 @@ public record NodeConfig(
 
     private void checkPeers() throws InvalidConfiguration {
         if (!peers.addresses().containsKey(node)) {
-            throw new InvalidConfiguration("--peers does not list this node, " + node + ": it lists " + peers.names()
-                    + "; add " + node + "=HOST:PORT or correct --id");
+            throw new InvalidConfiguration("--peers does not list this node, " + node + " (it lists " + peers.names()
+                    + "): add " + node + "=HOST:PORT to --peers, or correct --id");
         }
         if (peers.addresses().size() > PEERS_MAX) {
             throw new InvalidConfiguration(
@@ -239,11 +239,12 @@ public record NodeConfig(
                             + " with `lockstep init`");
             if (peer.getValue().port() == 0) {
                 throw new InvalidConfiguration(
-                        what + " has port 0: specify a fixed port, so that its peers can connect");
+                        what + " has port 0: specify a fixed port, so that the other nodes can connect");
             }
             if (!seen.add(canonical(peer.getValue()))) {
                 throw new InvalidConfiguration(
-                        "--peers gives " + peer.getValue() + " to two nodes: every node needs its own port");
+                        "--peers assigns the address " + peer.getValue() + " to two nodes: give every node its own"
+                                + " port");
             }
         }
         if (seen.contains(canonical(http))) {
@@ -328,7 +329,7 @@ public record NodeConfig(
         Path parent = folder.getParent();
         if (parent != null && !Files.exists(parent)) {
             throw InvalidConfiguration.forNow("the folder " + folder + " would be in " + parent
-                    + ", which does not exist: correct the path, or create that directory: mkdir -p " + parent);
+                    + ", which does not exist: correct the path, or run mkdir -p " + parent);
         }
     }
 
@@ -344,7 +345,7 @@ public record NodeConfig(
     private void checkNesting(Path realFolder) throws InvalidConfiguration {
         if (FolderMarker.holdsStates(realFolder)) {
             throw new InvalidConfiguration("the folder " + folder + " contains a directory " + FolderMarker.NAME
-                    + ", where nodes keep their state: choose a folder that contains no state of another node");
+                    + " with the state of another node: choose a different folder");
         }
         for (Path outer = realFolder.getParent(); outer != null; outer = outer.getParent()) {
             if (FolderMarker.isIn(outer)) {
@@ -361,7 +362,7 @@ public record NodeConfig(
             return existing.toRealPath().resolve(existing.relativize(path)).normalize();
         } catch (IOException unreadable) {
             throw new InvalidConfiguration(
-                    "cannot resolve the path " + path + " (" + unreadable.getMessage() + "): correct it");
+                    "cannot resolve the path " + path + " (" + unreadable.getMessage() + "): correct the path");
         }
     }
 }

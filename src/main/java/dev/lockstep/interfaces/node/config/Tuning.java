@@ -50,7 +50,7 @@ public interface Tuning {
         @Override
         public Reloaded reload() throws InvalidConfiguration {
             throw new InvalidConfiguration(
-                    "this node has no configuration file to reload: restart it with other options instead");
+                    "this node has no configuration file to reload: restart the node with the new options instead");
         }
     }
 }

@@ -201,7 +201,8 @@ public final class PathReport {
                         .map(ruling -> new Own(
                                 State.IGNORED,
                                 0,
-                                "line " + ruling.line() + " of " + IgnoreRules.FILE + " matches it: " + ruling.rule(),
+                                "line " + ruling.line() + " of " + IgnoreRules.FILE + " matches the path: "
+                                        + ruling.rule(),
                                 "Change that line to replicate the path."));
     }
 

@@ -20,7 +20,7 @@ import java.util.Map;
 public record StateUse(String part, long files, long bytes, String bound) {
     private static final List<Map.Entry<String, String>> PARTS = List.of(
             Map.entry("history", "old versions; limited by history-bytes, history-age and history-count"),
-            Map.entry("staged", "files being transferred; unused ones move to the history within an hour"),
+            Map.entry("staged", "files being transferred; unused files are moved to the history within an hour"),
             Map.entry("undone", "copies of reverted changes; kept until you delete them or set undone-age"),
             Map.entry("raft", "the Raft log; truncated at each snapshot"),
             Map.entry("catalog", "grows with the number of entries and versions"),

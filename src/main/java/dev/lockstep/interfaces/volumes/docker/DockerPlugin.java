@@ -152,7 +152,7 @@ public final class DockerPlugin implements AutoCloseable {
             if (!isNodeSilent && !Thread.currentThread().isInterrupted()) {
                 log.atWarn()
                         .addKeyValue("reason", silent.getMessage())
-                        .log("the volume records could not be updated through the node; retrying");
+                        .log("could not record in the cluster which volumes this machine uses; retrying");
             }
             isNodeSilent = true;
         }

@@ -137,7 +137,7 @@ record BindMounts(Path scratch) {
         return switch (errno) {
             case 1 -> "the container is not privileged";
             case 2 -> "no such directory";
-            case 16 -> "it is in use";
+            case 16 -> "the mount point is in use";
             default -> "errno " + errno;
         };
     }

@@ -90,9 +90,10 @@ record Claim(JsonNode object) {
         JsonNode spec = object.path("spec");
         if (!SHARED_MODES.containsAll(askedModes())) {
             return Optional.of(
-                    "ReadWriteOnce and ReadWriteOncePod are refused: every node writes its own copy, and locks"
-                            + " do not apply on other nodes, which would damage a database. For shared files, request"
-                            + " only ReadWriteMany; for a database, use another storage class");
+                    "ReadWriteOnce and ReadWriteOncePod are refused: every node writes to its own copy of the volume,"
+                            + " and file locks do not apply across nodes. Concurrent writes would damage a database."
+                            + " For shared files, request only ReadWriteMany. For a database, use another storage"
+                            + " class");
         }
         if (spec.path("volumeMode").asString("").equals("Block")) {
             return Optional.of("volumeMode Block is refused: a Lockstep volume is a directory");
@@ -102,7 +103,8 @@ record Claim(JsonNode object) {
                     "a data source is refused: Lockstep creates only empty volumes. Use a pod to copy the files");
         }
         return spec.hasNonNull("selector")
-                ? Optional.of("a selector is refused: it can only choose among existing PersistentVolumes")
+                ? Optional.of("a selector is refused: a selector can only match an existing PersistentVolume, but"
+                        + " Lockstep creates a new volume for the claim")
                 : Optional.empty();
     }
 

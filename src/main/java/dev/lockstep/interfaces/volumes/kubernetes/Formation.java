@@ -81,14 +81,15 @@ final class Formation {
                 pods.stream().map(pod -> pod.at("/spec/nodeName").asString("")).collect(Collectors.toSet());
         long blank = machines.stream().filter(terms.nodes()::contains).count();
         if (wanted == 0 || blank < Math.max(wanted, machines.size())) {
-            return Optional.of("the cluster will be founded when all pods of the DaemonSet run; " + blank + " of "
+            return Optional.of("the cluster will be created when all pods of the DaemonSet are running; " + blank
+                    + " of "
                     + Math.max(wanted, machines.size()) + " are running");
         }
         return PersistentVolume.list(api).stream()
                 .findFirst()
-                .map(old -> "cannot found a cluster, because the PersistentVolume " + old.name()
-                        + " belongs to an earlier cluster: start that cluster's machines again, or delete its"
-                        + " PersistentVolumes");
+                .map(old -> "cannot create a new cluster, because the PersistentVolume " + old.name()
+                        + " belongs to an earlier cluster: start the machines of the earlier cluster again, or delete"
+                        + " that cluster's PersistentVolumes");
     }
 
     /// Tries to register this machine as the founder.

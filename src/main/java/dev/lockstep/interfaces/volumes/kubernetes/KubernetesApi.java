@@ -78,8 +78,8 @@ public final class KubernetesApi implements AutoCloseable {
     public static KubernetesApi ofPod(Map<String, String> environment) throws IOException {
         String host = environment.get("KUBERNETES_SERVICE_HOST");
         if (host == null || !Files.isDirectory(ACCOUNT)) {
-            throw new IOException("this command must run in a pod with a service account: install the Helm chart; see"
-                    + " docs/kubernetes.md");
+            throw new IOException("this command must run in a pod with a service account: install the Helm chart as"
+                    + " described in docs/kubernetes.md");
         }
         String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
         return new KubernetesApi(

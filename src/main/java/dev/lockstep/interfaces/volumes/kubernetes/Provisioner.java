@@ -117,7 +117,7 @@ final class Provisioner {
                 .filter(one -> !Set.of(Publication.STALE_START, Volumes.ORDERED).contains(one.getKey())
                         || !one.getValue().asString("").matches("true|false"))
                 .findFirst()
-                .map(wrong -> "the storage class has the parameter " + wrong.getKey() + ": " + wrong.getValue()
+                .map(wrong -> "the storage class has an invalid parameter, " + wrong.getKey() + ": " + wrong.getValue()
                         + "; Lockstep supports only " + Publication.STALE_START + " and " + Volumes.ORDERED
                         + ", with the value \"true\" or \"false\"");
     }

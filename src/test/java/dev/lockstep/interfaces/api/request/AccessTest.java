@@ -23,7 +23,7 @@ final class AccessTest {
     }
 
     @Test
-    void credentialSurvivesARestartAndItsSecretIsNotStored() throws Exception {
+    void credentialSurvivesARestartWithoutThePlainSecretOnDisk() throws Exception {
         String secret = open().add("backup", Role.READ);
         Access access = open();
         assertThat(access.ofSecret(secret).map(Person::role)).contains(Role.READ);

@@ -16,7 +16,7 @@ final class FieldsTest {
     }
 
     @Test
-    void fieldThatIsNotListedKeepsItsNameAndLosesItsValue() {
+    void valuesOfFieldsOutsideTheAllowlistAreMasked() {
         assertThat(shown(
                         "node",
                         "{'node':'a','why':'secret','path':'secret','size':7,'all':['secret'],'in':{'node':'secret'}}"))
@@ -37,7 +37,7 @@ final class FieldsTest {
     }
 
     @Test
-    void listWithEmptyBracesRevealsOnlyWhetherItIsEmpty() {
+    void emptyBracesInTheAllowlistMaskAllListItems() {
         assertThat(shown("some{} none{}", "{'some':['a','b'],'none':[]}")).isEqualTo("{'some':['-'],'none':[]}");
     }
 }

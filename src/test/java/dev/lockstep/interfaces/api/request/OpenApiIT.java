@@ -113,7 +113,7 @@ final class OpenApiIT {
     }
 
     @Test
-    void documentedOperationsMatchTheRoutesAndTheirAccessRules() {
+    void documentationMatchesTheRoutesAndAccessRules() {
         Stream<String> described = operations().entrySet().stream()
                 .map(operation -> String.join(
                         " ",
@@ -138,7 +138,7 @@ final class OpenApiIT {
     /// Several routes may share one allowlist of fields, and each of their responses then has only some of these
     /// fields.
     @Test
-    void guestsGetTheFieldsThatAreNotMarkedAsHidden() {
+    void fieldsVisibleToGuestsMatchTheDocumentation() {
         Map<Set<String>, Set<String>> describedByListed = new HashMap<>();
         for (Route route : node.routes()) {
             switch (route.guests()) {

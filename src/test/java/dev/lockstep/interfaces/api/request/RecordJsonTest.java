@@ -58,7 +58,7 @@ final class RecordJsonTest {
 
     @ParameterizedTest
     @MethodSource("records")
-    void everyRecordCanBeReadFromJsonThatLacksAllItsFields(Class<? extends Record> type) {
+    void everyRecordTypeCanBeReadFromEmptyJsonObjects(Class<? extends Record> type) {
         JsonNode json = JSON.readTree("{\"ofANewerBuild\": [{}]}");
         for (int depth = 0; depth < 3; depth++) {
             json = filled(type, json);
@@ -69,7 +69,7 @@ final class RecordJsonTest {
     }
 
     @Test
-    void missingFieldIsNullOnlyWhereTheRecordAllowsIt() {
+    void missingFieldBecomesNullOnlyIfDeclaredNullable() {
         NodeStatus older = RecordJson.read(JSON.readTree("{\"node\": \"web1\", \"pid\": 7}"), NodeStatus.class);
 
         assertThat(older.node()).isEqualTo("web1");
@@ -84,7 +84,7 @@ final class RecordJsonTest {
     /// index.
     @ParameterizedTest
     @ValueSource(strings = {"\"yes\"", "\"\"", "{}", "[true]"})
-    void valueOfTheWrongTypeCountsAsMissing(String value) {
+    void valueOfTheWrongTypeIsTreatedAsMissing(String value) {
         JsonNode body = JSON.readTree("{\"to\": 7, \"plan\": %1$s, \"now\": %1$s}".formatted(value));
 
         assertThat(RecordJson.read(body, RequestBodies.Revert.class))
@@ -92,7 +92,7 @@ final class RecordJsonTest {
     }
 
     @Test
-    void responseThatWasFilteredForAGuestCanBeRead() {
+    void responseWithMaskedFieldsCanBeParsed() {
         SyncReport whole = new SyncReport(
                 true,
                 7,
@@ -115,7 +115,7 @@ final class RecordJsonTest {
     }
 
     @Test
-    void mapsKeepTheirEntries() {
+    void mapFieldsSurviveAJsonRoundTrip() {
         Responses.Preview plan =
                 new Responses.Preview(1, 2, null, 3, 4, 5, 6, 7, 8, Map.of("back", 9), Map.of("back", List.of("a/")));
 

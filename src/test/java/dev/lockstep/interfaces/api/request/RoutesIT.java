@@ -30,7 +30,7 @@ final class RoutesIT {
     }
 
     @Test
-    void everyRouteRefusesWeakerRoles() throws Exception {
+    void everyRouteRefusesCallersWithAnInsufficientRole() throws Exception {
         try (LoneNode node = new LoneNode(home)) {
             Map<Role, String> secrets = new EnumMap<>(Map.of(Role.ANYBODY, "unknown"));
             for (Role role : List.of(Role.READ, Role.WRITE)) {
@@ -63,7 +63,7 @@ final class RoutesIT {
     }
 
     @Test
-    void guestIsRefusedRestrictedRoutesAndSeesAllFieldsOfOwnFiles() throws Exception {
+    void guestSeesOwnFilesButCannotUseRestrictedRoutes() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can act as another user");
         try (LoneNode node = new LoneNode(home);
                 Guest guest = new Guest("nobody", node.request("/").uri().getPort())) {

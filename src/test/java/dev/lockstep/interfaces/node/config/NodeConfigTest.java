@@ -107,7 +107,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void peersMustListThisNodeAndEachNodeOnce() throws Exception {
+    void peerListWithDuplicatesOrWithoutTheLocalNodeIsRefused() throws Exception {
         assertThat(refusalOfPeers("node2=127.0.0.1:8002")).contains("does not list this node, node1", "node2", "--id");
         assertThatThrownBy(() -> Peers.parse("node1=127.0.0.1:8001,node1=127.0.0.1:8002"))
                 .hasMessageContaining("lists node1 twice");
@@ -152,7 +152,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void folderAndStateNestedInEachOtherAreRefused() throws Exception {
+    void nestingOfFolderAndStateDirectoryIsRefused() throws Exception {
         Path folder = home.resolve("f");
         assertThat(refusal(config(folder, folder))).contains("are both " + folder);
         assertThat(refusal(config(folder, folder.resolve("s")))).contains("is inside the folder", "--state");
@@ -170,7 +170,7 @@ final class NodeConfigTest {
         Path state = home.resolve("s");
         assertThat(refusal(config(file, state))).contains("the folder " + file, "not a directory");
         assertThat(refusal(config(file.resolve("below"), state))).contains(file.toString());
-        assertThat(refusal(config(dangling, state))).contains(dangling.toString(), "correct it");
+        assertThat(refusal(config(dangling, state))).contains(dangling.toString(), "correct the path");
         assertThat(refusal(config(loop, state))).contains(loop.toString());
         assertThat(refusal(config(home.resolve("f"), file))).contains("the state directory " + file);
         assertThat(file).hasContent("kept");
@@ -184,7 +184,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void folderThatOverlapsAnotherNodesFolderOrStateIsRefused() throws Exception {
+    void folderMustNotOverlapDirectoriesOfAnotherNode() throws Exception {
         Path outer = Files.createDirectories(home.resolve("outer"));
         Files.writeString(outer.resolve(FolderMarker.NAME), "a marker");
         assertThat(refusal(config(outer.resolve("inner"), home.resolve("s"))))

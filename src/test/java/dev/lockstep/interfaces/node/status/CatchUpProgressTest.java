@@ -18,14 +18,14 @@ final class CatchUpProgressTest {
     }
 
     @Test
-    void estimateExcludesTheWaitBeforeTheFirstFile() {
+    void timeEstimateIgnoresTheDelayBeforeTheFirstFile() {
         assertThat(at(0, 0).secondsLeft()).isNull();
         assertThat(at(20, 0).secondsLeft()).isNull();
         assertThat(at(25, 100)).isEqualTo(new CatchUpStatus(100, 1000, 800_000, 8_000_000, 45L));
     }
 
     @Test
-    void estimateFollowsTheRecentRate() {
+    void timeEstimateUsesTheRecentTransferRate() {
         at(0, 0);
         at(10, 500);
         at(30, 520);

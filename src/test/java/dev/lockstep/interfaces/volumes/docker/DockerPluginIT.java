@@ -111,7 +111,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void anotherMachineCanMountAndRemoveVolumeWithIdempotentCalls() throws IOException {
+    void volumeCanBeMountedAndRemovedOnAnotherMachine() throws IOException {
         new Volumes(api).create(new VolumeName("shop/claim-1a2b3c4d"), Map.of());
         createWithFile("uploads");
         web2.call("Create", "uploads");
@@ -152,7 +152,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void orderedVolumeIsAppendedToOrderedListOnlyOnce() throws IOException {
+    void orderedVolumeIsAddedToLockstepOrderedFileOnlyOnce() throws IOException {
         Path list = Files.writeString(folder.resolve(".lockstepordered"), "maildir/");
         await().until(() -> api.read(".lockstepordered", NodeApi.Reading.AGREED).isPresent());
         for (DockerHost host : List.of(web1, web2)) {
@@ -163,7 +163,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void volumeIsNotRemovedWhileContainerOnAnotherMachineUsesIt() throws IOException {
+    void containerOnAnotherMachinePreventsVolumeRemoval() throws IOException {
         createWithFile("photos");
         web2.call("Mount", "photos", "a");
         assertThat(web1.refusal("Remove", "photos")).contains("a starting container on web2");
@@ -186,7 +186,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void volumeRemainsInUseByStartingContainerAfterAnotherContainerExits() throws IOException {
+    void containerThatIsStillStartingPreventsVolumeRemoval() throws IOException {
         createWithFile("queue");
         web2.call("Mount", "queue", "slow");
         web2.call("Mount", "queue", "brief");
@@ -211,7 +211,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void unrecordedRunningContainerIsDetectedAfterPluginRestart() throws IOException {
+    void restartedPluginDiscoversRunningContainers() throws IOException {
         createWithFile("found");
         web2.runContainer(100, "app", ON_DISK + "found");
         web2.start(VolumeDriver.MOUNT_PATIENCE);
@@ -220,7 +220,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void volumeRemainsInUseAcrossPluginRestartUntilContainerExits() throws IOException {
+    void runningContainerKeepsVolumeInUseAfterPluginRestart() throws IOException {
         createWithFile("state");
         web2.call("Mount", "state", "a");
         web2.runContainer(100, "app", ON_DISK + "state");
@@ -237,7 +237,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void lookupAndUnmountWorkWhileNodeIsDownButMountWaits() throws Exception {
+    void stoppedNodeDelaysMountsButNotLookupsOrUnmounts() throws Exception {
         createWithFile("pages");
         Files.createDirectory(directory("unrecorded"));
         web1.call("Mount", "pages", "a");
@@ -259,7 +259,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void mountWithoutMajorityFailsWithReasonUnlessStaleStartIsSet() throws IOException {
+    void mountWithoutQuorumRequiresTheStaleStartOption() throws IOException {
         web1.call("Create", "strict");
         web1.ask("Create", Map.of("Name", "stale", "Opts", Map.of("staleStart", "true")));
         web1.start(Duration.ofMillis(300));
@@ -271,7 +271,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void machinesTakeTurnsToFillAnEmptyVolume() throws Exception {
+    void onlyOneMachineCopiesImageFilesIntoAnEmptyVolume() throws Exception {
         for (String volume : List.of("image1", "image2")) {
             web1.call("Create", volume);
             List<Future<Boolean>> copied =
@@ -300,7 +300,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void machineThatFailsWhileFillingVolumeDelaysOtherMountsOnlyTemporarily() throws IOException {
+    void crashDuringVolumeInitializationOnlyDelaysOtherMachines() throws IOException {
         web1.call("Create", "empty");
         web1.call("Mount", "empty", "a");
         web1.close();
@@ -311,7 +311,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void pluginReplacesStaleSocketButNotActiveSocketOrRegularFile() throws IOException {
+    void pluginReplacesOnlyAStaleSocket() throws IOException {
         try (DockerPlugin second = web1.another(Duration.ZERO)) {
             assertThatThrownBy(() -> second.start(web1.socket())).hasMessageEndingWith("already");
             Path file = Files.writeString(web1.socket().resolveSibling("notes"), "text");

@@ -32,7 +32,7 @@ final class HelmChartIT {
     }
 
     @Test
-    void plainManifestEqualsRenderedChart() throws Exception {
+    void checkedInManifestEqualsTheRenderedChart() throws Exception {
         assertThat(Files.readString(Path.of("deploy/kubernetes.yaml")).strip())
                 .as("run: scripts/build/manifest.sh > deploy/kubernetes.yaml")
                 .isEqualTo(run("scripts/build/manifest.sh").strip())

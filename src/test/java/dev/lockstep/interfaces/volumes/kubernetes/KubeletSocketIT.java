@@ -195,7 +195,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void driverReportsItsIdentityAndIsReadyOnceRegistered() {
+    void driverBecomesReadyAfterRegisteringWithTheKubelet() {
         assertThat(call("pluginregistration.Registration/GetInfo", ""))
                 .isEqualTo(field(1, "CSIPlugin") + field(2, "csi.lockstep.dev") + field(4, "1.0.0"));
         assertThat(call("csi.v1.Identity/GetPluginInfo", "")).isEqualTo(field(1, "csi.lockstep.dev") + field(2, "1.2"));
@@ -234,7 +234,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void readOnlyMountIsReadOnlyOnHostAndIgnoresFsGroup() throws Exception {
+    void readOnlyMountRejectsWritesAndIgnoresFsGroup() throws Exception {
         String capability = field(2, field(2, "noexec") + field(3, "2000")) + field(3, field(1, 5));
         var _ = call(
                 "csi.v1.Node/NodePublishVolume",
@@ -328,7 +328,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void concurrentCallsAreAbortedOnlyForTheSameTarget() throws Exception {
+    void concurrentCallsAreRefusedOnlyForTheSameMountPoint() throws Exception {
         List<Code> meanwhile = new CopyOnWriteArrayList<>();
         node.duringGather = () -> {
             node.duringGather = () -> {};
@@ -339,7 +339,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void mountWaitsForFilesAndMajorityUnlessStaleStartIsSet() throws Exception {
+    void mountWaitsForFilesAndQuorumWithoutTheStaleStartOption() throws Exception {
         node.unsettled = List.of("film.mov is on its way");
         Status waiting = publish("a", _ -> {});
         assertThat(waiting.getCode()).isEqualTo(Code.UNAVAILABLE);
@@ -369,7 +369,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void restartedDriverReconcilesVolumeRecordsWithActualMounts() throws Exception {
+    void restartedDriverCorrectsTheRecordedListOfMounts() throws Exception {
         assertThat(List.of(publish("a"), publish("b"))).containsOnly(Code.OK);
         stopDriver();
         new Mounts(volumes, home.resolve("run/uses"))
@@ -380,7 +380,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void pendingFilesInOneVolumeDoNotPreventReleaseOfAnotherVolume() throws Exception {
+    void unmountIsRecordedEvenIfAnotherVolumeHasPendingFiles() throws Exception {
         assertThat(List.of(
                         publish("a"),
                         publish("b", request -> request.setVolumeId(OTHER.text()))

@@ -89,7 +89,7 @@ final class MembershipTest {
     }
 
     @Test
-    void exactlyOneMachineFoundsClusterAfterAllPodsAreRunning() throws Exception {
+    void exactlyOneMachineCreatesTheClusterOnceAllPodsRun() throws Exception {
         List<Machine> all = three();
         settle(all.subList(0, 2));
         assertThat(all.getFirst().round()).get().asString().contains("2 of 3");
@@ -120,7 +120,7 @@ final class MembershipTest {
     }
 
     @Test
-    void onlyOneMachineWinsRaceToFoundCluster() throws Exception {
+    void onlyOneMachineWinsTheRaceToCreateTheCluster() throws Exception {
         List<Machine> all = three();
         server.before("POST " + SECRETS, () -> settle(all.subList(1, 2)));
         settle(all.subList(0, 1));
@@ -130,7 +130,7 @@ final class MembershipTest {
     }
 
     @Test
-    void clusterIsNotFoundedAgainAfterAllMachinesLoseTheirState() throws Exception {
+    void clusterIsNotRecreatedAfterAllMachinesLoseTheirState() throws Exception {
         List<Machine> old = members();
         old.forEach(one -> one.node.hasState = false);
         settle(old);
@@ -139,7 +139,7 @@ final class MembershipTest {
     }
 
     @Test
-    void newMachineDoesNotFoundClusterAfterSecretWasDeleted() throws Exception {
+    void deletingTheSecretDoesNotCauseASecondCluster() throws Exception {
         List<Machine> old = members();
         server.delete(SECRET);
         want(4);
@@ -153,7 +153,7 @@ final class MembershipTest {
     }
 
     @Test
-    void persistentVolumeOfEarlierClusterPreventsFoundingNewCluster() throws Exception {
+    void leftoverPersistentVolumePreventsClusterCreation() throws Exception {
         server.put("/api/v1/persistentvolumes/old", """
                 {"metadata": {"name": "old"}, "spec": {"csi": {"driver": "csi.lockstep.dev"}}}""");
         List<Machine> all = three();
@@ -171,7 +171,7 @@ final class MembershipTest {
     }
 
     @Test
-    void onlyMemberWhoseNodeObjectWasDeletedIsRemoved() throws Exception {
+    void deletingAKubernetesNodeRemovesOnlyTheMatchingMember() throws Exception {
         OneNode leader = leaderOf("m2", "m3", "backup");
         server.delete("/api/v1/nodes/m3");
         new DeletedNodes(server.client, leader).round();
@@ -203,7 +203,7 @@ final class MembershipTest {
     }
 
     @Test
-    void rolloutWaitsUntilNodeIsVoterUnlessThreeVotersExist() throws Exception {
+    void rolloutWaitsForNonVoterUntilThreeVotersExist() throws Exception {
         OneNode node = new OneNode(home);
         node.colleagues.addAll(List.of(new Colleague("m2", true, false), new Colleague("m4", false, true)));
         RolloutGate gate = new RolloutGate(node, "m4");
@@ -215,7 +215,7 @@ final class MembershipTest {
     }
 
     @Test
-    void rolloutWaitsOnlyForFilesCommittedBeforeNodeBecameReady() throws Exception {
+    void rolloutDoesNotWaitForCommitsAfterNodeBecameReady() throws Exception {
         OneNode node = new OneNode(home);
         RolloutGate gate = new RolloutGate(node, "m1");
         node.condition = new Condition(true, false, 0);

@@ -101,7 +101,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void claimGetsWorldWritableDirectoryAndPersistentVolumeWithClassSettings() throws Exception {
+    void newVolumeIsWorldWritableAndUsesStorageClassSettings() throws Exception {
         server.put(CLASS, """
                 {"reclaimPolicy": "Retain", "parameters": {"staleStart": "true"}, "mountOptions": ["noexec"]}""");
         claim("uploads", 'a');
@@ -118,7 +118,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void orderedStorageClassMakesVolumeAnOrderedDirectory() throws Exception {
+    void storageClassParameterEnablesOrderedReplication() throws Exception {
         server.put(CLASS, "{\"reclaimPolicy\": \"Delete\", \"parameters\": {\"ordered\": \"true\"}}");
         claim("uploads", 'a');
         provisioner.round();
@@ -128,7 +128,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void onlyPendingClaimsForThisDriverAreProvisionedAcrossAllPages() throws Exception {
+    void onlyPendingClaimsForLockstepAreProvisioned() throws Exception {
         claim("a", 'a').withObject("/metadata/annotations").put("volume.kubernetes.io/storage-provisioner", "nfs");
         claim("b", 'b').withObject("/spec").put("volumeName", "bound");
         claim("c", 'c').withObject("/metadata").put("deletionTimestamp", now.toString());
@@ -148,7 +148,7 @@ final class ProvisionerTest {
             dataSourceRef | {"name": "other"}                  | data source is refused
             selector      | {}                                 | selector is refused
             """)
-    void refusedClaimGetsEventAndDoesNotBlockOthers(String field, String value, String reason) throws Exception {
+    void refusedClaimIsReportedAndDoesNotBlockOtherClaims(String field, String value, String reason) throws Exception {
         claim("database", 'b')
                 .withObject("/spec")
                 .set(field, JsonMapper.shared().readTree(value));
@@ -166,7 +166,7 @@ final class ProvisionerTest {
         provisioner.round();
         provisioner.round();
         another().round();
-        assertThat(events("shop")).singleElement().asString().contains("the parameter stalestart");
+        assertThat(events("shop")).singleElement().asString().contains("an invalid parameter, stalestart");
 
         now = now.plus(Duration.ofMinutes(10));
         provisioner.round();
@@ -182,7 +182,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void interruptedProvisioningIsCompletedInNextRound() throws Exception {
+    void interruptedProvisioningIsCompletedOnRetry() throws Exception {
         claim("uploads", 'a');
         server.answerOnce("POST " + PERSISTENT, 500, "{}");
         provisioner.round();
@@ -230,7 +230,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void volumeOfDeletedClaimIsRemovedOnceItIsUnused() throws Exception {
+    void volumeOfDeletedClaimIsRemovedAfterTheLastUnmount() throws Exception {
         provisionWithFile('a');
         Mounts mounts = new Mounts(volumes, home.resolve("run"));
         var _ = mounts.acquire(FIRST, "id", "pod shop/web-0", Duration.ZERO, false);
@@ -253,7 +253,7 @@ final class ProvisionerTest {
         "/spec/csi, driver, nfs",
         "/metadata/annotations, pv.kubernetes.io/provisioned-by, somebody"
     })
-    void retainedBoundOrForeignVolumeIsNotDeleted(String parent, String field, String value) throws Exception {
+    void volumeIsKeptIfRetainedBoundOrProvisionedElsewhere(String parent, String field, String value) throws Exception {
         provisionWithFile('a');
         deleteClaim();
         persistent().withObject(parent).put(field, value);
@@ -263,7 +263,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void volumeIsKeptWhileAnotherPersistentVolumeReferencesIt() throws Exception {
+    void volumeReferencedByAnotherPersistentVolumeIsKept() throws Exception {
         provisionWithFile('a');
         deleteClaim();
         ObjectNode second = server.put(PERSISTENT + "/second", """
@@ -292,7 +292,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void claimDoesNotTakeOverVolumeWithPersistentVolumeOrDifferentClaimName() throws Exception {
+    void newClaimDoesNotAdoptTheVolumeOfAnotherClaim() throws Exception {
         provisionWithFile('a');
         deleteClaim();
         VolumeName foreign = new VolumeName("bank/uploads-ffffffff");
