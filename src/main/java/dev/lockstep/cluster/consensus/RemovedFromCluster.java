@@ -7,7 +7,7 @@ import dev.lockstep.base.model.NodeId;
 /// meant for the administrator.
 public final class RemovedFromCluster extends LostStore {
     public RemovedFromCluster(NodeId node) {
-        super(node + " was removed from the cluster; its folder is left unchanged. To become a member again, the node"
-                + " has to join with an empty state directory");
+        super(node + " was removed from the cluster. The node's folder is left unchanged. To become a member again,"
+                + " the node has to join with an empty state directory");
     }
 }

@@ -121,9 +121,9 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
     }
 
     private static IOException damaged(Path folder) {
-        return new IOException("the marker of the folder " + folder + " is damaged; if this is the correct folder,"
-                + " remove the marker, and start the node again for further instructions. To remove the marker, run: "
-                + removal(folder));
+        return new IOException("the marker of the folder " + folder + " is damaged. If this is the correct folder,"
+                + " remove the marker and restart the node, which then prints the next step. To remove the marker,"
+                + " run: " + removal(folder));
     }
 
     /// Returns whether an open folder has a marker. An extended attribute that names another store does not

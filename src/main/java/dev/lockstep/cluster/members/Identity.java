@@ -62,7 +62,7 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
                 return uuid(line.substring("cluster ".length()));
             }
         }
-        throw new IOException("the record does not contain a cluster id");
+        throw new IOException("the identity file or founding record does not contain a cluster id");
     }
 
     private static UUID uuid(String text) throws IOException {
@@ -102,9 +102,9 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
         if (CheckedFile.read(home.state(), FILE).isEmpty()) {
             throw StartRefused.forNow(
                     home.node() + " belongs to no cluster yet, according to the state directory " + home.state()
-                            + ". If that directory is on a separate disk, mount the disk. If the state is elsewhere,"
-                            + " correct --state or --folder. Otherwise, create a cluster with `lockstep init`, or join"
-                            + " one with the command that `lockstep invite` prints on a member");
+                            + ". If that directory is on a separate disk, mount the disk. If the path is wrong,"
+                            + " correct --state or --folder. If this is a new node, create a cluster with `lockstep"
+                            + " init`, or run `lockstep invite` on a member to get the command for joining");
         }
     }
 
@@ -139,7 +139,7 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
                 .orElse("");
         List<Member> self = members("member" + selfLine.substring(Math.min(4, selfLine.length())));
         if (self.size() != 1) {
-            throw new IOException("the file " + state.resolve(FILE) + " does not name the node that it belongs to");
+            throw new IOException("the file " + state.resolve(FILE) + " does not contain the identity of this node");
         }
         return Optional.of(new Identity(cluster(record), self.getFirst(), members(record), replacements(record)));
     }

@@ -169,12 +169,13 @@ public final class JoinAnswers implements PeerCalls.Service {
 
     private Wire.AdmitAnswer admit(Caller caller, Wire.AdmitRequest request) throws IOException, InterruptedException {
         Digest secret = requireInvited(Messages.copy(request.getSecret()));
-        StoreId store = caller.store().orElseThrow(() -> new Refused("only a node with a key can join"));
+        StoreId store = caller.store().orElseThrow(() -> new Refused("the joining node did not present a TLS key"));
         NodeId node = new NodeId(request.getNode());
         Member newcomer = new Member(node, store, Address.parse(request.getAddress()));
         if (members.all().stream().anyMatch(member -> member.node().equals(node))) {
-            throw new Refused("the cluster already has a node " + node + ": choose another name with --id, or, if the"
-                    + " existing node has lost its state, run on a member: lockstep members replace " + node);
+            throw new Refused("the cluster already has a node " + node + ": choose another name with --id. If the"
+                    + " existing node has lost its state directory, run this on a member instead: lockstep members"
+                    + " replace " + node);
         }
         if (request.getIsWitness()) {
             requireTwoServers(node);
@@ -208,7 +209,7 @@ public final class JoinAnswers implements PeerCalls.Service {
                     + other.get());
         }
         if (members.servers().size() != 2) {
-            throw new Refused("a witness is for two servers, and this cluster has "
+            throw new Refused("a witness is for two servers only, but the number of servers in this cluster is "
                     + members.servers().size() + ": join without --witness");
         }
     }
@@ -254,9 +255,9 @@ public final class JoinAnswers implements PeerCalls.Service {
         }
         throw new IOException("the inviting member cannot reach the new node at " + named + " ("
                 + String.join("; ", reasons)
-                + "): open that port in the new node's firewall, or specify the correct address with --listen. Behind"
-                + " a NAT router, forward the port and specify the public address with --advertise. A machine that can"
-                + " only make outgoing connections needs a tunnel; see docs/offices.md");
+                + "). Open that port in the new node's firewall, or specify the correct address with --listen. If the"
+                + " new node is behind a NAT router, forward the port and specify the public address with --advertise."
+                + " If the new node cannot accept incoming connections, set up a tunnel; see docs/offices.md");
     }
 
     private Bytes change(Caller caller, Bytes request, Standing standing) throws IOException, InterruptedException {
@@ -264,15 +265,15 @@ public final class JoinAnswers implements PeerCalls.Service {
         Member newcomer = MemberCodec.decode(asking);
         boolean isItself = !newcomer.store().isKey() || caller.store().equals(Optional.of(newcomer.store()));
         if (!isItself || !members.isAdmitted(newcomer)) {
-            throw new Refused(newcomer.node() + " may not join with this state directory: on a member, run `lockstep"
-                    + " invite` to add a new node, or `lockstep members replace " + newcomer.node() + "` to replace a"
-                    + " node that has lost its state");
+            throw new Refused(newcomer.node() + " may not join with this state directory. To add a new node, run"
+                    + " `lockstep invite` on a member. To replace a node that has lost its state directory, run this"
+                    + " on a member: lockstep members replace " + newcomer.node());
         }
         if (MemberList.has(members.readers(), newcomer.store())) {
             if (standing == Standing.READER) {
                 return Bytes.EMPTY;
             }
-            throw new Refused(newcomer.node() + " is a reader and cannot become a voter: install " + Build.TEXT
+            throw new Refused(newcomer.node() + " is a reader, but asked to join as a server: install " + Build.TEXT
                     + " on that node");
         }
         if (standing == Standing.READER) {

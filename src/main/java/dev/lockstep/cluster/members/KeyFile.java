@@ -62,7 +62,8 @@ public final class KeyFile {
 
     private static DamagedFile damaged(Path file) {
         return new DamagedFile(
-                file, "this node cannot authenticate itself; run on a healthy server: lockstep members replace NODE");
+                file, "this node cannot authenticate itself; run this on a healthy server: lockstep members replace"
+                        + " NODE");
     }
 
     /// Reads the key, or generates a key and stores it durably if there is none.

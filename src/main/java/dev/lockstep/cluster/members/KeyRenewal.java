@@ -87,15 +87,15 @@ public final class KeyRenewal {
 
     private void requireDispensable(Departure.Survey survey) throws IOException, InterruptedException {
         if (members.servers().stream().allMatch(one -> one.node().equals(self.node()))) {
-            throw new IOException(self.node() + " is the only server, but another server has to admit its new key:"
-                    + " first add a server with `lockstep invite`");
+            throw new IOException(self.node() + " is the only server, and a key renewal needs a second server to admit"
+                    + " the new key: first add a server with `lockstep invite`");
         }
         try {
             var _ = members.remove(
                     new RemovalRun.Order(members.required(self.node()), _ -> false, Optional::empty, true), survey);
         } catch (RemovalRun.Needed needed) {
             throw new IOException(
-                    self.node() + " keeps its key, because renewing the key would briefly remove it from the"
+                    self.node() + " keeps its key, because a key renewal would briefly remove the node from the"
                             + " cluster: " + needed.reason,
                     needed);
         }

@@ -73,7 +73,8 @@ public final class LocalStore {
                 : key.isPresent() ? key.get().store() : storeId(files, state);
         if (id.isKey() && !key.map(NodeKey::store).equals(Optional.of(id))) {
             throw new StartRefused("the key of " + home.node() + " is missing in " + state
-                    + "/keys: restore the key, or run on a healthy server: lockstep members replace " + home.node());
+                    + "/keys: restore the key, or run this on a healthy server: lockstep members replace "
+                    + home.node());
         }
         Optional<String> record = CheckedFile.read(state, RECORD_FILE);
         return new LocalStore(
@@ -90,7 +91,7 @@ public final class LocalStore {
         if (!marker.node().equals(home.node())) {
             throw new StartRefused("the folder " + home.folder() + " belongs to " + marker.node() + " in cluster "
                     + marker.cluster() + ", not to " + home.node()
-                    + ": correct --id or --folder, or, if the folder is a copy, run: "
+                    + ": correct --id or --folder. If you copied the folder from that other node, run this instead: "
                     + (isMember
                             ? FolderMarker.restoreCommand(home.folder(), home.state())
                             : FolderMarker.removal(home.folder())));
@@ -102,8 +103,9 @@ public final class LocalStore {
         boolean hasRun = StateDirectory.hasRun(home.state());
         if (marker.isEmpty() && hasRun) {
             throw StartRefused.forNow("the folder " + home.folder()
-                    + " has no marker: check that its file system is mounted, or restore the folder. If this is the"
-                    + " correct folder, and the files that are missing from it should be deleted on all nodes, run: "
+                    + " has no marker. Check that the disk with the folder is mounted, or restore the folder from a"
+                    + " backup. If the folder is correct, and you want its missing files to be deleted on all nodes,"
+                    + " run: "
                     + FolderMarker.restoreCommand(home.folder(), home.state()));
         }
         if (marker.isEmpty()) {
@@ -115,9 +117,9 @@ public final class LocalStore {
                     + identity.cluster() + ": correct --folder or --state");
         }
         if (!marker.get().store().equals(identity.self().store()) && hasRun) {
-            throw new StartRefused("the state directory " + home.state() + " (store "
-                    + identity.self().store() + ") is not the one that the folder " + home.folder()
-                    + " was last used with (store " + marker.get().store() + "): correct --state or --folder");
+            throw new StartRefused("the folder " + home.folder() + " was last used with a different state directory"
+                    + " (id " + marker.get().store() + "), not with " + home.state() + " (id "
+                    + identity.self().store() + "): correct --state or --folder");
         }
     }
 
@@ -143,8 +145,8 @@ public final class LocalStore {
     public Identity member() throws IOException, StartRefused {
         if (identity == null || !id.isKey()) {
             throw StartRefused.forNow(
-                    home.node() + " belongs to no cluster yet: create a cluster with `lockstep init`, or join one with"
-                            + " the command that `lockstep invite` prints on a member");
+                    home.node() + " belongs to no cluster yet: create a cluster with `lockstep init`, or run `lockstep"
+                            + " invite` on a member to get the command for joining");
         }
         return become(identity);
     }
@@ -178,14 +180,14 @@ public final class LocalStore {
                     + marker.get().cluster());
         }
         if (!offered.member(id).map(Member::node).equals(Optional.of(home.node()))) {
-            throw new IOException("the founding record does not name the store of " + home.node());
+            throw new IOException("the request to found a cluster does not list the state directory of " + home.node());
         }
         if (!offered.peers().equals(given)) {
             throw new IOException(
                     home.node() + " was started with different --peers: " + given + "; give every node the same list");
         }
         if (record.isPresent() && record.get().isNewerThan(offered)) {
-            throw new IOException(home.node() + " holds a newer founding record");
+            throw new IOException(home.node() + " has already accepted a newer request to found a cluster");
         }
         if (!record.equals(Optional.of(offered))) {
             CheckedFile.write(files, home.state(), RECORD_FILE, offered.encode());
@@ -200,7 +202,7 @@ public final class LocalStore {
     public synchronized Identity become(Identity member) throws IOException {
         if (identity == null) {
             if (!member.isJoiner() && !record.map(FoundingRecord::cluster).equals(Optional.of(member.cluster()))) {
-                throw new IOException(home.node() + " does not hold the founding record of " + member.cluster());
+                throw new IOException(home.node() + " has not agreed to found the cluster " + member.cluster());
             }
             member.write(files, home.state());
             identity = member;

@@ -44,7 +44,7 @@ public final class LostMembers {
         JoinTerms terms = JoinTerms.read(home.state());
         if (terms.duty() != JoinTerms.Duty.SERVER) {
             throw new StartRefused(terms.refusal(home.node())
-                    .orElse(home.node() + " is a reader and has no vote: do this on one of the servers"));
+                    .orElse(home.node() + " is a reader and has no vote: run this command on one of the servers"));
         }
         DurableFiles files = new DurableFiles();
         try (StateDirectory directory = StateDirectory.open(home, Machine.real(), files)) {

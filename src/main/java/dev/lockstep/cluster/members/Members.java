@@ -152,8 +152,8 @@ public final class Members implements FoundingAnswers.MemberView {
 
     public Invitation invitation() throws IOException, InterruptedException {
         if (!self.store().isKey()) {
-            throw new IOException("this cluster was started with --peers, so it has no keys and runs on a single"
-                    + " machine: to use several machines, create a cluster with `lockstep init`");
+            throw new IOException("this cluster was started with --peers and is therefore limited to a single machine:"
+                    + " to use several machines, create a cluster with `lockstep init`");
         }
         try {
             OwnAddress.requireOutside(self.address());
@@ -208,8 +208,8 @@ public final class Members implements FoundingAnswers.MemberView {
                 .anyMatch(one -> one.node().equals(node));
         String reader = writes ? " --reader --writes" : " --reader";
         String role = witness().equals(Optional.of(node)) ? " --witness" : isReader(node) ? reader : "";
-        Optional<String> advice = Optional.of("changes on " + node
-                        + " will be reverted; to replicate them instead, add --writes to this command")
+        Optional<String> advice = Optional.of("local changes on the reader " + node + " will be reverted; to replicate"
+                + " them instead, add --writes to the join command")
                 .filter(_ -> isReader(node) && !writes);
         List<String> losses = member(node).isPresent() || lostStores(node).isEmpty()
                 ? remove(
@@ -245,8 +245,8 @@ public final class Members implements FoundingAnswers.MemberView {
         log.atWarn()
                 .addKeyValue("node", node)
                 .addKeyValue("givenUp", losses)
-                .log("a member has returned without its state; its old membership was removed so that it can"
-                        + " join again");
+                .log("a member has lost its state directory, and was removed from the cluster so that it can join"
+                        + " again");
     }
 
     /// Sets the address of a member manually, for the case that the member cannot announce its new address.
@@ -263,7 +263,7 @@ public final class Members implements FoundingAnswers.MemberView {
     public void transferLeadership(NodeId to) throws IOException, InterruptedException {
         if (witness().equals(Optional.of(to))) {
             throw new IOException(
-                    to + " is a witness, which is the leader only while no server can be: specify a server");
+                    to + " is a witness, and a witness is the leader only while no server can lead: specify a server");
         }
         if (isReader(to)) {
             throw new IOException(to + " is a reader and cannot be the leader: specify a server");

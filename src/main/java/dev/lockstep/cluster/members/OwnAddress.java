@@ -46,8 +46,8 @@ public final class OwnAddress {
                         + alike.getFirst());
             }
         }
-        throw new InvalidConfiguration("this machine has no address at which another server could reach it: connect it"
-                + " to a network, or specify the address that it will have, such as --listen " + EXAMPLE);
+        throw new InvalidConfiguration("this machine has no network address that other servers could reach: connect"
+                + " the machine to a network, or specify its future address, such as --listen " + EXAMPLE);
     }
 
     /// Returns the source address of the route to another server.
@@ -150,9 +150,9 @@ public final class OwnAddress {
             better = EXAMPLE.toString();
         }
         return new InvalidConfiguration("other servers cannot reach this server at " + listen
-                + ": on this machine, that address resolves to "
+                + ", because on this machine that address resolves to "
                 + found.getHostAddress()
-                + ", which is a loopback address; specify this machine's network address, such as --listen " + better);
+                + ", which is a loopback address. Specify this machine's network address, such as --listen " + better);
     }
 
     static boolean isIpAddress(Address address) {

@@ -104,7 +104,7 @@ public final class OwnerAgreement {
         Optional<String> obstacle = isByNumber() ? Optional.empty() : obstacle(members.formats());
         try {
             if (obstacle.isEmpty() && agree()) {
-                tell.accept("the cluster replicates owners by number from now on");
+                tell.accept("from now on, the cluster replicates file owners by numeric id instead of by name");
             }
         } catch (IOException notNow) {
             return Optional.of(RETRY);

@@ -123,7 +123,8 @@ public final class Promotion {
                 Futures.await(calls.call(member, method, request, CHANGE_TIMEOUT), CHANGE_TIMEOUT);
                 return;
             } catch (IOException notNow) {
-                tellOnce("not admitted by " + member.address() + " yet: " + notNow.getMessage());
+                tellOnce("the member at " + member.address() + " has not admitted this node yet: "
+                        + notNow.getMessage());
             }
         }
     }

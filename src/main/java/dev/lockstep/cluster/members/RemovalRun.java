@@ -152,7 +152,8 @@ public final class RemovalRun {
                     + " is the only member and cannot be removed: to shut down the cluster, stop the node");
         }
         if (members.servers().equals(List.of(leaving))) {
-            throw new IOException(leaving.node() + " is the only member with the folder: add another server first");
+            throw new IOException(leaving.node() + " is the only member that has a copy of the folder: add another"
+                    + " server first");
         }
     }
 
@@ -162,8 +163,8 @@ public final class RemovalRun {
         }
         Optional<String> obstacle = context.isRecorded() ? obstacle() : Optional.empty();
         if (obstacle.isPresent() && hasPassed(orderedNanos, QUEUE_PATIENCE)) {
-            throw new IOException(leaving.node() + " stays a member for now, because " + obstacle.get()
-                    + " and membership changes are made one at a time: repeat the command later");
+            throw new IOException(leaving.node() + " stays a member for now, because " + obstacle.get() + "."
+                    + " Membership changes are made one at a time: repeat the command later");
         }
         if (obstacle.isPresent()) {
             return RETRY;
@@ -229,7 +230,7 @@ public final class RemovalRun {
         }
         if (members.servers().equals(List.of(leaving))) {
             return giveUp(
-                    new Needed(leaving.node(), "it is the only member with the folder. Add another server first"));
+                    new Needed(leaving.node(), "no other member has a copy of the folder. Add another server first"));
         }
         Departure departure = Departure.survey(members, leaving, logIndex, context.survey());
         boolean isForced = order.isForced().test(departure);
@@ -246,9 +247,10 @@ public final class RemovalRun {
         }
         return giveUp(new Needed(
                 leaving.node(),
-                "without it, " + String.join("; ", losses)
+                "without " + leaving.node() + ", " + String.join("; ", losses)
                         + (departure.isPreparing()
-                                ? ". The other servers are still copying its files: repeat the command later"
+                                ? ". The other servers are still copying files from that member: repeat the command"
+                                        + " later"
                                 : ". See lockstep status")));
     }
 

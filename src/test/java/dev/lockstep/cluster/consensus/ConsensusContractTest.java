@@ -185,7 +185,7 @@ public abstract class ConsensusContractTest {
 
     /// The large commands must also survive a restart, in which all nodes read their logs again.
     @Test
-    void logAcceptsCommandsUpToTheSizeLimitAndRefusesLargerCommands() throws IOException {
+    void logAcceptsCommandsOnlyUpToTheSizeLimit() throws IOException {
         Member leader = leader();
         Member follower = followers().getFirst();
         List<String> taken = new ArrayList<>();
@@ -241,7 +241,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void withoutMajorityProposalsAndReadsFailAndNothingIsCommitted() throws IOException {
+    void proposalsAndReadsFailWithoutAMajority() throws IOException {
         Member alone = leader();
         for (Member other : followers()) {
             cluster.stop(other);
@@ -342,7 +342,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void logIsNotCompactedBeforeASyncPointSucceeds() throws IOException {
+    void logIsNotCompactedUntilTheAppliedStateIsDurable() throws IOException {
         cluster.state(two).refuseSyncPoints();
         // The commands are proposed in small batches, because a node that falls behind the leader's log would
         // receive a snapshot.
@@ -375,7 +375,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void nodeThatLostItsStateStartsFromItsOwnSnapshot() throws IOException {
+    void nodeRestoresLostStateFromALocalSnapshot() throws IOException {
         proposeAll(one, commands("many", MORE_THAN_THE_LOG_KEEPS));
         awaitCompacted(two, one);
         cluster.stop(two);
@@ -386,7 +386,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void idleLogIsDiscardedOnRequestAndTheClusterContinues() throws IOException {
+    void idleClusterKeepsWorkingAfterTheLogIsDiscarded() throws IOException {
         Member away = followers().getFirst();
         cluster.stop(away);
         Member here = leaderAmongRunning(away);
@@ -428,12 +428,12 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void memberCanBeReplacedWithANewStoreOnAnIdleCluster() throws IOException {
+    void memberOfAnIdleClusterCanBeReplaced() throws IOException {
         replaceAMember();
     }
 
     @Test
-    void newStoreReceivesASnapshotIfTheLogWasCompacted() throws IOException {
+    void replacementNodeReceivesASnapshotIfTheLogWasCompacted() throws IOException {
         proposeAll(one, commands("many", MORE_THAN_THE_LOG_KEEPS));
         for (Member member : cluster.founders()) {
             awaitCompacted(member, one);
@@ -477,7 +477,7 @@ public abstract class ConsensusContractTest {
 
     /// A node that installs a snapshot briefly has no member list, and therefore asks to be admitted again.
     @Test
-    void aVoterThatAsksToBecomeALearnerKeepsItsVote() {
+    void voterRemainsAVoterAfterAskingToBecomeALearner() {
         Member here = leader();
         change(here, followers().getFirst(), Standing.LEARNER);
         assertThat(cluster.log(here).members().voters()).containsExactlyInAnyOrderElementsOf(cluster.founders());

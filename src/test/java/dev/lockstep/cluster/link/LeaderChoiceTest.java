@@ -28,7 +28,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void reachIsTheRoundTripTimeToTheNearestMajority() {
+    void serversAreRatedByRoundTripTimeToTheNearestMajority() {
         List<Duration> others = List.of(Duration.ofMillis(90), Duration.ofMillis(1), Duration.ofMillis(30));
 
         assertThat(LeaderChoice.reach(5, others)).contains(Duration.ofMillis(30));
@@ -37,19 +37,19 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void leadershipMovesFromARemoteServerToTheMajorityAndStays() {
+    void leadershipSettlesOnAServerNearTheMajority() {
         assertThat(afterEnoughRounds(BRANCH, Optional.empty())).contains(OFFICE1);
         assertThat(afterEnoughRounds(OFFICE1, Optional.empty())).isEmpty();
     }
 
     @Test
-    void chosenLeaderKeepsOrRegainsTheLeadership() {
+    void manuallyChosenLeaderKeepsOrRegainsTheLeadership() {
         assertThat(afterEnoughRounds(BRANCH, Optional.of(BRANCH))).isEmpty();
         assertThat(afterEnoughRounds(OFFICE1, Optional.of(BRANCH))).contains(BRANCH);
     }
 
     @Test
-    void offlineChosenLeaderCausesNoLeadershipTransfer() {
+    void leadershipIsNotTransferredWhileTheChosenLeaderIsOffline() {
         reaches.remove(BRANCH);
 
         assertThat(afterEnoughRounds(OFFICE1, Optional.of(BRANCH))).isEmpty();

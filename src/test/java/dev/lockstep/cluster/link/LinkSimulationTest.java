@@ -82,7 +82,7 @@ final class LinkSimulationTest {
         "100000,30,120",
         "100000,100,120"
     })
-    void windowSaturatesTheLinkAndKeepsTheRouterQueueShort(int kilobits, int millis, int queueMillisMax) {
+    void congestionWindowSaturatesTheLinkWithoutFillingTheRouterQueue(int kilobits, int millis, int queueMillisMax) {
         open(kilobits, millis, 0);
         double _ = run(10);
 
@@ -125,7 +125,7 @@ final class LinkSimulationTest {
 
     /// Log entries cannot be split, so a single flight can be larger than the window.
     @Test
-    void flightsLargerThanTheWindowAreSentOneAtATime() {
+    void messagesLargerThanTheWindowAreSentOneAtATime() {
         partBytes = 256 << 10;
         open(1_000, 100, 0);
         double _ = run(10);
@@ -135,7 +135,7 @@ final class LinkSimulationTest {
     }
 
     @Test
-    void largeFlightsArePipelinedIfWaitingWouldWasteBandwidth() {
+    void largeMessagesArePipelinedIfWaitingWouldWasteBandwidth() {
         partBytes = 256 << 10;
         open(10_000, 100, 0);
         double _ = run(10);

@@ -25,7 +25,7 @@ final class NetworkLinksTest {
     }
 
     @Test
-    void oneShortRoundTripMarksAPeerAsLowLatency() {
+    void oneShortRoundTripClassifiesAPeerAsLowLatency() {
         NetworkLink link = links.to(A);
         link.measured(Duration.ofMillis(200));
         assertThat(link.isFar()).isTrue();

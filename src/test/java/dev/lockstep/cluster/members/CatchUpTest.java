@@ -43,7 +43,7 @@ final class CatchUpTest {
     }
 
     @Test
-    void nodeCatchesUpOnlyAfterFolderHasProcessedAppliedEntries() throws InterruptedException {
+    void nodeIsNotCaughtUpWhileTheFolderLagsBehindTheLog() throws InterruptedException {
         log.appliedIndex = 7;
         log.committed = CompletableFuture.completedFuture(7L);
         handledIndex = 6;

@@ -50,7 +50,7 @@ final class DepartureTest {
     }
 
     @Test
-    void filesWhoseLastCopyWouldBeLostAreListed() {
+    void removalListsTheFilesThatOnlyTheLeavingMemberHas() {
         Departure departure = ofC(new Holdings(10, 3, 3, List.of("film", "an old version of a")), A, B, C);
         assertThat(departure.isPreparing()).isTrue();
         assertThat(departure.losses())
@@ -58,14 +58,14 @@ final class DepartureTest {
     }
 
     @Test
-    void missingRedundantCopiesDelayRemovalButAreNotALoss() {
+    void tooFewFileCopiesDelayButDoNotPreventARemoval() {
         Departure departure = ofC(new Holdings(10, 3, 0, List.of()), A, B, C);
         assertThat(departure.isPreparing()).isTrue();
         assertThat(departure.losses()).isEmpty();
     }
 
     @Test
-    void countFromBeforeTheRemovalRequestIsNotTrusted() {
+    void removalDoesNotRelyOnAnOutdatedCountOfFileCopies() {
         Departure departure = ofC(new Holdings(9, 0, 0, List.of()), A, B, C);
         assertThat(departure.isPreparing()).isTrue();
         assertThat(departure.losses()).containsExactly("b cannot report yet which files are stored only on c");

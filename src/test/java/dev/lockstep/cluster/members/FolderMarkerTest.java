@@ -107,7 +107,7 @@ final class FolderMarkerTest {
     }
 
     @Test
-    void markerIsRestoredOnlyInItsOriginalDirectory() throws Exception {
+    void lostMarkerIsRestoredOnlyInTheOriginalFolder() throws Exception {
         marker.write(new DurableFiles(), folderPath, hidden);
         try (FolderRoot folder = NativeFolderRoot.open(folderPath);
                 FolderRoot state = NativeFolderRoot.open(hidden)) {

@@ -67,7 +67,7 @@ final class FormatsTest {
     }
 
     @Test
-    void marksAreOmittedUntilEveryMemberSupportsThem() {
+    void proposalsOmitMarksUntilEveryMemberSupportsMarks() {
         Change marked = new Change.Put(
                 FILE,
                 Optional.empty(),
@@ -91,7 +91,7 @@ final class FormatsTest {
     }
 
     @Test
-    void largerProposalsAreUsedOnlyIfEveryMemberSupportsThem() {
+    void largerProposalsRequireSupportFromEveryMember() {
         formats.reported(WEB2.store(), 3);
         assertThat(formats.changesMax()).isEqualTo(64);
         assertThat(creations(64).at(1)).as("the format").isEqualTo((byte) 1);
@@ -113,7 +113,7 @@ final class FormatsTest {
     }
 
     @Test
-    void numericOwnersNeedAllMembersUpgradedAndThenExcludeOlderVersions() {
+    void numericFileOwnersRequireSupportFromCurrentAndFutureMembers() {
         assertThat(OwnerAgreement.obstacle(formats))
                 .contains("the version of web2 is not known; start or remove that node first");
         formats.reported(WEB2.store(), CommandCodec.MANY_CHANGES);
@@ -139,7 +139,7 @@ final class FormatsTest {
     }
 
     @Test
-    void memberWithoutReportIsAssumedToSupportFormatsInTheLog() {
+    void memberOfUnknownVersionIsAssumedToSupportAlreadyUsedFormats() {
         apply(create());
         apply(edit("two", 0600));
         assertThat(formats.mayPropose(2)).isTrue();

@@ -34,7 +34,7 @@ final class IdentityTest {
 
     /// Otherwise the changes of the new store would be mistaken for changes that the lost store proposed.
     @Test
-    void replacementStoreHasHigherIncarnationsThanAllLostStores() {
+    void replacementNodeUsesHigherIncarnationNumbersThanTheLostNode() {
         assertThat(identity(List.of(SELF), 0).incarnation(1)).isEqualTo(1);
         for (int lost = 0; lost < 3; lost++) {
             long last = identity(List.of(), lost).incarnation(1_000_000);
@@ -44,7 +44,7 @@ final class IdentityTest {
 
     /// The disk with the state may be mounted after the service has started, so the service has to retry.
     @Test
-    void missingStateRefusesTheStartOnlyTemporarily() {
+    void missingStateDirectoryIsATemporaryStartupError() {
         NodeHome home = new NodeHome(SELF.node(), directory.resolve("folder"), directory.resolve("state"));
         assertThatThrownBy(() -> Identity.require(home))
                 .isInstanceOfSatisfying(

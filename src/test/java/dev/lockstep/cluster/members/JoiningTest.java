@@ -59,7 +59,7 @@ class JoiningTest {
     }
 
     @Test
-    void abortedSetupRemovesTheDirectoriesItCreated() throws IOException, StartRefused {
+    void abortedSetupRemovesTheNewlyCreatedDirectories() throws IOException, StartRefused {
         NodeHome deep = new NodeHome(home().node(), directory.resolve("folder"), directory.resolve(".lockstep/folder"));
         try (Joining refused = new Joining(deep, HERE, HERE)) {
             assertThat(deep.state().resolve("keys/node.p12")).exists();
@@ -76,7 +76,7 @@ class JoiningTest {
 
     /// Founding is reverted when the new node cannot start.
     @Test
-    void revertingAFoundingRemovesStateAndKeepsUserFiles() throws IOException, StartRefused {
+    void undoingClusterCreationRemovesTheStateButKeepsUserFiles() throws IOException, StartRefused {
         Joining founding = new Joining(home(), HERE, HERE);
         try (founding) {
             founding.found();
@@ -119,7 +119,7 @@ class JoiningTest {
 
     /// A user who removes the state directory should not have to know that the folder also has a marker.
     @Test
-    void folderWhoseStateWasRemovedCanFoundANewCluster() throws IOException, StartRefused {
+    void folderCanBeReusedAfterTheStateDirectoryIsRemoved() throws IOException, StartRefused {
         try (Joining founding = new Joining(home(), HERE, HERE)) {
             founding.found();
         }
@@ -134,7 +134,7 @@ class JoiningTest {
     }
 
     @Test
-    void nodeWithoutItsKeyDoesNotStart() throws IOException, StartRefused {
+    void nodeDoesNotStartIfTheKeyIsMissing() throws IOException, StartRefused {
         try (Joining founding = new Joining(home(), HERE, HERE)) {
             founding.found();
         }

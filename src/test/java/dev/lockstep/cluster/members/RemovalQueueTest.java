@@ -63,7 +63,7 @@ final class RemovalQueueTest {
     }
 
     @Test
-    void unfinishedKeyRenewalStopsBlockingRemovalsAfterATimeout() {
+    void unfinishedKeyRenewalBlocksRemovalsOnlyUntilATimeout() {
         assertThat(obstacleOfB(RENEWAL, WITHOUT_A, false, RemovalQueue.RETURN_MAX))
                 .isEmpty();
     }

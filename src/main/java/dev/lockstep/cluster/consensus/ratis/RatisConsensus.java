@@ -170,7 +170,7 @@ public final class RatisConsensus implements Consensus {
                 Files.exists(config.directory().resolve(config.group().toString()));
         if (!isFormatted && !config.isNew()) {
             throw new IOException("the log is missing: " + config.directory()
-                    + "; if its disk was replaced, run on a healthy server: lockstep members replace "
+                    + ". If the disk with the log was replaced, run this on a healthy server: lockstep members replace "
                     + config.self().node());
         }
         Path home = config.directory().resolve(config.group().toString());
@@ -237,7 +237,7 @@ public final class RatisConsensus implements Consensus {
     private static void startLog(RatisConfig config, Address listen, RaftServer server, CatalogStateMachine machine)
             throws IOException {
         String damaged = "the log in " + config.directory() + " is damaged or incomplete: this node's state is"
-                + " unusable; run on a healthy server: lockstep members replace "
+                + " unusable; run this on a healthy server: lockstep members replace "
                 + config.self().node();
         try {
             server.start();
@@ -262,7 +262,7 @@ public final class RatisConsensus implements Consensus {
     /// Returns the reason why the log stopped although it was not closed.
     private static IOException whyStopped(RaftServer.Division division) {
         return RaftMembers.isIn(division.getId(), division.getRaftConf())
-                ? new IOException("the log stopped by itself")
+                ? new IOException("the Raft log stopped unexpectedly")
                 : new RemovedFromCluster(RaftMembers.node(division.getId()));
     }
 
@@ -280,15 +280,16 @@ public final class RatisConsensus implements Consensus {
         TermIndex newest = log.getLastEntryTermIndex();
         long last = Math.max(0, Math.max(covered, newest == null ? covered : newest.getIndex()));
         String broken = log.getStartIndex() > covered + 1
-                ? "begins at index " + log.getStartIndex() + ", and the snapshot before it is missing"
+                ? "begins at index " + log.getStartIndex() + ", but the snapshot that covers the earlier entries is"
+                        + " missing"
                 : appliedIndex > last
-                        ? "ends at index " + last + ", but had already reached index " + appliedIndex
+                        ? "ends at index " + last + ", but this node had already applied index " + appliedIndex
                         : "";
         if (!broken.isEmpty()) {
             machine.stopping();
             server.close();
             throw new LostStore("the log in " + config.directory() + " " + broken
-                    + ": this node's state is unusable; run on a healthy server: lockstep members replace "
+                    + ": this node's state is unusable; run this on a healthy server: lockstep members replace "
                     + config.self().node());
         }
     }

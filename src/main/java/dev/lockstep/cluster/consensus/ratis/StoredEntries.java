@@ -239,7 +239,7 @@ final class StoredEntries {
         RaftServer.Division division = division(request.getServerRequest());
         boolean isStored = division.getRaftLog().getFlushIndex() >= reply.getMatchIndex();
         if (division.getInfo().getCurrentTerm() != request.getLeaderTerm()) {
-            throw new CompletionException(new IOException("term " + request.getLeaderTerm() + " is over"));
+            throw new CompletionException(new IOException("Raft term " + request.getLeaderTerm() + " has ended"));
         }
         return isStored;
     }

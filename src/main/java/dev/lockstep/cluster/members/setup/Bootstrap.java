@@ -145,9 +145,8 @@ public final class Bootstrap {
             }
         }
         if (markedFor.isPresent() && !markedFor.get().equals(cluster)) {
-            throw new StartRefused("the folder previously belonged to cluster " + markedFor.get() + ", but "
-                    + listed.text()
-                    + " run cluster " + cluster + ": correct --folder or --with");
+            throw new StartRefused("the folder previously belonged to cluster " + markedFor.get() + ", but the"
+                    + " machines " + listed.text() + " belong to cluster " + cluster + ": correct --folder or --with");
         }
         for (Answer member : members) {
             List<Member> founders = MemberCodec.decode(member.told().getFoundersList());
@@ -169,7 +168,7 @@ public final class Bootstrap {
                 refusals.add(String.valueOf(refused.getMessage()));
             }
         }
-        return new Progress.Waiting("not admitted yet: " + String.join("; ", refusals));
+        return new Progress.Waiting("no member has admitted this machine yet: " + String.join("; ", refusals));
     }
 
     // --- founding ---
@@ -178,9 +177,9 @@ public final class Bootstrap {
         for (Answer one : all) {
             String name = one.member().node().value();
             if (one.told().getWasMember()) {
-                return Optional.of("no member answers, and the folder of " + name + " previously belonged to a"
-                        + " cluster: start a member of that cluster. To found a new cluster instead, remove the marker"
-                        + " of that folder; see docs/up.md");
+                return Optional.of("the folder of " + name + " previously belonged to a cluster, but no member of that"
+                        + " cluster answers. Start a member. To create a new cluster instead, remove the folder's"
+                        + " marker; see docs/up.md");
             }
             if (!one.told().getListed().equals(listed.text())) {
                 return Optional.of("waiting: " + name + " was given --with "
@@ -196,9 +195,9 @@ public final class Bootstrap {
                         "waiting: two machines are called " + name + "; give one of them a different name with --id");
             }
         }
-        return Optional.of("waiting: no member answers, and --with " + listed.text() + " lists fewer than the "
-                        + VoterSlots.VOTERS
-                        + " machines that are needed to found a cluster; use `lockstep init` for a smaller cluster")
+        return Optional.of("waiting: no existing cluster was found. A new cluster needs " + VoterSlots.VOTERS
+                + " machines, but --with " + listed.text() + " lists fewer. To create a smaller cluster, use `lockstep"
+                + " init`")
                 .filter(_ -> all.size() < VoterSlots.VOTERS);
     }
 

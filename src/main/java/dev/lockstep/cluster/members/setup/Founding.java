@@ -140,8 +140,8 @@ public final class Founding {
     }
 
     private StartRefused replacedRefusal() {
-        return new StartRefused("the state of " + home.node() + " was replaced with `lockstep members replace`: to"
-                + " rejoin, start the node with an empty state directory instead of " + home.state());
+        return new StartRefused(home.node() + " was replaced by the command `lockstep members replace`: to rejoin,"
+                + " start the node with an empty state directory instead of " + home.state());
     }
 
     /// @return empty if no running peer knows the members
@@ -153,7 +153,7 @@ public final class Founding {
                 .collect(Collectors.toCollection(TreeSet::new));
         if (clusters.size() > 1) {
             throw new StartRefused(
-                    "the peers of " + home.node() + " run different clusters, " + clusters + ": correct --peers");
+                    "the peers of " + home.node() + " belong to different clusters " + clusters + ": correct --peers");
         }
         for (UUID cluster : clusters) {
             requireMarkerOf(cluster);
@@ -211,8 +211,7 @@ public final class Founding {
             throw replacedRefusal();
         }
         if (peer.member(home.node()).isEmpty()) {
-            throw new StartRefused("the peers run a cluster without " + home.node()
-                    + "; the members of that cluster are "
+            throw new StartRefused(home.node() + " is not a member of the peers' cluster, whose members are "
                     + peer.members().stream()
                             .map(member -> member.node().value())
                             .toList()
@@ -223,7 +222,8 @@ public final class Founding {
 
     private StartRefused lostState(String why) {
         return new StartRefused(home.node() + " has no state in " + home.state() + ", but " + why
-                + "; if its disk was lost, run on a healthy server: lockstep members replace " + home.node());
+                + ". If the node's disk was lost, run this on a healthy server: lockstep members replace "
+                + home.node());
     }
 
     /// Returns the highest number of lost stores that any peer reports, because a lagging peer knows of fewer.
@@ -233,8 +233,8 @@ public final class Founding {
 
     private Optional<Identity> waitForCluster(FolderMarker marker, Map<NodeId, PeerHello> peers) throws StartRefused {
         if (peers.size() == given.addresses().size() - 1) {
-            throw lostState("its folder belongs to cluster " + marker.cluster() + ", which none of its peers runs;"
-                    + " to found a new cluster from the existing files, remove the markers: "
+            throw lostState("its folder belongs to cluster " + marker.cluster() + ", and no peer is a member of that"
+                    + " cluster. To create a new cluster from the existing files, remove the markers: "
                     + FolderMarker.removal(home.folder()));
         }
         tellOnce("waiting for " + missing(peers) + ": the folder " + home.folder() + " belongs to cluster "
@@ -248,7 +248,7 @@ public final class Founding {
         for (Map.Entry<NodeId, PeerHello> peer : peers.entrySet()) {
             if (peer.getValue().membership() == PeerHello.Membership.MARKED) {
                 tellOnce("waiting for " + peer.getKey()
-                        + ": its folder already belongs to a cluster; see the output of that node");
+                        + ", whose folder already belongs to a cluster; see the output of that node");
                 return Optional.empty();
             }
             if (!peer.getValue().peers().equals(given.toString())) {
@@ -307,7 +307,8 @@ public final class Founding {
                     CALL_TIMEOUT.multipliedBy(2));
             return true;
         } catch (IOException refused) {
-            tellOnce("waiting for " + to.node() + " to accept the founding record: " + refused.getMessage());
+            tellOnce("waiting for " + to.node() + " to accept the request to found the cluster: "
+                    + refused.getMessage());
             return false;
         }
     }

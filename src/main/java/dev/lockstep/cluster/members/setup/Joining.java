@@ -107,16 +107,16 @@ public final class Joining implements AutoCloseable {
 
     private void requireBlank() throws StartRefused {
         if (own.identity().isPresent()) {
-            throw new StartRefused(home.node() + " belongs to cluster "
-                    + own.identity().get().cluster()
-                    + " already: start it (systemctl start lockstep, or lockstep node). If it was removed from that"
-                    + " cluster and should join again, first run: rm -r " + home.state());
+            throw new StartRefused(home.node() + " belongs to cluster " + own.identity().get().cluster() + " already."
+                    + " Start the node with `systemctl start lockstep` or `lockstep node`. If the node was removed"
+                    + " from that cluster and should join again, first run: rm -r " + home.state());
         }
         if (own.marker().isPresent()) {
             throw new StartRefused("the folder " + home.folder() + " belongs to cluster "
-                    + own.marker().get().cluster() + ", with the state directory "
+                    + own.marker().get().cluster() + " and uses the state directory "
                     + own.marker().get().state().orElseThrow()
-                    + ": specify that directory with --state or, if the folder is a copy, first run: "
+                    + ". Specify that directory with --state. If the folder is a copy of another node's folder, run"
+                    + " this instead and try again: "
                     + FolderMarker.removal(home.folder()));
         }
     }
@@ -188,7 +188,7 @@ public final class Joining implements AutoCloseable {
                         && refused.getCause() instanceof PeerCalls.Ended) {
                     throw new IOException(
                             "no node listens at " + member.address()
-                                    + ": check the address, and that the node runs there",
+                                    + ": check that the address is correct and that the inviting node is running",
                             failed);
                 }
                 throw failed;

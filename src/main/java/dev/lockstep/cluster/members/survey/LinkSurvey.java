@@ -181,7 +181,8 @@ public final class LinkSurvey {
                 log.atInfo()
                         .addKeyValue("node", voter.node())
                         .log(
-                                "transferring leadership to the pinned leader or to a server that is closer to the majority");
+                                "transferring leadership to the administrator's chosen server, or to a server with"
+                                        + " lower latency to the majority");
                 // If the transfer fails, a later round retries it.
                 var _ = consensus.transferLeadership(voter);
             }

@@ -91,7 +91,7 @@ final class AppendedEntriesIT {
     /// The leader resends entries after the follower has reported them as missing. By then, the leader may have
     /// newer entries to send with them.
     @Test
-    void followerDoesNotAcknowledgeEntriesMissingFromItsLog() throws IOException {
+    void followerAcknowledgesOnlyEntriesThatAreInTheLocalLog() throws IOException {
         var _ = server.appendEntriesAsync(request(1, 2));
         CompletableFuture<AppendEntriesReplyProto> longer = server.appendEntriesAsync(request(1, 4));
         mayWrite.countDown();

@@ -91,7 +91,7 @@ final class CatalogStateMachineTest {
     }
 
     @Test
-    void newSnapshotWaitsUntilUpdaterHasFinishedLoadingThePreviousSnapshot() throws Exception {
+    void newSnapshotWaitsUntilThePreviousSnapshotIsLoaded() throws Exception {
         CountDownLatch isSlow = state.holdInstalls();
         machine.pause();
         leaderSends(5);

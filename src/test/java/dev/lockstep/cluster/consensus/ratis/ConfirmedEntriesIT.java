@@ -78,7 +78,7 @@ final class ConfirmedEntriesIT {
     }
 
     @Test
-    void rollbackIsDetectedIfEntriesOfCurrentOrNewerTermAreMissing() throws Exception {
+    void missingEntriesOfTheSameOrANewerTermRevealARollback() throws Exception {
         otherAnswers(50, 3, 50, 3);
         assertThat(isOlder(3, 49)).isTrue();
         assertThat(isOlder(2, 70)).isTrue();
@@ -94,7 +94,7 @@ final class ConfirmedEntriesIT {
     }
 
     @Test
-    void rollbackIsDetectedFromIndexOnlyAnswerOfTheFirstRelease() throws Exception {
+    void rollbackIsDetectedWhenAnOldPeerReportsOnlyAnIndex() throws Exception {
         otherAnswers(50);
         assertThat(isOlder(3, 49)).isTrue();
         assertThat(isOlder(3, 50)).isFalse();
@@ -108,7 +108,7 @@ final class ConfirmedEntriesIT {
     }
 
     @Test
-    void logEndsArePersistedAndADamagedFileIsIgnored() throws IOException {
+    void lastLogIndexesAreReloadedUnlessTheFileIsDamaged() throws IOException {
         RaftPeerId peer = RaftMembers.peerId(other);
         LogEnds ends = LogEnds.read(directory);
         ends.learn(peer, TermIndex.valueOf(3, 50));

@@ -43,7 +43,7 @@ final class EntrySenderIT {
     }
 
     @Test
-    void followerGetsOneMessageForAnEntryAndOneForItsCommit() throws IOException {
+    void followerGetsOneMessagePerEntryAndOnePerCommit() throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
             cluster.setElectionTimeout(Duration.ofSeconds(10));
             for (Member member : cluster.founders()) {
@@ -69,7 +69,7 @@ final class EntrySenderIT {
     /// The commit must not depend on a further entry, because a new leader accepts no entry before its first
     /// entry is committed.
     @Test
-    void entryIsCommittedAlthoughItsOnlyAcknowledgementWasLost() throws IOException {
+    void entryIsCommittedAlthoughTheOnlyAcknowledgementWasLost() throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
             List<Cable> cables = cluster.routeThroughCables();
             cluster.setElectionTimeout(Duration.ofSeconds(6));
@@ -99,7 +99,7 @@ final class EntrySenderIT {
     ///     new node a member
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void newcomerJoinsAlthoughItsFirstSenderFails(boolean isAnswerDue) throws IOException {
+    void newNodeJoinsAlthoughTheFirstLogSenderFails(boolean isAnswerDue) throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
             cluster.startUntilOneLeads();
             // These entries do not fit into one message.

@@ -79,7 +79,7 @@ final class GateIT {
     /// node.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void nodeAtAnotherNodesAddressCountsOnlyOnceTowardsTheMajority(boolean hasKeys) throws IOException {
+    void nodeWithTwoMemberAddressesCountsOnceTowardsTheMajority(boolean hasKeys) throws IOException {
         List<NodeKey> keys = hasKeys ? GeneratedKeys.in(home, 5) : List.of();
         try (RatisCluster cluster = new RatisCluster(home, keys)) {
             Member first = cluster.founders().get(0);
@@ -101,7 +101,7 @@ final class GateIT {
 
     /// A member that uses the name of another member is refused, too.
     @Test
-    void raftMessagesAreAcceptedOnlyFromMembersUsingTheirOwnName() throws Exception {
+    void raftMessagesFromNonMembersAndImpostorsAreRefused() throws Exception {
         List<NodeKey> keys = GeneratedKeys.in(home, 6);
         try (RatisCluster cluster = new RatisCluster(home, keys)) {
             Member here = cluster.founders().get(0);

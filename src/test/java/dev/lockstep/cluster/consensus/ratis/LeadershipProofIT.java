@@ -68,7 +68,7 @@ final class LeadershipProofIT {
     }
 
     @Test
-    void readIsRefusedWithoutConfirmationEvenIfProposalsSucceed() {
+    void readIsRefusedIfNoFollowerConfirmsTheLeader() {
         followers().forEach(this::confirmsNothing);
         CompletableFuture<Long> proposal =
                 cluster.ended("the proposal", cluster.log(leader).propose(Bytes.utf8("goes on")));

@@ -75,7 +75,7 @@ final class NewcomersIT {
     /// A node that has rotated its key keeps its log, and the member list in that log does not contain the new
     /// store.
     @Test
-    void learnerWithNewStoreAndOldLogStartsNoElection() throws IOException {
+    void learnerWithANewKeyAndAnOldLogStartsNoElection() throws IOException {
         Member learner = RatisCluster.newcomer(5);
         cluster.start(learner);
         assertThat(change(learner, Standing.LEARNER)).isCompleted();

@@ -83,7 +83,7 @@ final class SilentPeersTest {
     }
 
     @Test
-    void peerIsNotProbedTwiceConcurrentlyOrWhileItResponds() {
+    void onlySilentPeersWithoutAPendingProbeAreProbed() {
         peers.ask();
         peers.ask();
         assertThat(questions).hasSize(1);

@@ -99,7 +99,7 @@ final class MemberUriTest {
     }
 
     @Test
-    void lastAddressIsUsedWhileTheNameServerDoesNotAnswer() {
+    void lastKnownAddressIsUsedWhileTheNameServerDoesNotAnswer() {
         start();
         runLookUps();
         isSilent = true;

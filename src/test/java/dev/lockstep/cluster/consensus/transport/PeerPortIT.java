@@ -26,7 +26,7 @@ final class PeerPortIT {
     /// The nodes of a cluster start one after the other, so the first node's early calls fail, and it calls
     /// again.
     @Test
-    void nodeIsReachedAsSoonAsItListens() throws Exception {
+    void nodeIsReachableAsSoonAsThePortIsOpen() throws Exception {
         List<Member> members = RatisCluster.members(2, List.of());
         Member late = members.get(1);
         try (PeerPort caller = new PeerPort(members.getFirst(), null, new AddressBook());
@@ -75,7 +75,7 @@ final class PeerPortIT {
 
     /// A joining node listens on the port, closes it, and then starts as a member on the same port.
     @Test
-    void portIsFreeOnceItIsClosed() throws Exception {
+    void closedPortCanBeReusedImmediately() throws Exception {
         Member self = RatisCluster.members(1, List.of()).getFirst();
         for (int i = 0; i < 100; i++) {
             port(self, PeerBuild.own(self.node())).close();

@@ -76,7 +76,7 @@ final class PeerStreamsIT {
     }
 
     @Test
-    void onlyTheStoreThatIsCalledMayAnswer() throws Exception {
+    void streamIsRefusedIfTheWrongNodeAnswers() throws Exception {
         List<NodeKey> keys = GeneratedKeys.in(home, 3);
         List<Member> members = RatisCluster.members(3, keys);
         try (PeerPort here = port(members.get(0), keys.get(0));

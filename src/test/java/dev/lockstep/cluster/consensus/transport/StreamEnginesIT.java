@@ -149,7 +149,7 @@ final class StreamEnginesIT {
     }
 
     @Test
-    void engineIsReleasedWhenTheLastWriteOfAClosedStreamEnds() throws Exception {
+    void closedStreamReleasesTheTlsEngineOnlyAfterPendingWrites() throws Exception {
         Tls called = engines(1, true).called();
         CountDownLatch isWriting = new CountDownLatch(1);
         Semaphore mayGoOn = new Semaphore(0);
@@ -175,7 +175,7 @@ final class StreamEnginesIT {
     }
 
     @Test
-    void engineIsReleasedIfTheHandshakeFails() throws IOException {
+    void tlsEngineIsReleasedIfTheHandshakeFails() throws IOException {
         Tls calling = engines(0, true).calling(keys.getFirst().store().value(), 1);
         Tls called = engines(1, true).called();
 

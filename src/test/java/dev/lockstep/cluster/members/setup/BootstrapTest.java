@@ -56,7 +56,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void staleAnswerFromWipedFounderDoesNotCreateASecondCluster() throws Exception {
+    void staleAnswerFromAWipedMachineDoesNotCreateASecondCluster() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Machine first = scene.machines.get(0);
             Machine second = scene.machines.get(1);
@@ -73,7 +73,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void twoWipedMachinesDoNotFoundAClusterWhileAMemberIsPartitioned() throws Exception {
+    void wipedMachinesCreateNoClusterWhileAMemberIsUnreachable() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             scene.run(ROUNDS);
             scene.machines.get(0).loseDisk();
@@ -86,7 +86,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void foundingWaitsForListedMachinesThatAreNotFounders() throws Exception {
+    void clusterCreationWaitsForEveryListedMachine() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 4, 4)) {
             scene.machines.getLast().isCutOff = true;
             assertWaiting(scene, "10.0.0.4:8001");
@@ -94,7 +94,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void folderFromAnEarlierClusterPreventsFounding() throws Exception {
+    void folderFromAnEarlierClusterPreventsClusterCreation() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             scene.machines.getLast().markedFor = Optional.of(new UUID(1, 2));
             assertWaiting(scene, "the folder of web3 previously belonged to a cluster");
@@ -102,7 +102,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void folderOfAnotherClusterDoesNotJoin() throws Exception {
+    void machineCannotJoinWithAFolderOfAnotherCluster() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 4, 3)) {
             Machine last = scene.machines.getLast();
             last.markedFor = Optional.of(new UUID(1, 2));
@@ -163,7 +163,7 @@ final class BootstrapTest {
                 var two = machine.listed.addresses().get();
                 machine.listed = new Bootstrap.Listed("a,b,b", () -> List.of(two.get(0), two.get(1), two.get(1)));
             }
-            assertWaiting(scene, "fewer than the 3 machines");
+            assertWaiting(scene, "needs 3 machines, but --with a,b,b lists fewer");
         }
     }
 

@@ -136,7 +136,7 @@ final class FoundingTest {
 
     /// The founding record that names the lost store is replaced by a record that names the new store.
     @Test
-    void foundingCompletesAlthoughANodeIsWiped() throws Exception {
+    void clusterCreationCompletesAlthoughANodeIsWiped() throws Exception {
         int kill = 0;
         FoundingScene scene;
         do {
@@ -173,7 +173,7 @@ final class FoundingTest {
     }
 
     @Test
-    void nodeThatListsOnlyItselfFoundsASingleNodeCluster() throws Exception {
+    void nodeWithoutOtherPeersCreatesASingleNodeCluster() throws Exception {
         FoundingScene scene = scene(1);
         assertThat(scene.runAll(List.of("node1"))).isTrue();
         assertOneCluster(scene, List.of("node1"));
@@ -199,7 +199,7 @@ final class FoundingTest {
 
     /// Existing user files do not mean that a folder belongs to a cluster.
     @Test
-    void existingFilesDoNotPreventFounding() throws Exception {
+    void existingFilesDoNotPreventClusterCreation() throws Exception {
         FoundingScene scene = scene(3);
         Files.createDirectories(scene.config("node2").folder());
         Files.writeString(scene.config("node2").folder().resolve("f"), "mine");
@@ -218,7 +218,7 @@ final class FoundingTest {
     }
 
     @Test
-    void wipedStateIsRefusedUntilItsStoreIsReplaced() throws Exception {
+    void wipedNodeIsRefusedUntilAnAdministratorPermitsTheReplacement() throws Exception {
         FoundingScene scene = founded();
         scene.wipeState("node1");
         assertThat(scene.refusal("node1"))
@@ -247,7 +247,7 @@ final class FoundingTest {
     }
 
     @Test
-    void nodeWithWipedStateAndMarkedFolderWaitsWhileNoPeerAnswers() throws Exception {
+    void nodeWithAWipedStateDirectoryWaitsUntilAPeerAnswers() throws Exception {
         FoundingScene scene = founded();
         scene.wipeState("node1");
         scene.kill("node2");
@@ -266,7 +266,7 @@ final class FoundingTest {
 
     /// A member that has only just started must not be mistaken for a node without a cluster.
     @Test
-    void twoWipedNodesDoNotFoundAClusterWithAStartingMember() throws Exception {
+    void wipedNodesCreateNoClusterWhileAMemberIsStarting() throws Exception {
         FoundingScene scene = founded();
         UUID cluster = scene.clusters().iterator().next();
         ALL.forEach(scene::kill);
@@ -290,7 +290,7 @@ final class FoundingTest {
 
     /// A member that joined later has no founding record that could conflict with a new record.
     @Test
-    void wipedFoundersDoNotFoundAClusterWithAMemberThatJoinedLater() throws Exception {
+    void wipedFoundersCreateNoClusterWhileALaterMemberSurvives() throws Exception {
         FoundingScene scene = founded();
         scene.wipeState("node3");
         scene.permitReplacement("node3");
@@ -339,7 +339,7 @@ final class FoundingTest {
     }
 
     @Test
-    void markedFolderPreventsOtherNodesFromFoundingACluster() throws Exception {
+    void folderMarkerOnOneNodePreventsClusterCreation() throws Exception {
         FoundingScene scene = founded();
         FolderMarker marker = scene.marker("node3").orElseThrow();
         for (String node : ALL) {
@@ -358,7 +358,7 @@ final class FoundingTest {
     // --- the wrong folder or state ---
 
     @Test
-    void missingMarkerErrorShowsTheCommandThatRestoresTheMarker() throws Exception {
+    void errorAboutAMissingMarkerShowsTheRestoreCommand() throws Exception {
         FoundingScene scene = founded();
         scene.wipeFolder("node2");
         String line = scene.refusal("node2");
@@ -394,7 +394,7 @@ final class FoundingTest {
     }
 
     @Test
-    void stateOfAnotherNodeIsRefused() throws Exception {
+    void stateDirectoryOfAnotherNodeIsRefused() throws Exception {
         FoundingScene scene = founded();
         NodeConfig second = scene.config("node2");
         scene.kill("node1");
@@ -441,7 +441,7 @@ final class FoundingTest {
     }
 
     @Test
-    void stateFromBeforeTheReplacementIsRefused() throws Exception {
+    void oldStateDirectoryOfAReplacedNodeIsRefused() throws Exception {
         FoundingScene scene = founded();
         scene.kill("node1");
         Path old = temp.resolve("old-state");
@@ -473,7 +473,8 @@ final class FoundingTest {
                         new Peers(listed),
                         new Address("127.0.0.1", 0)));
         assertThat(scene.refusal("node3"))
-                .contains("cluster without stranger", "[node1, node2, node3]", "correct --id or --peers");
+                .contains("stranger is not a member of the peers' cluster", "[node1, node2, node3]", "correct --id or"
+                        + " --peers");
     }
 
     @Test

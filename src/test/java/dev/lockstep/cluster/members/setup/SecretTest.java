@@ -38,7 +38,7 @@ final class SecretTest {
     }
 
     @Test
-    void proofIsValidOnlyForItsSenderAndReceiver() throws IOException {
+    void proofOfTheSecretIsBoundToSenderAndReceiver() throws IOException {
         Secret secret = secret(OLD);
         Bytes proven = secret.prove(MESSAGE, ONE, TWO);
 
@@ -50,7 +50,7 @@ final class SecretTest {
     }
 
     @Test
-    void secretCanBeRotatedWithAFileThatHasOldAndNewSecret() throws IOException {
+    void fileWithOldAndNewSecretAllowsSecretRotation() throws IOException {
         Secret member = secret(OLD + "\n" + NEW + "\n");
         Bytes byOld = secret(OLD).prove(MESSAGE, ONE, TWO);
         assertThat(member.check(byOld, ONE, TWO)).isEqualTo(MESSAGE);
@@ -145,7 +145,7 @@ final class SecretTest {
     }
 
     @Test
-    void warningsAboutSuspiciousLinesShowOnlyTheLineNumber() throws IOException {
+    void warningsAboutSuspiciousLinesDoNotRevealTheSecret() throws IOException {
         Secret secret = secret(String.join(
                 "\n",
                 "# A comment",
@@ -172,7 +172,7 @@ final class SecretTest {
 
     @ParameterizedTest
     @EnumSource
-    void everySavedFormOfTheFileYieldsTheSameSecret(SavedForm form) throws IOException {
+    void fileEncodingAndLineEndingsDoNotChangeTheSecret(SavedForm form) throws IOException {
         Secret saved = new Secret(Files.write(home.resolve("saved"), form.of("# A comment\n\n" + OLD + "\n")));
         assertThat(saved.check(secret(OLD).prove(MESSAGE, ONE, TWO), ONE, TWO)).isEqualTo(MESSAGE);
     }

@@ -124,9 +124,10 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
             case ALREADY_INSTALLED -> true;
             case NOT_LEADER -> {
                 sender.onFollowerTerm(answer.getTerm());
-                throw new IOException("the follower is in term " + answer.getTerm());
+                throw new IOException("the follower refused the snapshot, because the follower is already in Raft"
+                        + " term " + answer.getTerm());
             }
-            default -> throw new IOException("the follower has answered " + answer.getResult());
+            default -> throw new IOException("the follower refused the snapshot with the result " + answer.getResult());
         };
     }
 

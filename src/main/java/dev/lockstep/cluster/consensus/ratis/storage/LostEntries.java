@@ -43,8 +43,8 @@ public final class LostEntries {
         if (!isGivenUp && (newest == null || entry.compareTo(newest) > 0)) {
             log.atWarn()
                     .addKeyValue("logIndex", entry.getIndex())
-                    .log("this node's state directory was restored to an older state; the node votes normally again"
-                            + " once it has all log entries up to this index");
+                    .log("this node's state directory was restored to an older state; the node's voting is restricted"
+                            + " until it has received the lost log entries again");
             leaderlessNanos = newest == null ? nanoTime.getAsLong() : leaderlessNanos;
             newest = entry;
         }
@@ -64,8 +64,8 @@ public final class LostEntries {
         if (isGivenUp) {
             log.atError()
                     .addKeyValue("logIndex", newest.getIndex())
-                    .log("no member with the log entries that this node lost has returned; continuing without those"
-                            + " entries");
+                    .log("this node has lost log entries, and no member has supplied them in time; continuing without"
+                            + " those entries");
         }
         if (isGivenUp || lastEntry(division).compareTo(newest) >= 0) {
             newest = null;
@@ -123,7 +123,7 @@ public final class LostEntries {
         settle(division);
         if (newest != null && candidate.compareTo(newest) < 0) {
             throw new IOException(RaftMembers.node(division.getId())
-                    + " was restored to an older state and does not vote for a candidate that lacks log entry "
+                    + " was restored to an older state, so it votes only for candidates that have log entry "
                     + newest.getIndex());
         }
     }

@@ -151,7 +151,7 @@ public record MembersFile(Path directory) {
             return;
         }
         IOException damaged = new LostStore("the file " + file + " is damaged: this node has lost its member list; run"
-                + " on a healthy server: lockstep members replace " + node);
+                + " this on a healthy server: lockstep members replace " + node);
         LogEntryProto found;
         try {
             found = LogEntryProto.parseFrom(Files.readAllBytes(file));

@@ -94,7 +94,8 @@ public record OpenSegment(Path file) {
         log.atWarn()
                 .addKeyValue("file", file)
                 .addKeyValue("bytes", written - at)
-                .log("removed an incomplete last record from the log; it was never acknowledged");
+                .log("removed an incomplete last record from the Raft log; this node had never acknowledged the"
+                        + " record");
     }
 
     private static int written(byte[] bytes) {

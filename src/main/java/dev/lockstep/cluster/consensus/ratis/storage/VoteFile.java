@@ -33,7 +33,7 @@ public record VoteFile(Path directory) {
     public void requireWhole(String node) throws IOException {
         Path file = file();
         String remedy =
-                ": this node can no longer vote safely; run on a healthy server: lockstep members replace " + node;
+                ": this node can no longer vote safely; run this on a healthy server: lockstep members replace " + node;
         if (!Files.exists(file)) {
             if (hasLog()) {
                 throw new LostStore("the file " + file + " is missing" + remedy);

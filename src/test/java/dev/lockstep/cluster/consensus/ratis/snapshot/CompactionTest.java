@@ -25,7 +25,7 @@ final class CompactionTest {
     }
 
     @Test
-    void shortLogIsKeptSinceThePreviousSnapshot() {
+    void compactionKeepsTheEntriesAfterThePreviousSnapshot() {
         snapshot(10, -1, 1);
         assertThat(compaction.take()).isNegative();
 
@@ -35,7 +35,7 @@ final class CompactionTest {
     }
 
     @Test
-    void logKeptBeforeASnapshotIsNoLargerThanTheSnapshot() {
+    void retainedOldEntriesTakeNoMoreSpaceThanTheSnapshot() {
         snapshot(100, -1, 30 * ENTRY_BYTES);
 
         assertThat(compaction.take()).isEqualTo(70);
@@ -52,7 +52,7 @@ final class CompactionTest {
     }
 
     @Test
-    void compactionWaitsUntilAFollowerHasPassedTheIndex() {
+    void compactionWaitsWhileAFollowerStillNeedsTheEntries() {
         neededIndex = 10;
         snapshot(20, 10, 1);
         assertThat(compaction.take()).isNegative();

@@ -8,7 +8,7 @@ final class SnapshotScheduleTest {
     private final SnapshotSchedule pace = new SnapshotSchedule(1000, 16_000);
 
     @Test
-    void newcomerReplaysTheLogIfItIsShortOrSmallComparedToASnapshot() {
+    void newNodeGetsNoSnapshotIfReplayingTheLogIsCheaper() {
         pace.applied(1000);
         assertThat(pace.requestIfCheaper(0)).isFalse();
 
@@ -18,7 +18,7 @@ final class SnapshotScheduleTest {
     }
 
     @Test
-    void newcomerWaitsForOneSnapshotIfTheLogIsLong() {
+    void newNodeTriggersOnlyOneSnapshotIfTheLogIsLong() {
         pace.applied(2001);
         assertThat(pace.requestIfCheaper(4000)).isTrue();
         assertThat(pace.isDue(1, null)).isTrue();

@@ -61,7 +61,7 @@ final class LostEntriesIT {
     }
 
     @Test
-    void nodeVotesOnlyForCandidatesWithTheLostEntriesOrALaterTerm() {
+    void restoredNodeRejectsCandidatesThatLackTheLostEntries() {
         assertThatThrownBy(() -> lost.requireIn(TermIndex.valueOf(30, 49), division))
                 .hasMessageContaining("restored to an older state");
         assertThatCode(() -> lost.requireIn(LOST, division)).doesNotThrowAnyException();

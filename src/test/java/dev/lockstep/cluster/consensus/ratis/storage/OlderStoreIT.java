@@ -38,7 +38,7 @@ final class OlderStoreIT {
     Path backup;
 
     @Test
-    void restoredNodeReceivesLostEntriesFromTheSameLeader() throws IOException {
+    void restoredNodeReceivesLostEntriesWithoutALeaderChange() throws IOException {
         try (RatisCluster cluster = new RatisCluster(home, 1000)) {
             for (Member founder : cluster.founders()) {
                 cluster.start(founder);
