@@ -8,13 +8,14 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The current addresses of the members that have a key. The member list keeps the address with which a member
-/// joined. If the address changes later, only this address book has the new address. Thread-safe.
+/// The current addresses of the members that have a key. The member list contains only the address that each
+/// member had when it joined. Later addresses are stored only in this address book. Thread-safe.
 public final class AddressBook {
     private final Map<StoreId, Line> lines = new ConcurrentHashMap<>();
     private final Collection<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-    /// @param since the version of the address. The member chooses it, and increases it with each new address
+    /// @param since the version number of the address. The member increases this number whenever its address
+    ///     changes
     public record Line(Address address, long since) {}
 
     public Optional<Address> address(StoreId member) {

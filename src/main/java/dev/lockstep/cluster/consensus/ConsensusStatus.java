@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param appliedIndex the last log index that was passed to the catalog. During a replay of the log, the catalog
 ///     is ahead of this index
 /// @param snapshotIndex the log index of the newest snapshot, or -1 if there is no snapshot
-/// @param hasQuorum on the leader, whether it reaches a majority; on a follower, whether it has a leader
-/// @param peers the other members. Values that only the leader knows are -1 on other nodes
+/// @param hasQuorum whether this node can reach a majority (on the leader), or has a leader (on a follower)
+/// @param peers the other members. Only the leader knows their progress, so the numbers are -1 on other nodes
 public record ConsensusStatus(
         RaftRole role,
         @Nullable NodeId leader,

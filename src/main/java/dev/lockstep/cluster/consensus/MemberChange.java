@@ -18,9 +18,9 @@ public record MemberChange(Member member, Standing standing, List<StoreId> stayi
         this(member, standing, List.of());
     }
 
-    /// Returns the reason why the leader must refuse this change, or empty if the change is allowed. The leader
-    /// makes this check because it processes changes one at a time: two servers that leave simultaneously may
-    /// each have relied on the other one remaining.
+    /// Returns the reason why the leader must refuse this change, or empty if the change is allowed. Two servers
+    /// that leave simultaneously may each expect the other server to remain. Only the leader can detect this,
+    /// because it applies membership changes one at a time.
     ///
     /// @param servers the voters that have a copy of the folder
     public Optional<String> obstacle(List<Member> voters, List<Member> servers) {
@@ -41,8 +41,8 @@ public record MemberChange(Member member, Standing standing, List<StoreId> stayi
         /// The member is a reader whose changes are replicated. Older versions treat it as a [#READER].
         WRITING_READER,
         VOTER,
-        /// The member votes but has no copy of the folder. It is the leader only until a server has all its log
-        /// entries.
+        /// The member votes but has no copy of the folder. If a witness is elected as the leader, it hands over
+        /// the leadership as soon as a server has all log entries.
         WITNESS,
         /// The member is removed from the cluster.
         GONE;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// @param learners the members that receive the log but do not vote
 /// @param witness the voter that has no copy of the folder
 /// @param readers the learners that are not promoted when they have caught up. A reader that joined with
-///     `lockstep up` may later fill a vacant voter position
+///     `lockstep up` may be promoted later, if the cluster has fewer than three voters
 /// @param writers the readers whose changes are replicated. Readers that an older version admitted are not
 ///     included
 public record MemberList(

@@ -10,11 +10,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Remote calls between nodes that do not go through the log, for example to found a cluster or to fetch file
-/// contents. They use the same port as the log.
+/// Direct remote calls between nodes, which bypass the Raft log. Examples are the calls to found a cluster and to
+/// fetch file contents. The calls use the same port as Raft.
 public interface PeerCalls extends AutoCloseable {
-    /// The suffix of the error with which a caller is refused if its key does not belong to a member. Other
-    /// nodes, including older versions, match this text.
+    /// The end of the error message that a caller receives if its key does not belong to any member. Other nodes,
+    /// including older versions, match this text.
     String NO_MEMBER = "is that of no member";
     /// The name of the call that members exchange periodically. See `LinkSurvey`.
     String GREETING = "line.greeting";
@@ -24,13 +24,13 @@ public interface PeerCalls extends AutoCloseable {
 
     /// The peer to call.
     ///
-    /// @param store the only store that may answer, or empty if any store may answer
+    /// @param store the store id that the answering node must have, or empty if any node may answer
     /// @param address the last known address of the peer
     record Target(Optional<StoreId> store, Address address) {
         /// A placeholder for a key that is not known yet. No real key has this digest.
         public static final StoreId ANYBODY = new StoreId("0".repeat(32));
 
-        /// Returns a target that accepts any node at the address, with any key. Its answers are not
+        /// Returns a target that accepts any node at the address, with any key. The answers of that node are not
         /// authenticated.
         public static Target anybodyAt(Address address) {
             return new Target(Optional.of(ANYBODY), address);
@@ -52,8 +52,8 @@ public interface PeerCalls extends AutoCloseable {
     CompletableFuture<Bytes> call(Target peer, String method, Bytes request, Duration timeout);
 
     /// Like [#call], but for calls that transfer files and may therefore take arbitrarily long on a slow link.
-    /// Such a call times out only if no byte of any answer arrives from the peer for `silenceMax`. Calls to a
-    /// high-latency peer are compressed.
+    /// The timeout `silenceMax` is an idle timeout: any byte from the peer resets it, even a byte that answers
+    /// another call. Calls to a high-latency peer are compressed.
     default CompletableFuture<Bytes> carry(Member peer, String method, Bytes request, Duration silenceMax) {
         return call(Target.of(peer), method, request, silenceMax);
     }
@@ -63,7 +63,7 @@ public interface PeerCalls extends AutoCloseable {
 
     /// The node that made a call.
     ///
-    /// @param store the caller's store, as proved by its key, or empty in a cluster without keys
+    /// @param store the caller's store id, as proved by the caller's TLS key, or empty in a cluster without keys
     /// @param host the IP address from which the call came
     record Caller(Optional<StoreId> store, String host) {}
 

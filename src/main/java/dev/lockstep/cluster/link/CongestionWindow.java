@@ -4,15 +4,15 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /// Congestion control for one direction of one link, which limits the number of bytes in flight. As in BBR
-/// (Cardwell et al., 2016), the window is the measured delivery rate multiplied by the round-trip time plus a
-/// margin. While the link has spare bandwidth, the margin makes the window grow with each round trip. On a
-/// saturated link, the margin determines the length of the router's queue.
+/// (Cardwell et al., 2016), the window is computed as `measured delivery rate * (round-trip time + margin)`.
+/// While the link has spare bandwidth, the margin makes the window grow with each round trip. On a saturated
+/// link, the margin determines the length of the router's queue.
 ///
 /// Thread-safe.
 public final class CongestionWindow {
     static final int BYTES_FIRST = 64 << 10;
     static final int BYTES_MIN = 32 << 10;
-    /// The maximum size of the window, which limits the memory that is used for one peer.
+    /// The maximum size of the congestion window, in bytes. It limits the memory that is used for one peer.
     static final int BYTES_MAX = 6 << 20;
 
     private static final int PARTS = 4;
@@ -40,11 +40,11 @@ public final class CongestionWindow {
         this.periodNanos = clock.getAsLong();
     }
 
-    /// A batch of bytes that were sent or requested together.
+    /// A *flight*: a batch of bytes that were sent or requested together.
     ///
     /// @param deliveredBefore the total number of bytes that had arrived when this flight began
-    /// @param isLimited whether more than half of the window was in use. Otherwise a low rate says nothing about
-    ///     the link
+    /// @param isLimited whether more than half of the window was in use. If less was in use, a low delivery rate
+    ///     does not mean that the link is slow
     public record Flight(int bytes, long beganNanos, long deliveredBefore, boolean isLimited) {}
 
     /// Counts `bytes` as in flight. The caller must call [#end] exactly once for the returned flight.
@@ -56,7 +56,7 @@ public final class CongestionWindow {
         return new Flight(bytes, nowNanos, deliveredBytes, inFlightBytes > bytes() / 2);
     }
 
-    /// Updates the estimated rate after a flight has arrived.
+    /// Updates the estimated rate after a batch of bytes (a [Flight]) has arrived.
     public synchronized void arrived(Flight flight) {
         movedNanos = clock.getAsLong();
         deliveredBytes += flight.bytes();
@@ -71,14 +71,15 @@ public final class CongestionWindow {
         highest = Math.max(highest, sample);
     }
 
-    /// Stops counting a flight against the window, whether or not it has arrived.
+    /// Subtracts a batch from the bytes in flight, whether or not the batch has arrived.
     public synchronized void end(Flight flight) {
         inFlightBytes -= flight.bytes();
         flights--;
     }
 
-    /// Returns whether another flight may begin. A single flight may be larger than the window. A second flight
-    /// may follow it if waiting for one round trip between them would waste more than a tenth of the bandwidth.
+    /// Returns whether another batch of bytes (a [Flight]) may be sent now. A single batch may be larger than the
+    /// window. A second batch may follow such a batch immediately if a pause of one round trip would waste more
+    /// than a tenth of the bandwidth.
     public synchronized boolean hasRoom() {
         double roundTripBytes = (double) Math.max(highest, highestBefore) * roundTripNanos.getAsLong() / SECOND;
         return inFlightBytes < bytes() || (flights == 1 && inFlightBytes < 10 * roundTripBytes);
@@ -89,24 +90,26 @@ public final class CongestionWindow {
         long roundTrip = roundTripNanos.getAsLong();
         double seconds = (double) (roundTrip + Math.max(MARGIN_NANOS, roundTrip / 2)) / SECOND;
         long rate = Math.max(highest, highestBefore);
-        // On the slowest links the margin is smaller than one part, so at least one part is added.
+        // On the slowest links, the time margin is worth fewer bytes than the smallest batch. The window
+        // therefore always exceeds the bandwidth-delay product by at least PART_BYTES_MIN.
         long fitting = (long) Math.max(rate * seconds, (double) rate * roundTrip / SECOND + PART_BYTES_MIN);
         return Math.clamp(fitting, wasFull ? BYTES_MIN : BYTES_FIRST, BYTES_MAX);
     }
 
-    /// Returns a flight size that keeps the link busy while the answer to one flight is on its way back.
+    /// Returns the recommended size of one batch, in bytes. Several such batches fit into the window, so the link
+    /// stays busy while the sender waits for an answer.
     public int partBytes() {
         return Math.clamp(bytes() / PARTS, PART_BYTES_MIN, PART_BYTES_MAX);
     }
 
-    /// Returns the estimated rate in bytes per second, or empty until a flight has arrived with more than half of
-    /// the window in use.
+    /// Returns the estimated rate in bytes per second, or empty if the link has not been loaded enough for an
+    /// estimate. An estimate needs one completed transfer during which more than half of the window was in use.
     public synchronized OptionalLong rate() {
         return wasFull ? OptionalLong.of(Math.max(1, Math.max(highest, highestBefore))) : OptionalLong.empty();
     }
 
-    /// Returns whether nothing has arrived for much longer than all flights should have taken, even allowing for
-    /// a retransmitted packet.
+    /// Returns whether the link is stalled: no data has arrived for much longer than the expected transfer time
+    /// of the bytes in flight. The limit includes time for a retransmitted packet.
     public synchronized boolean isStalled() {
         double dueNanos = (double) inFlightBytes * SECOND / rate().orElse(NetworkLink.BYTES_PER_SECOND_MIN * 2);
         return inFlightBytes > 0

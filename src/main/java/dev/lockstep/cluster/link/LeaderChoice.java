@@ -8,24 +8,26 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Decides which server should be the leader. A commit takes one round trip from the leader to the farthest
-/// member of its nearest majority. This time is called the leader's *reach*. Only one thread may use this class.
+/// Decides which server should be the leader. A commit takes as long as the leader needs to get answers from a
+/// majority of the voters. This round-trip time is called a server's *reach*. Only one thread may use this class.
 ///
 /// Raft elects any up-to-date voter after 0.5 to 1 s without a heartbeat. The election starts later on
-/// high-latency links (see `AdaptiveElectionTimeout`), and sooner if a call finds that the leader's process has exited
-/// (see `EarlyElection`). Every 5 s, the leader's `LinkSurvey` consults this class. It prefers the server that an
-/// administrator has chosen. Otherwise it prefers a server whose doubled reach is more than 5 ms below the reach
-/// of the leader. A server that is preferred in three consecutive rounds gets the leadership. A witness or a
-/// reader never gets it.
+/// high-latency links (see `AdaptiveElectionTimeout`), and sooner if a call finds that the leader's process has
+/// exited (see `EarlyElection`). Every 5 s, the leader's `LinkSurvey` consults this class. This class prefers the
+/// server that an administrator has chosen. Without such a choice, it prefers a server for which `2 * reach + 5
+/// ms` is less than the leader's reach. A server that is preferred in three consecutive rounds gets the
+/// leadership. The leadership is never transferred to a witness or a reader.
 public final class LeaderChoice {
-    /// The number of consecutive rounds that a server has to win. A change of leader briefly delays all changes,
-    /// so a single outlier must not cause it.
+    /// The number of consecutive rounds in which a server must be the best choice before it gets the leadership.
+    /// A leadership transfer briefly delays all commits, so a single unusual measurement must not cause a
+    /// transfer.
     static final int ROUNDS = 3;
 
     private Optional<NodeId> favourite = Optional.empty();
     private int rounds;
 
-    /// Returns the round-trip time to the farthest member of the nearest majority.
+    /// Returns this node's *reach*, which is the time that the node needs to get answers from a majority of the
+    /// voters.
     ///
     /// @param voters the total number of voters
     /// @param roundTrips the round-trip times to the other voters that respond
@@ -38,7 +40,8 @@ public final class LeaderChoice {
 
     /// Decides whether to transfer the leadership. The leader calls this method in each round.
     ///
-    /// @param reaches the reach of each server that responds and is up to date, including the leader
+    /// @param reaches for each server, the round-trip time to a majority of the voters. The map contains the
+    ///     servers that respond and are up to date, including the leader
     /// @param wanted the leader that an administrator has chosen
     /// @return the server that should become the leader, or empty to keep the current leader
     public Optional<NodeId> next(NodeId leader, NavigableMap<NodeId, Duration> reaches, Optional<NodeId> wanted) {
@@ -50,8 +53,9 @@ public final class LeaderChoice {
         return rounds % ROUNDS == 0 ? best : Optional.empty();
     }
 
-    /// Returns a server whose reach is clearly shorter than the leader's. The first such server by name wins, so
-    /// that the leadership does not alternate between equally close servers.
+    /// Returns a server whose round-trip time to a majority is clearly shorter than the leader's. If several
+    /// servers qualify, the first in alphabetical order is chosen, so that the leadership does not alternate
+    /// between equally close servers.
     private static Optional<NodeId> nearer(NodeId leader, NavigableMap<NodeId, Duration> reaches) {
         Duration own = reaches.getOrDefault(leader, Duration.ZERO);
         return reaches.entrySet().stream()

@@ -12,12 +12,12 @@ import java.util.function.LongSupplier;
 /// (low-latency) or *far* (high-latency). Data for a near peer is sent as fast as possible. Data for a far peer
 /// is paced and compressed. Thread-safe.
 public final class NetworkLink {
-    /// The lowest rate that a transfer is assumed to reach. It is half of 256 kbit/s, the slowest supported link,
-    /// because two transfers may share the link.
+    /// The lowest rate that a transfer is assumed to reach. The slowest supported link has 256 kbit/s, and the
+    /// value is half of that, because two transfers may share the link.
     public static final long BYTES_PER_SECOND_MIN = 16_000;
 
-    /// The number of recent round-trip measurements that are kept. Only the shortest one is used, because the
-    /// others include queueing delay.
+    /// The number of recent round-trip measurements that are kept. Only the shortest time is used, because the
+    /// longer times include queueing delay.
     private static final int ROUND_TRIPS_KEPT = 10;
     /// The number of round trips that a call may need: three to open a new TLS connection, and one for the call
     /// itself.
@@ -80,7 +80,7 @@ public final class NetworkLink {
         return proposals;
     }
 
-    /// Returns the time to add to a timeout, because the peer cannot answer before `bytes` have reached it.
+    /// Returns the extra time that a timeout must allow for sending `bytes` bytes to the peer over this link.
     public Duration allowance(long bytes) {
         return Duration.ofMillis(1000 * bytes / BYTES_PER_SECOND_MIN)
                 .plusNanos(isFar() ? ROUND_TRIPS_OF_A_CALL * roundTripNanos : 0);

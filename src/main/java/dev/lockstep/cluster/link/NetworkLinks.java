@@ -49,7 +49,7 @@ public final class NetworkLinks {
         return receiving;
     }
 
-    /// Records that a call that transfers files has timed out without an answer.
+    /// Records that a file transfer call has timed out without an answer.
     public void callWasLost() {
         lostNanos = OptionalLong.of(clock.getAsLong());
     }
@@ -70,8 +70,8 @@ public final class NetworkLinks {
     }
 
     /// Sorts peers, best first. Low-latency peers come first, in the given order, followed by high-latency peers
-    /// in descending order of their rate. Peers that were recently slow come last. An unknown rate counts as the
-    /// highest, so that it gets measured.
+    /// in descending order of their rate. Peers that were recently slow come last. A peer with an unknown rate is
+    /// ranked as the fastest, so that the peer is used and its rate gets measured.
     private List<NodeId> bestFirst(Collection<NodeId> peers, Function<NetworkLink, OptionalLong> rate) {
         record Merit(NodeId peer, boolean isSlow, boolean isFar, long rate, Duration roundTrip) {}
         return peers.stream()
@@ -94,11 +94,12 @@ public final class NetworkLinks {
                 .toList();
     }
 
-    /// Returns whether it is worth switching a download from the source `current` to the source `other`, which
-    /// also has the content.
+    /// Returns whether a running download should switch from the peer `current` to the peer `other`. Both peers
+    /// have the requested content.
     ///
     /// @param isLate whether the current source has kept this node waiting for a second
-    /// @param isLarge whether so many bytes remain that a higher rate makes up for abandoning the bytes in flight
+    /// @param isLarge whether the rest of the download is large enough that a faster source is worth abandoning
+    ///     the bytes in flight
     public boolean isBetterSource(NodeId other, NodeId current, boolean isLate, boolean isLarge) {
         NetworkLink to = to(other);
         NetworkLink from = to(current);

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
-/// Detects when this node has applied every log entry that the cluster had committed at the time the node
-/// started. Until then, the node is not in sync. The node is ready only when the files of these entries have also
-/// been written to its folder.
+/// Detects when this node has caught up after a start, which means that it has applied every log entry that was
+/// committed before the start. Until then, the node is not in sync. To be ready, the node must also have written
+/// the files of these entries to its folder.
 public final class CatchUp {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY = Duration.ofMillis(20);
@@ -22,7 +22,7 @@ public final class CatchUp {
     /// The commit index that this node has to reach, or -1 until the leader has reported it.
     private volatile long logIndex = -1;
 
-    /// @param handledIndex supplies the log index up to which the folder has processed commits
+    /// @param handledIndex supplies the last log index that the replication of the folder has processed
     /// @param whenDone called once by [#round()], when the node has caught up
     public CatchUp(Consensus consensus, LongSupplier handledIndex, Runnable whenDone) {
         this.consensus = consensus;
@@ -42,8 +42,8 @@ public final class CatchUp {
         return isDone ? OptionalLong.of(logIndex) : OptionalLong.empty();
     }
 
-    /// Asks the leader for the commit index until the leader answers, and then checks whether the folder has
-    /// reached that index.
+    /// Runs one round of the catch-up check. The first rounds ask the leader for the commit index. Once the
+    /// leader has answered, each round checks whether this node has reached that index.
     ///
     /// @return the pause before the next round, or empty once the node has caught up
     public Optional<Duration> round() throws InterruptedException {
@@ -62,9 +62,9 @@ public final class CatchUp {
         return Optional.empty();
     }
 
-    /// Returns whether both the log and the folder have reached `logIndex`. The log is checked separately,
-    /// because the entry at index 0 does not change the catalog, and a member with an empty log cannot elect a
-    /// leader.
+    /// Returns whether this node has applied the log up to `logIndex`, and has also processed those commits for
+    /// the folder. Checking only the folder is not enough: the entry at index 0 does not affect the folder, but a
+    /// member needs that entry to elect a leader.
     private boolean has(long logIndex) {
         return consensus.status().appliedIndex() >= logIndex && handledIndex.getAsLong() >= logIndex;
     }

@@ -11,18 +11,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Decides whether a voter can leave the cluster without the loss of the quorum or of the last copy of any file
-/// content. The decision has no side effects.
+/// Decides whether a voter can leave the cluster safely. The cluster must keep its quorum, and at least one copy
+/// of every file's content. The decision has no side effects.
 ///
-/// A [RemovalRun] asks the remaining servers to count and copy file contents as if the voter had already left
-/// (see `Redundancy`). Without `--force`, the removal is refused if no majority of the remaining voters responds,
-/// if the leaving voter has the only copy of a content, or if the count is incomplete. Readers are removed
-/// without this check.
+/// A [RemovalRun] asks the remaining servers to count the copies of each file's content as if the voter had
+/// already left, and to make the missing copies (see `Redundancy`). Without `--force`, the removal is refused if
+/// no majority of the remaining voters responds, if the leaving voter has the only copy of a file's content, or
+/// if the servers have not finished counting. Readers are removed without this check.
 ///
 /// @param logIndex the commit index at the time the removal was requested
 /// @param answering the voters that respond
-/// @param holdings the counts of the remaining servers that respond, except for servers whose version is too old
-///     to count
+/// @param holdings what each remaining server has reported about missing copies. A server is omitted if it does
+///     not respond, or if its version is too old for this report
 public record Departure(
         MemberList members, Member leaving, long logIndex, Set<NodeId> answering, Map<NodeId, Holdings> holdings) {
 
@@ -31,18 +31,18 @@ public record Departure(
         holdings = Map.copyOf(holdings);
     }
 
-    /// Queries the other members. The methods block.
+    /// Asks the other members for the facts that decide whether a voter may leave. The methods block.
     public interface Survey {
         Set<NodeId> answering(List<NodeId> voters);
 
-        /// Asks `server` which file contents it lacks if `leaving` is no longer counted. The request also makes
-        /// the server copy the contents that would have too few copies.
+        /// Asks `server` which file contents would lack copies after the node `leaving` has left. The request
+        /// also makes the server copy those contents.
         ///
         /// @return empty if the server runs a version that does not support this count
         Optional<Holdings> without(NodeId leaving, NodeId server) throws InterruptedException;
     }
 
-    /// The file contents that a server lacks, counted as if the leaving voter had already left.
+    /// One server's count of the file contents that would lack copies after the voter has left.
     ///
     /// @param logIndex the last log index that the count covers
     /// @param few the number of contents that would have too few copies
@@ -70,14 +70,15 @@ public record Departure(
         return new Departure(members, leaving, logIndex, answering, holdings);
     }
 
-    /// Returns whether the servers are still counting or copying file contents, in which case it is worth
-    /// waiting.
+    /// Returns whether the remaining servers are still counting copies of file contents, or are still making
+    /// missing copies. If so, the removal should wait.
     public boolean isPreparing() {
         return majority().isEmpty()
                 && (!isCounted() || holdings.values().stream().anyMatch(one -> one.few() > 0));
     }
 
-    /// Returns whether all servers have finished counting, so that [#losses] covers all files.
+    /// Returns whether all servers have finished counting the copies of file contents, so that [#losses] covers
+    /// all files.
     public boolean isCounted() {
         return uncounted().isEmpty();
     }

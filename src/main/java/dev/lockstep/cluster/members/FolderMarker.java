@@ -27,12 +27,13 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The marker that records which node a folder belongs to. Its text is stored in an extended attribute of the
-/// directory, which common tools do not touch. On file systems without extended attributes, the text is stored in
-/// the file [#NAME], or in the file `marker` inside [#NAME] if that is a directory.
+/// The marker that records which node a folder belongs to. The marker is stored in an extended attribute of the
+/// folder, because common tools leave such attributes unchanged. On a file system without extended attributes,
+/// the marker is the file [#NAME]. If [#NAME] is a directory, the marker is the file `marker` inside that
+/// directory.
 ///
-/// A marker file takes precedence over the attribute, because an administrator or an older version wrote it. The
-/// next start of the node moves its text into the attribute.
+/// A marker file takes precedence over the attribute, because the file was written by an administrator or an
+/// older version. At the next start, the node moves the text of the file into the attribute.
 ///
 /// @param cluster the id of the cluster that replicates the folder
 /// @param node the node that the folder belongs to
@@ -50,7 +51,7 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         return Files.isDirectory(hidden, LinkOption.NOFOLLOW_LINKS) ? hidden.resolve(FILE) : hidden;
     }
 
-    /// Returns whether a directory has a marker, which means that it is the folder of a node.
+    /// Returns whether a directory has a folder marker, and is therefore the replicated folder of a node.
     public static boolean isIn(Path folder) {
         Path file = file(folder);
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && (file.endsWith(NAME) || !holdsStates(folder))) {
@@ -69,9 +70,9 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         return names != null && !Set.of(FILE, STAGED, "staged", "history").containsAll(List.of(names));
     }
 
-    /// Returns whether the state directory belongs to a different node than the one that the folder's marker
-    /// names. The store ids are not compared, because they differ during a key rotation. Returns false if the
-    /// marker or the identity cannot be read, because the node reports that error when it starts.
+    /// Returns whether the state directory and the folder's marker name different nodes. The store ids (the ids
+    /// of the state directory) are not compared, because they differ during a key rotation. If the marker or the
+    /// node's identity file cannot be read, the result is false, and the node reports the error when it starts.
     public static boolean isOfAnotherNode(Path folder, Path state) {
         try {
             FolderMarker marker = read(folder).orElse(null);
@@ -126,8 +127,8 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
                 + " run: " + removal(folder));
     }
 
-    /// Returns whether an open folder has a marker. An extended attribute that names another store does not
-    /// count.
+    /// Returns whether an open folder has a marker. A marker in an extended attribute is ignored if it names a
+    /// different state directory than this marker does.
     boolean isOn(FolderRoot folder) throws FolderException {
         Bytes text = folder.marker();
         Matcher found = FORM.matcher(text == null ? "" : text.toUtf8());
@@ -142,8 +143,8 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
                         .isPresent();
     }
 
-    /// Writes this marker durably. Also writes a copy to the state directory, from which an administrator can
-    /// restore the marker.
+    /// Writes this marker durably. Also writes a copy to the state directory, so that an administrator can
+    /// restore a lost marker.
     void write(DurableFiles files, Path folder, Path state) throws IOException {
         files.write(copy(state), text());
         try (NativeFolderRoot root = NativeFolderRoot.open(folder);
@@ -174,7 +175,8 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         return isDirectory ? FolderRoot.HIDDEN.child(Name.of(FILE)) : FolderRoot.HIDDEN;
     }
 
-    /// Writes the marker as a file. The file is staged and then renamed, so that it appears atomically.
+    /// Writes the marker as a file. The file is written under a temporary name and then renamed, so that the
+    /// marker appears atomically.
     private void writeFile(FolderRoot folder, FolderRoot state) throws IOException {
         RelativePath file = file(folder);
         FolderRoot from = file.depth() == 1 ? state : folder;
@@ -230,9 +232,11 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
                 : "setfattr -x user.lockstep " + folder;
     }
 
-    /// Returns the shell commands that restore a lost marker as a file. The next start of the node moves the
-    /// marker into the extended attribute. If the state directory has no `staged` directory, the staged files are
-    /// kept inside the folder, so the commands create [#NAME] as a directory.
+    /// Returns the shell commands that restore a lost marker as a file. At the next start, the node moves the
+    /// marker into the extended attribute.
+    ///
+    /// If the state directory has no `staged` directory, the node keeps its staged (temporary) files inside the
+    /// folder. In that case, the commands create [#NAME] as a directory.
     static String restoreCommand(Path folder, Path state) {
         Path hidden = folder.resolve(NAME);
         return Files.isDirectory(state.resolve("staged"))

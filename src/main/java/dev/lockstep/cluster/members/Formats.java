@@ -20,12 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// Tracks which formats of log commands all members can read. A command in any other format would stop the
-/// members that cannot read it, so call [#mayPropose] before each proposal that needs more than format 1.
+/// Tracks which formats of log commands all members can read. A member exits if it receives a command in a format
+/// that it cannot read. Therefore, call [#mayPropose] before each proposal that needs more than format 1.
 ///
-/// Members report their format at least every 15 seconds, so a downgrade of a member is noticed soon. If a
-/// command in a newer format was proposed before that, the downgraded member exits with a message that explains
-/// the remedy. Thread-safe.
+/// Each member reports its newest supported format at least every 15 seconds, so a downgrade is noticed soon. If
+/// a command in a newer format is proposed before the downgrade is noticed, the downgraded member exits and tells
+/// the administrator what to do. Thread-safe.
 public final class Formats {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(3);
 
@@ -47,8 +47,8 @@ public final class Formats {
         reported.put(member, Math.max(1, format));
     }
 
-    /// Queries the members that are not known to support the newest format, so that the caller does not have to
-    /// wait for their next report. This method blocks.
+    /// Asks members which command format they can read, so that the caller does not have to wait for their next
+    /// periodic report. Members that are known to support the newest format are skipped. This method blocks.
     void ask(PeerQuestions questions) throws InterruptedException {
         Map<Member, CompletableFuture<Bytes>> asked = new LinkedHashMap<>();
         behind().forEach(member ->
@@ -68,25 +68,26 @@ public final class Formats {
     /// Returns whether every member, including the learners, can read this format. The check makes no remote call
     /// and takes microseconds.
     ///
-    /// A member that has not reported since this node started is assumed to support the formats that are already
-    /// in the log.
+    /// If a member has not reported its format since this node started, the member is assumed to support the
+    /// formats that are already in the log.
     public boolean mayPropose(int format) {
         return format == 1 || readByAll(inLog()) >= format;
     }
 
-    /// Encodes a proposal so that every member can read it. The marks of the proposal are omitted if a member
-    /// does not support them.
+    /// Encodes a proposal so that every member can read it. If any member does not support marks in proposals,
+    /// the marks are omitted.
     public Bytes encode(Proposal proposal) {
         return CommandCodec.encode(
                 new Command.Propose(mayPropose(CommandCodec.MARKS) ? proposal : proposal.withoutMarks()));
     }
 
-    /// Returns the maximum number of changes in one proposal that every member can read.
+    /// Returns the maximum number of changes in one proposal. The limit depends on the newest command format that
+    /// all members can read.
     public int changesMax() {
         return CommandCodec.changesMax(readByAll(inLog()));
     }
 
-    /// Returns the members, except for readers, that are not known to support the newest format.
+    /// Returns the members that are not known to support the newest command format. Readers are not included.
     public List<Member> behind() {
         MemberList now = members.get();
         return now.all().stream()
@@ -102,9 +103,10 @@ public final class Formats {
                 .toList();
     }
 
-    /// Returns the format that a new member must be able to read, because the log contains such commands or
-    /// because any member may propose one. Formats newer than [CommandCodec#MANY_CHANGES] are proposed only when
-    /// a feature needs them.
+    /// Returns the newest command format that a new member must be able to read. This covers the formats that are
+    /// already in the log, and the formats that any member may propose at any time. A format newer than
+    /// [CommandCodec#MANY_CHANGES] is required only once it is in the log, because it is proposed only when a
+    /// feature needs it.
     int required() {
         return Math.max(inLog(), Math.min(CommandCodec.MANY_CHANGES, readByAll(CommandCodec.FORMAT)));
     }
@@ -118,7 +120,8 @@ public final class Formats {
     /// @param unknown the format to assume for members that have not reported
     private int readByAll(int unknown) {
         MemberList now = members.get();
-        // A reader may be offline for weeks, so a reader that has not reported must not block a newer format.
+        // A reader may be offline for weeks. A reader of unknown version must therefore not prevent the use of a
+        // newer format.
         return now.all().stream()
                 .filter(member ->
                         reported.containsKey(member.store()) || !now.readers().contains(member))

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Answers peers that ask for this node's identity, that want to found a cluster with this node, or that want to
-/// become members. Thread-safe.
+/// Answers three kinds of calls from peers: requests for this node's identity, requests to found a cluster with
+/// this node, and requests to become a member. Thread-safe.
 public final class FoundingAnswers implements PeerCalls.Service {
     public static final String PREFIX = "found.";
     public static final String WHO = PREFIX + "who";
@@ -28,7 +28,8 @@ public final class FoundingAnswers implements PeerCalls.Service {
     interface MemberView {
         List<Member> list();
 
-        /// Returns the ids of the former stores of `node`, which an administrator has replaced.
+        /// Returns the ids of the earlier state directories (stores) of `node` that an administrator has
+        /// replaced.
         Set<StoreId> lostStores(NodeId node);
     }
 

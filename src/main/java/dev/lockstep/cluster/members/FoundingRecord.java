@@ -11,10 +11,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// A proposal to found a cluster that consists of the given members. The record takes effect once every member
-/// has stored it.
+/// A proposal to found a cluster that consists of the given members. The cluster exists once every listed member
+/// has stored this record on disk.
 ///
-/// @param attempt the sequence number of this record among the records of its author, which is the first member
+/// @param attempt the sequence number of this attempt to found the cluster. Only the first member creates and
+///     numbers these records
 /// @param members the founding members; must not be empty
 public record FoundingRecord(UUID cluster, long attempt, List<Member> members) {
     private static final String ATTEMPT = "attempt ";
@@ -54,8 +55,8 @@ public record FoundingRecord(UUID cluster, long attempt, List<Member> members) {
         return new Peers(addresses);
     }
 
-    /// Returns whether this record replaces `other`, which is the case if `other` is an earlier record of the
-    /// same author.
+    /// Returns whether this founding record replaces `other`. This is the case if the same node created both
+    /// records, and created `other` earlier.
     boolean isNewerThan(FoundingRecord other) {
         return members.getFirst().store().equals(other.members.getFirst().store()) && attempt > other.attempt;
     }

@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/// The identity of a store (a node's state directory): the cluster that it belongs to, and the members that
-/// founded that cluster.
+/// The identity of a node's state directory (its *store*). The identity names the node, its cluster, and the
+/// members that founded the cluster.
 ///
 /// @param members the founding members or, if this store joined later, the other members at the time it joined
-/// @param replacements the number of earlier stores that this node has lost
+/// @param replacements the number of earlier state directories that this node has lost
 public record Identity(UUID cluster, Member self, List<Member> members, int replacements) {
     public static final String FILE = "identity";
 
@@ -34,8 +34,9 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
         return !members.contains(self);
     }
 
-    /// Returns the incarnation number for a start of this store. The number is higher than all incarnations of
-    /// the stores that this store replaced, because the cluster still remembers their operations.
+    /// Returns the incarnation number, which distinguishes this start of the node from all its other starts. The
+    /// number is higher than any number that the node used with an earlier, lost state directory, because the
+    /// cluster still remembers the operations of those starts.
     ///
     /// @param start the sequence number of this start, beginning at 1
     public long incarnation(long start) {
@@ -94,8 +95,8 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
         CheckedFile.write(files, state, FILE, text);
     }
 
-    /// Checks that the node has a state, before anything is created on disk. The state may be missing because the
-    /// path is misspelt, or because its disk is not mounted yet.
+    /// Checks that the state directory contains an identity file. Call this method before anything is created on
+    /// disk, because the path may be misspelt, or the disk may not be mounted yet.
     ///
     /// @throws StartRefused if the state directory contains no identity
     public static void require(NodeHome home) throws IOException, StartRefused {
@@ -116,8 +117,8 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
         }
     }
 
-    /// Returns whether the invitation is known to be for this cluster, because a current or former member created
-    /// it.
+    /// Returns whether a current or former member of this cluster created the invitation, as far as this node
+    /// knows.
     public boolean isInvitedBy(Invitation invitation, Path state) throws IOException {
         return MemberList.has(members, invitation.member())
                 || MemberAddresses.open(new DurableFiles(), state)

@@ -8,8 +8,9 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// A single-use token that admits one new node. The new node sends the secret only to the member whose key the
-/// token names. The cluster stores only the digest of the secret.
+/// A single-use token that admits one new node. The token consists of a secret and the key digest of the inviting
+/// member. The new node sends the secret only to the member with that key. The cluster stores only the digest of
+/// the secret.
 ///
 /// @param member the member that created the invitation
 /// @param secret 16 random bytes

@@ -38,12 +38,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /// Answers nodes that want to become members, or that ask whether they are still members. The callers are not
-/// trusted: a caller has proved at most that it owns a key, and `Gate` allows it only these calls. Thread-safe.
+/// trusted, because a caller has at most proved that it owns some key. `Gate` refuses all other calls from a
+/// non-member. Thread-safe.
 ///
-/// If a caller presents a valid token, this class commits the admission of the caller's key. The catalog's
-/// `Admissions` assigns each token to the first key that uses it in the log. A node with an admitted key may then
-/// ask to be added to the member list. A node is trusted only once it is in that list: [KnownMembers] checks
-/// every other call against the list.
+/// If a caller presents a valid token, this class records in the log that the caller's key is admitted. If
+/// several keys use the same token, `Admissions` in the catalog accepts only the first key in the log. A node
+/// with an admitted key may then ask to be added to the member list. A node is trusted only once it is in that
+/// list, because [KnownMembers] checks every other call against the list.
 public final class JoinAnswers implements PeerCalls.Service {
     public static final String PREFIX = PeerPort.OPEN;
     public static final String PLAN = PREFIX + "plan";
@@ -52,7 +53,7 @@ public final class JoinAnswers implements PeerCalls.Service {
     static final String VOTE = PREFIX + "vote";
     static final String WITNESS = PREFIX + "witness";
     static final String READ = PREFIX + "read";
-    /// The call that asks whether the caller's store was removed from the cluster.
+    /// The call that asks whether the caller, identified by its store id, was removed from the cluster.
     static final String REMOVED = PREFIX + "removed";
     /// The call that a member makes to a new node, to check that the new node is reachable.
     public static final String HERE = PREFIX + "here";
@@ -112,7 +113,7 @@ public final class JoinAnswers implements PeerCalls.Service {
         return shown;
     }
 
-    /// Compares each entry of the request with the catalog.
+    /// Compares each file and directory that a joining node has listed with the cluster's catalog.
     private Wire.PlanAnswer plan(Wire.PlanRequest request) throws IOException {
         requireInvited(Messages.copy(request.getSecret()));
         Optional<IgnoreRules> rules = request.getKnowsIgnored() ? agreedRules() : Optional.empty();
@@ -139,8 +140,8 @@ public final class JoinAnswers implements PeerCalls.Service {
                 : Wire.PlanAnswer.Found.ABSENT;
     }
 
-    /// Returns the cluster's ignore rules, or empty if this node's folder does not have their current revision
-    /// (for example, on a witness).
+    /// Returns the cluster's ignore rules. The result is empty if this node's folder lacks the current revision
+    /// of the ignore file, for example on a witness.
     private Optional<IgnoreRules> agreedRules() {
         Optional<Entry> agreed = catalog.read(view -> view.find(RelativePath.ROOT.child(IgnoreRules.FILE)));
         if (agreed.isEmpty() || !(agreed.get().content() instanceof Content.File file)) {
@@ -233,7 +234,8 @@ public final class JoinAnswers implements PeerCalls.Service {
         return caller.store().filter(lost::contains).isPresent();
     }
 
-    /// Calls the new node at the address that it gave and, as a fallback, at the same port on `otherHost`.
+    /// Calls the new node at the address that the new node gave. If that call fails, a call to the same port on
+    /// `otherHost` is used instead.
     ///
     /// @return the address at which the new node answered
     private Address reach(Member newcomer, String otherHost) throws IOException, InterruptedException {

@@ -14,8 +14,8 @@ import java.util.Optional;
 /// The role in which a node takes part in the cluster. The role is chosen when the node joins, and is stored in
 /// its state directory.
 ///
-/// @param precedence which side wins if a local file differs from the cluster's version. It applies until the
-///     node has joined, and permanently for a [Duty#READER]
+/// @param precedence which side wins if a local file differs from the cluster's version. For a [Duty#READER], the
+///     precedence applies permanently. For other nodes, it applies only until the node has joined
 public record JoinTerms(Duty duty, Precedence precedence) {
     public static final JoinTerms USUAL = new JoinTerms(Duty.SERVER, Precedence.LOG);
 
@@ -50,8 +50,8 @@ public record JoinTerms(Duty duty, Precedence precedence) {
     /// Writes these terms durably to the node's state directory.
     public void write(NodeHome home) throws IOException {
         if (isWitness()) {
-            // The folder is made private, because any user who may enter it may read the cluster's files through
-            // the API.
+            // The witness's folder is made private, because the API lets every user with access to the folder
+            // read the cluster's files.
             Files.setPosixFilePermissions(home.folder(), PosixFilePermissions.fromString("rwx------"));
         }
         write(home.state());
@@ -61,8 +61,7 @@ public record JoinTerms(Duty duty, Precedence precedence) {
         CheckedFile.write(new DurableFiles(), state, FILE, duty + " " + precedence + "\n");
     }
 
-    /// Records that the files that were in the folder before the node joined have been compared with the
-    /// cluster's files.
+    /// Records that joining is complete: the folder's existing files have been compared with the cluster's files.
     ///
     /// @return the precedence that applies after joining
     public Precedence joined(NodeHome home) throws IOException {

@@ -26,8 +26,8 @@ import java.security.spec.ECGenParameterSpec;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// The file with the node's private key. It is stored in the state directory, and only the node's user can read
-/// it. The format is PKCS #12, so that other programs can read the key.
+/// The file with the node's private key. The file is in the state directory, and is readable only by the user
+/// that runs the node. The format is PKCS #12, so that other programs can read the key.
 public final class KeyFile {
     static final String FILE = "keys/node.p12";
     private static final String ALIAS = "node";

@@ -20,17 +20,17 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Rotates the key of this node. A store's id is the digest of its key, so the node leaves the cluster under the
-/// old store id and joins again under a new id, with the same log, folder and history. Each step is durable, and
-/// after a restart the rotation resumes at the next step:
+/// Rotates the key of this node. The cluster identifies a node by its store id, which is the digest of the node's
+/// key. The node therefore leaves the cluster under the old id, and joins again under the new id with the same
+/// log, folder and history. Each step is durable, and after a restart the rotation resumes at the next step:
 ///
 /// 1. [#begin] generates the new key, and asks the cluster to admit it.
-/// 2. [#round] removes the old store from the cluster. The node keeps using the old key during this step, because
-///    the removal may need its vote.
+/// 2. [#round] removes the old store id from the member list. The node keeps using the old key during this step,
+///    because the removal may need this node's vote.
 /// 3. [#recordRemoval] records that the cluster no longer accepts the old key.
 /// 4. [#complete] installs the new key at the next start. [Promotion] then makes the node a member again.
 ///
-/// Other removals and key rotations wait from the first step until the node votes with its new key (see
+/// From the first step until the node votes with its new key, other removals and key rotations have to wait (see
 /// [RemovalQueue]). Thread-safe.
 public final class KeyRenewal {
     /// The subdirectory that holds the new key, join terms and identity, under the same file names as in the
@@ -47,7 +47,8 @@ public final class KeyRenewal {
     private final DurableFiles files = new DurableFiles();
     private final Semaphore ordering = new Semaphore(1);
     private final Semaphore ordered;
-    /// The last reason for waiting that was logged. Only the thread that calls [#round] uses this field.
+    /// The most recently logged reason why the key rotation is delayed. Only the thread that calls [#round] uses
+    /// this field.
     private String lastObstacle = "";
 
     KeyRenewal(Member self, Members members, Path state) throws IOException {
@@ -65,7 +66,7 @@ public final class KeyRenewal {
     ///
     /// @param hasSecret whether this node has the shared secret of `lockstep up`, and therefore takes part in
     ///     [VoterSlots]
-    /// @return the id of the new store
+    /// @return the store id that belongs to the new key
     /// @throws IOException if this node cannot leave the cluster even briefly, in which case it keeps its old key
     public StoreId begin(boolean hasSecret, Departure.Survey survey) throws IOException, InterruptedException {
         if (!self.store().isKey()) {
@@ -108,8 +109,8 @@ public final class KeyRenewal {
         Member renewed = new Member(self.node(), KeyFile.readOrMake(files, next).store(), self.address());
         files.sync(next);
         files.sync(state);
-        // The node rejoins as a writing reader. A waiting reader may fill the vacant voter position first, and
-        // this node must not become a fourth voter in that case.
+        // The node rejoins as a reader whose changes are replicated, not as a voter. Another reader may be
+        // promoted while this node is not a member, and this node would then be a fourth voter.
         if (hasSecret
                 && JoinTerms.read(state).duty() == JoinTerms.Duty.SERVER
                 && members.list().size() <= VoterSlots.VOTERS) {
@@ -127,17 +128,17 @@ public final class KeyRenewal {
                 .toList();
     }
 
-    /// Updates the member list in the new identity. Other members may have rotated their keys while this node
-    /// waited for its turn, and the new store has to know their new ids.
+    /// Updates the member list in the new identity. While this key rotation was delayed, other members may have
+    /// rotated their keys. After its restart, this node has to know their new store ids.
     private Optional<StoreId> updateSuccessor() throws IOException {
         Identity next = successor(state).orElseThrow();
         new Identity(next.cluster(), next.self(), others(), next.replacements()).write(files, state.resolve(DIRECTORY));
         return Optional.of(next.self().store());
     }
 
-    /// Waits until [#begin] has been called, and then removes the old store from the cluster.
+    /// Waits until [#begin] has been called, and then removes this node's old store id from the member list.
     ///
-    /// @return the pause before the next round, or empty once the old store is removed
+    /// @return the pause before the next round, or empty once the old store id is removed
     public Optional<Duration> round(Departure.Survey survey) throws InterruptedException {
         ordered.acquire();
         try {
@@ -168,8 +169,8 @@ public final class KeyRenewal {
         return isRenewing;
     }
 
-    /// Installs the new key if the cluster has removed the old one. This method is idempotent. The caller must
-    /// hold the lock on the state directory.
+    /// Installs the new key if the cluster has removed this node's old store id. This method is idempotent. The
+    /// caller must hold the lock on the state directory.
     static void complete(NodeHome home, DurableFiles files) throws IOException {
         Path next = home.state().resolve(DIRECTORY);
         if (!Files.isRegularFile(next.resolve(REMOVED))) {

@@ -21,9 +21,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides which stores may call this node: the members that are listed in this node's log. If the membership
-/// changed while this node was offline, its log lacks the new members. The node then asks the members that it
-/// knows for a newer list. Thread-safe.
+/// Decides which callers are members, according to the member list in this node's log. If members joined while
+/// this node was offline, the list is outdated. In that case, this node asks the known members for a newer list.
+/// Thread-safe.
 public final class KnownMembers implements Predicate<StoreId> {
     public static final String LIST = "cluster.members";
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(3);
@@ -37,7 +37,7 @@ public final class KnownMembers implements Predicate<StoreId> {
     private volatile long askedNanos = System.nanoTime() - ASK_EVERY_NANOS;
     private volatile Newer newer = new Newer(-1, Set.of());
 
-    /// A peer's member list that is newer than the one in this node's log.
+    /// A member list that was received from a peer, and that is newer than the list in this node's log.
     private record Newer(long logIndex, Set<StoreId> stores) {}
 
     public KnownMembers(Identity identity, Consensus consensus, PeerCalls calls) {

@@ -15,8 +15,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster membership records in a node's state directory and folder: the store id, the key, the identity,
-/// the founding record and the folder marker. Thread-safe.
+/// The files in which a node records its cluster membership. The store id, the key, the identity and the founding
+/// record are in the state directory. The marker is on the folder. Thread-safe.
 public final class LocalStore {
     private static final String STORE_FILE = "store";
     private static final String RECORD_FILE = "founding";
@@ -46,7 +46,7 @@ public final class LocalStore {
         this.record = record;
     }
 
-    /// Reads the records, and durably creates a store id if none exists.
+    /// Reads the node's membership files. If the state directory has no store id yet, creates the id durably.
     ///
     /// @throws StartRefused if the state directory and the folder do not belong together, or belong to another
     ///     node
@@ -168,9 +168,10 @@ public final class LocalStore {
         return record;
     }
 
-    /// Stores a founding record durably. It replaces an earlier record that has not taken effect.
+    /// Accepts a proposal to found a cluster, and stores the founding record durably. The new record replaces an
+    /// earlier record from which no cluster was founded.
     ///
-    /// @throws IOException if this store refuses the record; the message gives the reason
+    /// @throws IOException if this node refuses the record; the message gives the reason
     public synchronized void take(FoundingRecord offered, Peers given) throws IOException {
         if (identity != null) {
             throw new IOException(home.node() + " belongs to cluster " + identity.cluster());
@@ -195,10 +196,10 @@ public final class LocalStore {
         }
     }
 
-    /// Makes this store a member, and writes the member's marker to the folder. Also completes these steps if a
-    /// crash interrupted them.
+    /// Makes this node a member by writing its identity file and the folder marker. If a crash interrupted an
+    /// earlier call, this method completes the remaining steps.
     ///
-    /// @throws IOException if this store has agreed in the meantime to found another cluster
+    /// @throws IOException if this node has agreed in the meantime to found another cluster
     public synchronized Identity become(Identity member) throws IOException {
         if (identity == null) {
             if (!member.isJoiner() && !record.map(FoundingRecord::cluster).equals(Optional.of(member.cluster()))) {

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /// Recovers from the permanent loss of a majority of the voters. One surviving node becomes the only member and
 /// keeps all its data. Commits that only the lost members had are lost. A lost member that reappears must not use
-/// its old log, so its store id is recorded in a file, and also in the log as soon as the log runs.
+/// its old log. The store ids of the lost members are therefore recorded in a file, and are added to the log once
+/// the surviving node is running.
 public final class LostMembers {
     private static final String FILE = "lost-members";
     private static final Logger log = LoggerFactory.getLogger(LostMembers.class);
@@ -68,7 +69,8 @@ public final class LostMembers {
                 .collect(Collectors.toSet());
     }
 
-    /// Records the lost stores in the log in the background, and then deletes the file that lists them.
+    /// Records the lost members in the log, on a background thread. Then deletes the file that lists the lost
+    /// members.
     void enter(Members cluster) {
         if (members.isEmpty()) {
             return;

@@ -8,10 +8,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Restores a folder's marker and its directories for staged files and history. They can disappear, for example,
-/// when a user empties the folder, or copies another node's folder over it together with the extended attributes.
-/// Nothing is written if a different directory is now at the folder's path. Only one thread at a time may use
-/// this class.
+/// Restores the folder marker, and the directories for staged files and for the history. These can disappear, for
+/// example, when a user empties the folder, or overwrites the folder and its extended attributes with a copy from
+/// another node. Nothing is written if a different directory is now at the folder's path. Only one thread at a
+/// time may use this class.
 public final class MarkerKeeper {
     public static final Duration CHECK_EVERY = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(MarkerKeeper.class);

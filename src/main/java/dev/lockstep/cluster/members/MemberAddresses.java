@@ -30,27 +30,29 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the [AddressBook] up to date. When a node starts, it sends its address to every member until each member
-/// has confirmed it, and receives the addresses of the other members in return. A member can therefore change its
-/// address or port by restarting. The same exchange tells a node that it was removed while it was offline.
+/// Keeps the [AddressBook] up to date. A starting node sends its address to each member until that member
+/// confirms the address. In return, the node receives the addresses of the other members. A member can therefore
+/// change its address or port by restarting. The same exchange tells a node that it was removed while it was
+/// offline.
 ///
 /// A cloned machine has the same key as the original, but a different address. A new address is therefore
-/// accepted only if no other process answers at the old address. A node performs the same check itself before it
-/// starts. It also announces its address again if a clone has replaced that address in the meantime. Thread-safe.
+/// accepted only if no other process answers at the old address. Before a node starts, it also checks its own old
+/// address. If a clone has overwritten the address of a running node, the running node announces its address
+/// again. Thread-safe.
 public final class MemberAddresses {
     public static final String EXCHANGE = "cluster.addresses";
     private static final String FILE = "addresses";
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
-    /// The timeout for probing a member's old address. It is shorter than the timeout of the call that triggers
-    /// the probe.
+    /// The timeout for probing a member's old address. The probe runs during an incoming call, so this timeout is
+    /// shorter than the timeout of that call.
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
-    /// The prefix of the error with which a member refuses the address of a clone. The address of the original
-    /// follows the prefix.
+    /// The beginning of the error message that a member sends to a cloned node. The message continues with the
+    /// address of the original node.
     private static final String RUNS_AT = "a node with this key runs at ";
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final int REPEAT_ROUNDS = 10;
-    /// The number of address versions that are reserved for each start of a node. Corrections by an administrator
-    /// use the versions between two starts.
+    /// The amount by which the version number of a node's address increases with each start of the node. The
+    /// numbers in between are used when an administrator corrects the address.
     private static final long START = 1 << 16;
 
     private final AddressBook book = new AddressBook();
@@ -60,7 +62,7 @@ public final class MemberAddresses {
     /// This node as a member, or null until it has announced its address.
     private volatile @Nullable Member self;
 
-    // Only the loop that [#announce] returns uses these two fields.
+    // The next two fields are used only by the loop that `announce` returns.
     private final Map<NodeId, Bytes> sent = new HashMap<>();
     private int rounds;
 
@@ -96,7 +98,8 @@ public final class MemberAddresses {
     /// @throws StartRefused if another process with this node's key answers at this node's last known address
     public void requireNoOriginal(Member starting, PeerCalls calls) throws StartRefused, InterruptedException {
         Optional<Address> last = book.address(starting.store());
-        // An unchanged host name may resolve to another machine, so it is probed. An unchanged IP address is not.
+        // If the last address is a host name, it is probed even when it equals the new address, because the name
+        // may resolve to another machine. An unchanged IP address needs no probe.
         if (last.isPresent()
                 && !(last.get().equals(starting.address()) && OwnAddress.isIpAddress(last.get()))
                 && announcedBy(starting.store(), last.get(), calls).isPresent()) {
@@ -110,8 +113,8 @@ public final class MemberAddresses {
                 + " another name";
     }
 
-    /// Calls a member at its known address, and returns the address that the answering process announces for
-    /// itself. The result is empty if no process answers.
+    /// Calls a member at its known address, and returns the address that the answering process reports as its
+    /// own. The result is empty if no process answers.
     private static Optional<String> announcedBy(StoreId member, Address known, PeerCalls calls)
             throws InterruptedException {
         PeerCalls.Target target = new PeerCalls.Target(Optional.of(member), known);
@@ -122,8 +125,8 @@ public final class MemberAddresses {
                 .findFirst();
     }
 
-    /// Records an address that an administrator has set. The address that the member announces at its next start
-    /// replaces it.
+    /// Records an address that an administrator has set. When the member starts again, the address that it
+    /// announces replaces this address.
     void correct(StoreId member, Address now) throws IOException {
         AddressBook.Line before = book.lines().get(member);
         if (book.put(member, new AddressBook.Line(now, before == null ? 0 : before.since() + 1))) {
@@ -170,7 +173,7 @@ public final class MemberAddresses {
 
     /// Merges the received addresses into the address book.
     ///
-    /// @return the members whose new address belongs to a clone, each mapped to the address of the original
+    /// @return for each member whose received address belongs to a clone, the address of the original node
     private Map<StoreId, String> take(Bytes received, PeerCalls calls) throws IOException, InterruptedException {
         Map<StoreId, String> cloned = new HashMap<>();
         boolean isChanged = false;
@@ -181,7 +184,8 @@ public final class MemberAddresses {
                 AddressBook.Line line = new AddressBook.Line(Address.parse(one.getAddress()), one.getSince());
                 AddressBook.Line known = book.lines().get(member);
                 Member own = self;
-                // A correction by an administrator does not count as a move, so it is always accepted.
+                // The check for a clone applies only to an address that the member itself has announced. An
+                // administrator's correction is always accepted.
                 boolean isMove = known != null
                         && line.since() >= known.since()
                         && line.since() % START == 0
@@ -207,16 +211,16 @@ public final class MemberAddresses {
     /// The parts of the cluster that a node needs in order to announce its address.
     ///
     /// @param told supplies the members to send the address to
-    /// @param isLed whether a leader sends its log entries to this process
+    /// @param isLed whether this process currently receives log entries from a leader
     public record Audience(
             Supplier<List<NodeId>> told, PeerQuestions questions, PeerCalls calls, BooleanSupplier isLed) {}
 
     /// Adds this node's address to the address book.
     ///
-    /// @param start the sequence number of this start of the store
-    /// @param lost called if the cluster has removed this node, or considers it a clone
-    /// @return the loop that sends the address to each member as soon as the member is reachable, and then
-    ///     periodically
+    /// @param start the sequence number of this start of the node
+    /// @param lost called if the cluster has removed this node, or considers this node a clone
+    /// @return a loop that sends the address to each member as soon as that member is reachable, and then repeats
+    ///     this periodically
     public Periodic.Round announce(Member own, long start, Audience audience, Consumer<Throwable> lost)
             throws IOException {
         AddressBook.Line last = book.lines().get(own.store());
@@ -262,8 +266,8 @@ public final class MemberAddresses {
             if (reason.contains(PeerCalls.NO_MEMBER) && isRemoved(node, member, audience.questions())) {
                 throw new RemovedFromCluster(node);
             }
-            // If the members disagree about which process is the clone, the one that the leader talks to keeps
-            // running.
+            // If the members disagree about which process is the clone, the process that receives the leader's
+            // log entries keeps running.
             if (reason.contains(RUNS_AT) && !audience.isLed().getAsBoolean()) {
                 throw new LostStore(ofClone(node, reason.substring(reason.indexOf(RUNS_AT) + RUNS_AT.length())));
             }

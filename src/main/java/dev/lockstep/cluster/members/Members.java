@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The members of a running cluster, and the operations that change the membership, one change at a time.
-/// Thread-safe.
+/// The members of a running cluster, and the operations that change the membership. Only one change runs at a
+/// time. Thread-safe.
 public final class Members implements FoundingAnswers.MemberView {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(35);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -93,7 +93,7 @@ public final class Members implements FoundingAnswers.MemberView {
         return consensus.members().learners();
     }
 
-    /// Returns the readers, which are the learners that only [VoterSlots] can promote to voters.
+    /// Returns the readers. A reader is a learner that stays without a vote, unless [VoterSlots] promotes it.
     public List<Member> readers() {
         return consensus.members().readers();
     }
@@ -122,8 +122,8 @@ public final class Members implements FoundingAnswers.MemberView {
         return formats;
     }
 
-    /// Returns the members that are known to run a version that cannot read `format`. Blocks while it queries the
-    /// members.
+    /// Returns the members that are known to be unable to read the command format `format`. This method queries
+    /// the members and blocks.
     public List<NodeId> unableToRead(int format) throws InterruptedException {
         formats.ask(new PeerQuestions(self, calls, this::all, this::all));
         return formats.olderThan(format).stream().map(Member::node).toList();
@@ -133,8 +133,8 @@ public final class Members implements FoundingAnswers.MemberView {
         return renewal;
     }
 
-    /// Returns whether the newcomer may become a member, either by invitation or as the replacement for a lost
-    /// store.
+    /// Returns whether the newcomer may become a member, either by invitation or as the replacement for a node
+    /// that has lost its state directory.
     boolean isAdmitted(Member newcomer) {
         Set<StoreId> lostBefore = lostStores(newcomer.node());
         boolean isExpected = newcomer.store().isKey()
@@ -143,7 +143,7 @@ public final class Members implements FoundingAnswers.MemberView {
         return isExpected && newcomer.store().isKey() == self.store().isKey() && !lostBefore.contains(newcomer.store());
     }
 
-    /// Creates an invitation for one new node, which is valid for one hour.
+    /// Creates an invitation that admits one new node. The invitation is valid for one hour.
     ///
     /// @return the complete command to run on the new server
     public String invite() throws IOException, InterruptedException {
@@ -166,10 +166,11 @@ public final class Members implements FoundingAnswers.MemberView {
     }
 
     /// Removes a member, after the remaining servers have copied its file contents (see [RemovalRun]). The
-    /// member's folder is left unchanged. Its store can never rejoin the cluster.
+    /// member's folder is left unchanged. The member can never rejoin with the same state directory.
     ///
     /// @param isForced whether to continue even if the quorum or the last copies of files would be lost
-    /// @return a human-readable clause for each loss
+    /// @return a human-readable description of each loss (of the quorum or of files) that the removal has
+    ///     accepted
     /// @throws IOException if the change cannot be made now; it is safe to retry
     public List<String> remove(NodeId node, boolean isForced, Departure.Survey survey)
             throws IOException, InterruptedException {
@@ -191,12 +192,12 @@ public final class Members implements FoundingAnswers.MemberView {
     ///
     /// @param command the command to run on the returning server. It is empty in a cluster without keys, where
     ///     the server's usual start command is enough
-    /// @param losses a human-readable clause for each loss
-    /// @param advice a human-readable hint about `command`
+    /// @param losses a human-readable description of each loss (of the quorum or of files) that was accepted
+    /// @param advice advice about the options of `command`, to show to the administrator
     public record Replaced(Optional<String> command, List<String> losses, Optional<String> advice) {}
 
-    /// Removes a node's lost store from the cluster, so that the node can rejoin with a new store. If the node
-    /// does not respond, the removal is forced.
+    /// Removes a node that has lost its state directory from the cluster, so that the node can rejoin with a new
+    /// state directory. If the node does not respond, the removal is forced.
     ///
     /// @throws IOException if the change cannot be made now; it is safe to retry
     public Replaced replace(NodeId node, boolean isForced, Departure.Survey survey)
@@ -221,9 +222,9 @@ public final class Members implements FoundingAnswers.MemberView {
                 advice);
     }
 
-    /// Removes the member that has the same name as the newcomer, if that member does not respond. This happens
-    /// when a machine returns with an empty disk. The loss of last copies of files is accepted only if the
-    /// newcomer also has the address of the old member.
+    /// Frees a node name for a machine that returns with an empty disk. The existing member with the newcomer's
+    /// name is removed if that member does not respond. If the removal would lose the last copy of a file, the
+    /// newcomer must also have the address of the old member.
     ///
     /// @throws IOException if the old member responds, or if no majority responds
     public void vacate(Member newcomer, Departure.Survey survey) throws IOException, InterruptedException {
@@ -249,7 +250,8 @@ public final class Members implements FoundingAnswers.MemberView {
                         + " again");
     }
 
-    /// Sets the address of a member manually, for the case that the member cannot announce its new address.
+    /// Sets the address of a member manually. This is needed if the member cannot announce its new address
+    /// itself.
     public void moved(NodeId node, Address now) throws IOException {
         addresses.correct(required(node).store(), now);
     }
@@ -275,8 +277,8 @@ public final class Members implements FoundingAnswers.MemberView {
         return readers().stream().anyMatch(reader -> reader.node().equals(node));
     }
 
-    /// Returns whether a node is a former member. The answer is confirmed with a majority, in case the node has
-    /// rejoined.
+    /// Returns whether a node is a former member. The answer is confirmed with a majority, because the node may
+    /// have rejoined without this node knowing it yet.
     public boolean wasRemoved(NodeId node) throws IOException, InterruptedException {
         if (member(node).isEmpty()) {
             catchUp();

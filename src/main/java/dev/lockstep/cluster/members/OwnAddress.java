@@ -17,7 +17,7 @@ public final class OwnAddress {
     /// An example address for use in error messages.
     public static final Address EXAMPLE = new Address("10.0.0.1", PORT);
     /// Addresses that are reserved for documentation (RFC 5737, RFC 3849). The kernel routes them like any
-    /// internet address, so they reveal the default route.
+    /// internet address, so looking up the route to one of them yields the default route.
     private static final List<String> OUTSIDE = List.of("192.0.2.1", "2001:db8::1");
 
     private OwnAddress() {}
@@ -86,8 +86,8 @@ public final class OwnAddress {
         }
     }
 
-    /// Converts an IP address to an [Address]. The interface name is omitted unless the address is ambiguous
-    /// without it.
+    /// Converts an IP address to an [Address]. The name of the network interface is included only if the IP
+    /// address alone would be ambiguous.
     private static Address written(InetAddress address) {
         String host = address.getHostAddress().replaceFirst("(^|:)0(:0)+(:|$)", "::");
         return new Address(address.isLinkLocalAddress() ? host : host.replaceFirst("%.*", ""), PORT);
@@ -98,9 +98,9 @@ public final class OwnAddress {
         return new Address("0.0.0.0", port);
     }
 
-    /// Returns the address that a node binds its socket to. A host name may resolve to a router that forwards the
-    /// port, or to a different address later. If `listen` is a host name, the node therefore listens on all
-    /// addresses, unless the name resolves to a loopback address.
+    /// Returns the address that a node binds its socket to. If `listen` is a host name, the node listens on all
+    /// addresses, because the name may belong to a router that forwards the port, or may resolve differently
+    /// later. The exception is a name that resolves to a loopback address.
     public static Address toBind(Address listen) {
         try {
             InetAddress _ = InetAddress.ofLiteral(listen.host());

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Switches the cluster to replicating file owners by numeric id instead of by name. A command or a node's
-/// setting triggers the switch. Thread-safe.
+/// Switches the cluster from replicating file owners by name to replicating them by numeric id. A command or a
+/// node's setting triggers the switch. Thread-safe.
 public final class OwnerAgreement {
     /// How long a starting node waits for the other members to report which log formats they support.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -56,8 +56,8 @@ public final class OwnerAgreement {
         return true;
     }
 
-    /// Returns the reason why the switch cannot be proposed now, together with the remedy, or empty if it can be
-    /// proposed.
+    /// Returns why the cluster cannot switch to numeric owners now, and what the administrator should do. The
+    /// result is empty if the switch is possible.
     static Optional<String> obstacle(Formats formats) {
         if (formats.mayPropose(CommandCodec.OWNER_NUMBERS)) {
             return Optional.empty();
@@ -73,8 +73,8 @@ public final class OwnerAgreement {
         return some.stream().map(member -> member.node().value()).collect(Collectors.joining(", "));
     }
 
-    /// Returns the loop that proposes the switch on a node that is configured for numeric owners. The loop ends
-    /// once the cluster has switched. Call this method before [#first].
+    /// Returns a loop that proposes the switch to numeric owners. The loop runs on nodes that are configured for
+    /// numeric owners. The loop ends once the cluster has switched. Call this method before [#first].
     ///
     /// @param tell prints a line on the terminal
     public Periodic.Round asking(Consumer<String> tell) {
@@ -116,8 +116,8 @@ public final class OwnerAgreement {
         return obstacle.map(_ -> RETRY);
     }
 
-    /// Delays the loop `then` until the loop from [#asking] has its first result, so that a new cluster does not
-    /// record the owner of any file by name.
+    /// Returns a loop that runs `then` only after the loop from [#asking] has made its first attempt to switch to
+    /// numeric owners. Otherwise, a new cluster could record the owners of its first files by name.
     public Periodic.Round first(Periodic.Round then) {
         return () -> isAwaited ? Optional.of(POLL_INTERVAL) : then.run();
     }

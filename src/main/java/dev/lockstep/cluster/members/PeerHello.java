@@ -16,8 +16,9 @@ import java.util.UUID;
 /// @param membership the answering node's relation to a cluster
 /// @param cluster the id of the answering node's cluster, or empty if it belongs to none
 /// @param members the members of that cluster, as far as the answering node knows them
-/// @param lostStores the number of lost stores that the asking node may replace, or 0 if it may not replace any
-/// @param isReplaced whether the asking store was removed from the cluster
+/// @param lostStores the number of state directories that the asking node has lost, or 0 if that node is not
+///     permitted to rejoin with a new state directory
+/// @param isReplaced whether the store id of the asking node was removed from the cluster
 public record PeerHello(
         StoreId store,
         String peers,
@@ -34,13 +35,13 @@ public record PeerHello(
     }
 
     public enum Membership {
-        /// The node has neither a state nor a folder marker, so it can found a cluster.
+        /// The node has neither an identity file nor a folder marker, so it can found a cluster.
         BLANK,
         /// The node's folder has the marker of a cluster, but its state directory has no record of that cluster.
         MARKED,
-        /// The node is a member, but its log is not running yet.
+        /// The node is a member, but has not started its Raft log yet.
         STARTING,
-        /// The node is a member and its log is running, although the log may lag behind.
+        /// The node is a member and has started its Raft log. The log may still lack recent entries.
         RUNNING
     }
 

@@ -102,7 +102,7 @@ public final class PeerQuestions {
         return asked;
     }
 
-    /// Sends a request to all addressees and waits for them.
+    /// Sends a request to all members that `addressees` supplies, and waits for their answers.
     ///
     /// @return the answers that arrived before the timeout
     public Map<NodeId, Bytes> answers(String method, Bytes request, Duration timeout) throws InterruptedException {

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /// Adds an admitted node to the member list. The node first becomes a learner, which receives every log entry.
-/// Once its folder is complete it becomes a voter, unless it is a reader. The process resumes after a restart.
-/// One thread runs all rounds.
+/// Once the cluster's files have been written to its folder, the node becomes a voter, unless the node is a
+/// reader. The process resumes after a restart. Only one thread may call [#round].
 public final class Promotion {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(31);
     private static final Duration RETRY = Duration.ofMillis(100);
@@ -41,14 +41,16 @@ public final class Promotion {
 
     /// The folder of the node that joins.
     public interface Newcomer {
-        /// Returns whether every commit up to the end of the catch-up has been written to the folder.
+        /// Returns whether the node has caught up with the log, and has written the files of those commits to the
+        /// folder.
         boolean hasPlacedAll();
 
-        /// Called once the folder is complete, before the node asks to become a voter.
+        /// Called once the cluster's files have been written to the folder, and before the node asks to become a
+        /// voter.
         void joined() throws IOException;
     }
 
-    /// @param known the members to ask as long as this node's log has no member list
+    /// @param known the members to contact until this node's log contains a member list
     public Promotion(
             Member self,
             JoinTerms.Duty duty,
@@ -66,8 +68,8 @@ public final class Promotion {
         this.tell = tell;
     }
 
-    /// Returns whether this node is a voter, or a learner whose folder has become complete since the node
-    /// started.
+    /// Returns whether this node has finished joining. This is true for a voter. For a learner, it becomes true
+    /// after each start, once the cluster's files have been written to the folder.
     public boolean hasJoined() {
         return hasJoined || isIn(consensus.members().voters());
     }

@@ -8,17 +8,18 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Decides whether a removal has to wait for the removal that is currently recorded in the catalog. A removal is
-/// in progress until its member has left the member list. A key rotation is in progress until the node votes with
-/// its new key.
+/// Decides whether the removal of a member has to wait for an earlier removal, which is recorded in the catalog.
+/// A removal is in progress until its member has left the member list. A key rotation is in progress until the
+/// node votes with its new key.
 ///
-/// The time limits allow the next removal to proceed after an interrupted one. Safety does not depend on them: if
-/// a removal has been superseded, the catalog or the leader rejects its next step.
+/// If a removal is interrupted, the next removal may proceed after a time limit. Safety does not depend on these
+/// limits, because the catalog or the leader rejects any further step of a superseded removal.
 ///
 /// @param answers checks whether a member responds
-/// @param unchanged how long the caller has seen the record `current` without a change
+/// @param unchanged how long `current` has remained unchanged in the catalog, as the caller has observed it
 record RemovalQueue(VoterRemoval current, MemberList members, Predicate<NodeId> answers, Duration unchanged) {
-    /// The time after which an unchanged removal counts as interrupted. No step of a removal takes this long.
+    /// A member removal that makes no progress for this long is treated as interrupted. No step of a removal
+    /// takes this long.
     static final Duration STEP_MAX = Duration.ofSeconds(30);
     /// The time that a node is given to restart with its new key.
     static final Duration RETURN_MAX = Duration.ofSeconds(60);

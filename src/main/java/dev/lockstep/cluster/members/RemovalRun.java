@@ -25,24 +25,25 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Removes one member from the cluster, in rounds that never block on the log. One thread runs all rounds.
+/// Removes one member from the cluster. The work is done in repeated calls of [#round], which never wait for a
+/// commit. Only one thread may make these calls.
 ///
-/// 1. The run waits for its turn (see [RemovalQueue]), and records itself in the catalog as the current
-///    [VoterRemoval].
-/// 2. If the member is a voter, the remaining servers count and copy its file contents for up to 20 s (see
-///    [Departure]).
-/// 3. The run permanently bars the member's store. If another removal has taken over in the meantime, the run
-///    starts again instead.
-/// 4. The run transfers leadership if necessary, and asks the leader to change the member list. The leader does
-///    so only if all voters that the run relied on are still voters.
+/// 1. The run waits until earlier removals have finished (see [RemovalQueue]), and records itself in the catalog
+///    as the current [VoterRemoval].
+/// 2. If the member is a voter, the remaining servers get up to 20 s to copy the file contents that would
+///    otherwise have too few copies (see [Departure]).
+/// 3. The run permanently bans the member's store id from the cluster. If another removal has become the current
+///    one in the meantime, the run starts again instead.
+/// 4. The run transfers leadership if necessary, and asks the leader to change the member list. The leader
+///    refuses if any of the voters that were expected to remain has left in the meantime.
 ///
-/// As long as any member cannot read log format 6, removals are not recorded in the catalog, and only the
-/// leader's check serializes them.
+/// Removals are recorded in the catalog only if all members can read log format 6. Otherwise, only the leader's
+/// check in step 4 protects against concurrent removals.
 public final class RemovalRun {
     private static final Duration QUEUE_PATIENCE = Duration.ofSeconds(70);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
-    /// How long a forced removal waits for the servers to count and copy file contents, so that it can report its
-    /// losses.
+    /// How long a removal with `--force` waits for the remaining servers to check and copy file contents. The
+    /// wait lets the removal report which files are lost.
     private static final Duration FORCED_PATIENCE = Duration.ofSeconds(5);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(35);
     private static final Duration RETRY = Duration.ofMillis(200);
@@ -75,9 +76,9 @@ public final class RemovalRun {
     /// A request to remove a member.
     ///
     /// @param isForced decides whether to continue even if the quorum or the last copies of files would be lost
-    /// @param renewal called just before the store is barred
-    /// @param isTrial whether to stop before the store is barred, without giving up the turn in the
-    ///     [RemovalQueue]
+    /// @param renewal called just before the member's store id is permanently banned
+    /// @param isTrial whether to stop before the member's store id is banned. Later removals in the
+    ///     [RemovalQueue] keep waiting for this removal
     public record Order(Member leaving, Predicate<Departure> isForced, Renewal renewal, boolean isTrial) {
         public Order(Member leaving, Predicate<Departure> isForced) {
             this(leaving, isForced, Optional::empty, false);
@@ -86,7 +87,7 @@ public final class RemovalRun {
 
     @FunctionalInterface
     public interface Renewal {
-        /// @return the store with which the node will rejoin, or empty if the node leaves permanently
+        /// @return the store id with which the node will rejoin, or empty if the node leaves permanently
         Optional<StoreId> successor() throws IOException;
     }
 
@@ -103,7 +104,7 @@ public final class RemovalRun {
 
     @FunctionalInterface
     private interface Phase {
-        /// Runs this phase. Unless the phase has to be repeated, it sets the next phase.
+        /// Runs this phase. The phase either selects the next phase, or is run again.
         ///
         /// @return the pause before the next phase runs
         Duration run() throws IOException, InterruptedException;
@@ -133,7 +134,8 @@ public final class RemovalRun {
         return Optional.empty();
     }
 
-    /// Returns a human-readable clause for each loss that the removal has accepted.
+    /// Returns a human-readable description of each loss (of the quorum or of files) that the removal has
+    /// accepted.
     public List<String> losses() {
         return losses;
     }
@@ -179,7 +181,7 @@ public final class RemovalRun {
             seen = now;
             seenSinceNanos = context.clock().getAsLong();
         }
-        // If the successor store of a key rotation has itself been removed, there is no reason to wait for it.
+        // Do not wait for a node to finish its key rotation if the node's new store id has been removed, too.
         return now.map(VoterRemoval.Recorded::removal)
                 .filter(current -> current.successor()
                         .filter(store -> isBarred(current.node(), store))
@@ -199,8 +201,8 @@ public final class RemovalRun {
                 Duration.ofNanos(context.clock().getAsLong() - seenSinceNanos));
     }
 
-    /// Replaces the removal record that this run last read from the catalog. If another run has replaced the
-    /// record first, this run waits for its turn again.
+    /// Records `removal` in the catalog, in place of the removal that this run last read from the catalog. If
+    /// another run has changed the catalog's record first, this run goes back to waiting in the queue.
     private Duration record(VoterRemoval removal, Phase done) {
         return decide(
                 new Command.StepRemoval(
@@ -256,8 +258,8 @@ public final class RemovalRun {
 
     private Duration giveUp(IOException refusal) throws IOException {
         if (context.isRecorded()) {
-            // The result is ignored. If this proposal is lost, the next removal waits until the time limit
-            // expires.
+            // The result is ignored. If this proposal is lost, the next removal only has to wait until the time
+            // limit of RemovalQueue expires.
             var _ = consensus.propose(CommandCodec.encode(
                     new Command.StepRemoval(seen.orElseThrow().logIndex(), own.at(VoterRemoval.Stage.GIVEN_UP))));
         }
@@ -320,8 +322,8 @@ public final class RemovalRun {
         return whenApplied(() -> consensus.propose(CommandCodec.encode(command)), applied);
     }
 
-    /// Continues with the phase `applied` once this node's catalog has applied the log index that the request
-    /// returns.
+    /// Sends a request that returns a log index. Once this node's catalog has applied that index, the run
+    /// continues with the phase `applied`.
     private Duration whenApplied(Supplier<CompletableFuture<Long>> request, Phase applied) {
         return retried(request, this::isGone, call -> {
             long beganNanos = context.clock().getAsLong();
@@ -340,7 +342,7 @@ public final class RemovalRun {
     /// Retries a request that fails, for example during an election.
     ///
     /// @param isPointless whether to stop retrying after a failure
-    /// @param ended receives the last attempt
+    /// @param ended receives the future of the last attempt
     private <T> Duration retried(
             Supplier<CompletableFuture<T>> request,
             BooleanSupplier isPointless,

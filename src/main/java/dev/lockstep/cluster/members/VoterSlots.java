@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps the number of voters at three in a cluster that was set up with `lockstep up`. Additional machines join
-/// as writing readers, and ask to become voters whenever there are fewer than three. The leader promotes one
-/// reader at a time, so there are never more than three voters. Thread-safe.
+/// as readers whose changes are replicated. These readers ask for promotion whenever the cluster has fewer than
+/// three voters. The leader promotes one reader at a time, so there are never more than three voters.
+/// Thread-safe.
 public final class VoterSlots {
     public static final String ASK = "seat.ask";
     public static final int VOTERS = 3;

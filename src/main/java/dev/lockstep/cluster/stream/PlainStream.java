@@ -33,12 +33,13 @@ public final class PlainStream implements Stream {
         });
     }
 
-    /// Runs an action that reads from the socket, and closes the socket if no byte arrives for the read timeout.
+    /// Runs an action that reads from the socket. If no byte arrives within the read timeout, the socket is
+    /// closed.
     void reading(Action action) throws IOException {
         reads.guard(action);
     }
 
-    /// Reads at least one byte, without a timeout of its own.
+    /// Reads at least one byte. This method has no timeout, so call it inside [#reading].
     void readSome(ByteBuffer target) throws IOException {
         if (socket.read(target) < 0) {
             throw new EOFException("the other side closed the connection");

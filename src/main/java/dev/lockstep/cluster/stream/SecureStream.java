@@ -26,14 +26,14 @@ public final class SecureStream implements Stream {
     /// The native memory of the buffers, or null if the buffers are on the heap.
     private final @Nullable Arena memory;
 
-    /// The reference count of the native memory, which must not be freed during a read or a write. The open
-    /// stream counts as one user, and each read or write counts as another. Guarded by `this`.
+    /// The reference count of the native memory. The count is 1 for the open stream, plus 1 for each read or
+    /// write in progress, so that the memory is never freed while it is in use. Guarded by `this`.
     private int users = 1;
 
     private boolean isClosed;
-    /// Encrypted bytes from the socket, ready to be read.
+    /// The bytes that have been received from the socket but not decrypted yet. The buffer is kept in read mode.
     private final ByteBuffer received;
-    /// Decrypted bytes that no caller has read yet, ready to be read.
+    /// The decrypted bytes that no caller has read yet. The buffer is kept in read mode.
     private final ByteBuffer opened;
     private final ByteBuffer sent;
 
@@ -41,7 +41,7 @@ public final class SecureStream implements Stream {
     ///
     /// @param isNative whether the engine is faster with direct buffers
     /// @param bufferRecords the number of TLS records that one system call may read or write, at least 2
-    /// @param release frees the engine. It runs once, when the stream is closed and no longer in use
+    /// @param release frees the engine. The action runs once, when the stream is closed and no longer in use
     public record Tls(SSLEngine engine, boolean isNative, int bufferRecords, Runnable release) {}
 
     /// An authorization check that runs before each write, because a connection may stay open after the other
@@ -53,7 +53,7 @@ public final class SecureStream implements Stream {
         void require(SSLSession session) throws IOException;
     }
 
-    /// Runs the TLS handshake, in which both sides prove their keys.
+    /// Runs the TLS handshake, in which each side proves that it has its private key.
     ///
     /// @throws IOException if the key of either side is not accepted; the stream is then closed
     @SuppressWarnings("MustBeClosedChecker") // The arena lives as long as the stream, and close() frees it.
@@ -93,7 +93,7 @@ public final class SecureStream implements Stream {
         }
     }
 
-    /// Runs the handshake steps that TLS asks for next.
+    /// Runs the pending tasks of the TLS engine, and sends its pending handshake messages.
     private void answer() throws IOException {
         while (true) {
             switch (engine.getHandshakeStatus()) {
@@ -131,7 +131,7 @@ public final class SecureStream implements Stream {
         }
     }
 
-    /// Decrypts at most one record.
+    /// Decrypts at most one TLS record.
     private void unwrap(ByteBuffer target) throws IOException {
         SSLEngineResult result = engine.unwrap(received, target);
         while (result.getStatus() == Status.BUFFER_UNDERFLOW) {
@@ -177,7 +177,7 @@ public final class SecureStream implements Stream {
         flush();
     }
 
-    /// Encrypts at most one record.
+    /// Encrypts at most one TLS record.
     private void wrap(ByteBuffer source) throws IOException {
         require(engine.wrap(source, sent));
     }

@@ -74,8 +74,8 @@ public abstract class ConsensusContractTest {
         return asked.get().join();
     }
 
-    /// Proposes the commands in a pipeline. After a failure, the commands from the first failed one onward are
-    /// proposed again in order.
+    /// Proposes the commands without waiting for each commit. If a proposal fails, that command and all later
+    /// commands are proposed again in order.
     private void proposeAll(Member member, List<String> commands) {
         List<CompletableFuture<Long>> proposals = new ArrayList<>();
         AtomicInteger done = new AtomicInteger();
@@ -268,8 +268,8 @@ public abstract class ConsensusContractTest {
                 .containsExactlyInAnyOrder("founded", "to nobody");
     }
 
-    /// A recent confirmation does not prove current leadership, because the other nodes may have elected a new
-    /// leader since then.
+    /// A recent confirmation by the majority does not prove that a node is still the leader, because the other
+    /// nodes may have elected a new leader since then.
     @Test
     void readFailsWithoutMajorityEvenRightAfterASuccessfulRead() throws IOException {
         Member alone = leader();
@@ -356,8 +356,8 @@ public abstract class ConsensusContractTest {
         assertThat(cluster.log(two).status().snapshotIndex()).isEqualTo(-1);
         assertThat(cluster.firstKeptIndex(two)).isLessThanOrEqualTo(1);
 
-        // After the restart, more entries are replayed than it takes to trigger a snapshot, while the state is
-        // still ahead of the replay.
+        // After the restart, the node replays enough entries to trigger a snapshot. During that replay, its state
+        // already contains later commits.
         cluster.stop(two);
         cluster.start(two);
         awaitCompacted(two, two);
@@ -409,8 +409,8 @@ public abstract class ConsensusContractTest {
         assertThat(cluster.state(away).installed()).isEqualTo(1);
     }
 
-    /// Waits until the member has compacted its log. Keeps proposing, because a finished snapshot takes effect
-    /// only with the next entry.
+    /// Waits until the member has compacted its log. Keeps proposing commands during the wait, because a finished
+    /// snapshot takes effect only with the next entry.
     private void awaitCompacted(Member member, Member writer) {
         cluster.await("the log of " + member + " is compacted", () -> {
             var _ = cluster.ended("one more", cluster.log(writer).propose(Bytes.utf8("one more")));

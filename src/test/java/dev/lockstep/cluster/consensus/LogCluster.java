@@ -19,7 +19,8 @@ public abstract class LogCluster implements AutoCloseable {
     /// Returns the founding members. None of them is running initially.
     public abstract List<Member> founders();
 
-    /// Returns the same node at the same address, but with a different store id.
+    /// Returns the same node at the same address, but with a different store id, as if its state directory had
+    /// been replaced.
     public Member withNewStore(Member member) {
         long number = Long.parseLong(member.store().value(), 16) + 0x100;
         return new Member(member.node(), new StoreId("%016x".formatted(number)), member.address());
@@ -30,7 +31,7 @@ public abstract class LogCluster implements AutoCloseable {
         startFrom(member, Long.MAX_VALUE);
     }
 
-    /// Starts the node as if it had been killed when its state was durable only up to `logIndex`.
+    /// Starts the node as if after a crash that lost the effects of all commits after `logIndex`.
     public void startFrom(Member member, long logIndex) throws IOException {
         states.put(member.store(), state(member).upTo(logIndex));
         logs.put(member.store(), open(member, state(member)));

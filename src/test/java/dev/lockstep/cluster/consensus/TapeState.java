@@ -28,7 +28,7 @@ public final class TapeState implements ReplicatedState {
     private volatile boolean isInstalling;
     private volatile int paddingBytes;
 
-    /// Returns a copy of this state as a crash could leave it, without the commits after `logIndex`.
+    /// Returns a copy of this state without the commits after `logIndex`, to simulate a crash.
     public synchronized TapeState upTo(long logIndex) {
         TapeState cut = new TapeState();
         tape.stream().filter(commit -> commit.logIndex() <= logIndex).forEach(cut.tape::add);
@@ -184,13 +184,14 @@ public final class TapeState implements ReplicatedState {
         return refusesSyncPoints ? CompletableFuture.failedFuture(new IOException("no sync point")) : syncPoints;
     }
 
-    /// Delays all sync points until the returned future is completed.
+    /// Delays all `syncPoint` calls, which make commits durable outside of the log, until the returned future is
+    /// completed.
     public synchronized CompletableFuture<Void> holdSyncPoints() {
         syncPoints = new CompletableFuture<>();
         return syncPoints;
     }
 
-    /// Makes all sync points fail, as if the commits could not be made durable outside of the log.
+    /// Makes all `syncPoint` calls fail, as if the commits could not be made durable outside of the log.
     public synchronized void refuseSyncPoints() {
         refusesSyncPoints = true;
     }

@@ -40,8 +40,8 @@ final class LinkSimulationTest {
         fill();
     }
 
-    /// Sends flights until the window is full. As in TCP, a lost packet is retransmitted one round trip later,
-    /// and delays all packets behind it.
+    /// Sends batches of bytes until the congestion window is full. As in TCP, a lost packet is retransmitted one
+    /// round trip later, and delays all packets behind it.
     private void fill() {
         while (window.hasRoom()) {
             CongestionWindow.Flight flight = window.begin(partBytes > 0 ? partBytes : window.partBytes());
@@ -123,7 +123,7 @@ final class LinkSimulationTest {
         assertThat(run(5)).isGreaterThan(0.95);
     }
 
-    /// Log entries cannot be split, so a single flight can be larger than the window.
+    /// Log entries cannot be split, so a single message can be larger than the congestion window.
     @Test
     void messagesLargerThanTheWindowAreSentOneAtATime() {
         partBytes = 256 << 10;

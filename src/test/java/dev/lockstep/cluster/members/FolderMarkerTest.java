@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that the marker is an extended attribute wherever possible, and that a lost marker is restored only in
-/// its original directory.
+/// the original folder.
 @SuppressWarnings("NullAway.Init") // The fields are initialized before each test.
 final class FolderMarkerTest {
     private static final RelativePath STAGED = RelativePath.of(".lockstep/staged");
@@ -85,7 +85,7 @@ final class FolderMarkerTest {
         new Identity(cluster, self, List.of(self), 0).write(new DurableFiles(), hidden);
     }
 
-    /// A crash during the conversion may leave both the attribute and the file.
+    /// A crash while the marker file is converted may leave both the extended attribute and the file.
     @Test
     void markerFileOfOlderVersionIsConvertedToAnAttribute() throws Exception {
         String old = "# This folder is kept the same on several nodes by Lockstep. Do not remove this file.\n"
@@ -136,8 +136,8 @@ final class FolderMarkerTest {
         }
     }
 
-    /// If the staged files are stored inside the folder, a user who empties the folder also removes their
-    /// directory.
+    /// The staging directories may be inside the folder. A user who empties the folder then deletes these
+    /// directories, too.
     @Test
     void deletedStagingDirectoriesAreRecreated() throws Exception {
         marker.write(new DurableFiles(), folderPath, hidden);

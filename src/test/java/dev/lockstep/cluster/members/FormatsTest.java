@@ -129,7 +129,8 @@ final class FormatsTest {
 
     @Test
     void newMemberMustSupportEveryFormatThatMayBeProposed() {
-        // The other member may already know that all members can read this format, and may propose it.
+        // The new member must support this format, because WEB2 may already have received all format reports and
+        // may propose the format.
         assertThat(formats.required()).isEqualTo(CommandCodec.MANY_CHANGES);
         formats.reported(WEB2.store(), 0);
         assertThat(formats.required()).isEqualTo(1);
@@ -145,8 +146,8 @@ final class FormatsTest {
         assertThat(formats.mayPropose(2)).isTrue();
     }
 
-    /// The catalog `older` stands for a member that supports only format 1. It must reach the same outcome for
-    /// every command as the other members, and must never receive a command that it cannot read.
+    /// The catalog `older` simulates a member that supports only format 1. For every command, that member must
+    /// reach the same result as the other members. It must never receive a command in a newer format.
     @Test
     void membersWithDifferentVersionsReachTheSameCatalogState() {
         Catalog older = new Catalog(new MemoryStore());

@@ -33,9 +33,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Simulates nodes that found a cluster, using real directories and a single thread. One step of a node is one
-/// founding attempt, in which every call is delivered immediately. A kill can be injected at every durable write
-/// and at every call.
+/// Simulates nodes that found a cluster, using real directories and a single thread. In each simulation step, one
+/// node makes one attempt to found or join the cluster. All calls are delivered immediately. A kill can be
+/// injected at every durable write and at every call.
 public final class FoundingScene {
     private static final int ROUNDS_MAX = 40;
 
@@ -242,8 +242,8 @@ public final class FoundingScene {
         delete(config(node).folder());
     }
 
-    /// Simulates that the node's log is running, and that the node knows which replacements an administrator has
-    /// permitted.
+    /// Simulates a node that has started its Raft log, and has learned from the log which node replacements an
+    /// administrator has permitted.
     public void runLog(String node) {
         FoundingAnswers answers = actor(node).answers;
         if (answers == null) {
@@ -255,7 +255,7 @@ public final class FoundingScene {
         answers.running(new View(members, permitted));
     }
 
-    /// Permits the replacement of the node's store, as `lockstep members replace` does.
+    /// Permits the node to rejoin with a new state directory, as `lockstep members replace` does.
     public void permitReplacement(String node) {
         Member lost = actors.values().stream()
                 .flatMap(actor -> identity(actor.config.node().value()).stream())
@@ -274,7 +274,8 @@ public final class FoundingScene {
         }
     }
 
-    /// Runs steps of all nodes in the given order, and restarts killed nodes, until all nodes are members.
+    /// Lets the nodes make founding attempts in the given order, until all nodes are members. Killed nodes are
+    /// restarted.
     ///
     /// @return whether all nodes became members within the limit of rounds
     public boolean runAll(List<String> order) throws IOException, StartRefused, InterruptedException {

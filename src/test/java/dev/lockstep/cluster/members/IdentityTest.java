@@ -32,7 +32,8 @@ final class IdentityTest {
         }
     }
 
-    /// Otherwise the changes of the new store would be mistaken for changes that the lost store proposed.
+    /// With a reused incarnation number, the cluster would mistake the changes of the replacement node for
+    /// changes that the lost node proposed.
     @Test
     void replacementNodeUsesHigherIncarnationNumbersThanTheLostNode() {
         assertThat(identity(List.of(SELF), 0).incarnation(1)).isEqualTo(1);
@@ -42,7 +43,8 @@ final class IdentityTest {
         }
     }
 
-    /// The disk with the state may be mounted after the service has started, so the service has to retry.
+    /// The disk with the state directory may be mounted only after the service has started, so the service has to
+    /// retry.
     @Test
     void missingStateDirectoryIsATemporaryStartupError() {
         NodeHome home = new NodeHome(SELF.node(), directory.resolve("folder"), directory.resolve("state"));

@@ -74,7 +74,7 @@ class JoiningTest {
         assertThat(deep.folder().resolve("meanwhile")).hasContent("by somebody else");
     }
 
-    /// Founding is reverted when the new node cannot start.
+    /// The creation of a cluster is undone if the cluster's first node cannot start.
     @Test
     void undoingClusterCreationRemovesTheStateButKeepsUserFiles() throws IOException, StartRefused {
         Joining founding = new Joining(home(), HERE, HERE);

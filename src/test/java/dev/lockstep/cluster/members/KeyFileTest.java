@@ -15,8 +15,8 @@ final class KeyFileTest {
     @TempDir
     private Path state;
 
-    /// The service does not own the parent directories of its state directory, such as a user's home directory,
-    /// so it relies on a Linux capability.
+    /// The state directory may be inside a directory that the service does not own, such as a user's home
+    /// directory. The service then needs a Linux capability to read the key.
     @Test
     void keyIsReadableWithDacOverrideCapability() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can give capabilities");

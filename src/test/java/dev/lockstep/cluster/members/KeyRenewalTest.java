@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests the start of a node that has prepared a new key.
+/// Tests which key a node uses if it starts during a key renewal.
 final class KeyRenewalTest {
     private static final UUID CLUSTER = new UUID(1, 2);
     private static final JoinTerms NEXT_TERMS = new JoinTerms(JoinTerms.Duty.WRITING_READER, Precedence.LOG);

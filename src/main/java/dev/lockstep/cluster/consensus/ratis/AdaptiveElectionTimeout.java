@@ -16,8 +16,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
 
 /// Lengthens the election timeouts on high-latency links. On such a link, one lost packet delays the following
-/// heartbeats by a round trip plus the router's queueing delay, which exceeds the usual timeout. A follower would
-/// then consider its leader dead, and a leader with a distant majority would step down.
+/// heartbeats by a round trip plus the router's queueing delay. The total can exceed the usual election timeout.
+/// A follower would then consider its leader dead, and a leader with a distant majority would step down.
 ///
 /// Ratis 3.3.0 reads these settings only once, so this class sets the fields by reflection. Thread-safe.
 final class AdaptiveElectionTimeout {
@@ -44,8 +44,9 @@ final class AdaptiveElectionTimeout {
         long millis = usualMillis + (leader == null || isLeader ? extraForMajority() : extra(leader)).toMillis();
         // A leader keeps the usual minimum timeout, because that value determines its heartbeat interval.
         long least = isLeader ? usualMillis : millis;
-        // Ratis reads the maximum and the minimum separately, and must never see an empty range. The maximum is
-        // therefore lowered one call later than the minimum.
+        // Ratis reads the two timeouts separately, and must never see a maximum below the minimum. When the
+        // timeouts shrink, the maximum is therefore not lowered below the old minimum until the next call of this
+        // method.
         set("rpcTimeoutMax", settings.maxRpcTimeoutMs(), Math.max(2 * millis, settings.minRpcTimeoutMs()));
         set("rpcTimeoutMin", settings.minRpcTimeoutMs(), least);
     }

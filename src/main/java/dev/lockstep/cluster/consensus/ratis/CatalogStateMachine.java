@@ -57,8 +57,9 @@ final class CatalogStateMachine extends BaseStateMachine {
     private boolean isOneTooMany;
     private @Nullable SingleFileSnapshotInfo newest;
 
-    /// Caches the latest snapshot. Ratis asks for the latest snapshot with each message as long as none exists,
-    /// and runs the cleanup after each entry. The storage class of Ratis would list the directory each time.
+    /// Caches which snapshot is the latest, and skips needless cleanups of old snapshots. The storage class of
+    /// Ratis lists the snapshot directory for both operations, and Ratis calls them often. It runs the cleanup
+    /// after each log entry, and, until a snapshot exists, asks for the latest snapshot with each message.
     private final class SnapshotStorage extends SimpleStateMachineStorage {
         private volatile @Nullable SingleFileSnapshotInfo latest;
 
@@ -114,10 +115,10 @@ final class CatalogStateMachine extends BaseStateMachine {
         return pace.requestIfCheaper(state.estimatedSnapshotBytes());
     }
 
-    /// Requests a snapshot that begins once `logIndex` is applied, unless a snapshot is being written.
-    /// Thread-safe.
+    /// Requests a new snapshot that includes `logIndex`. The request is ignored while another snapshot is being
+    /// written. Thread-safe.
     ///
-    /// @return true if the request was recorded, in which case the snapshot begins only after the next log entry
+    /// @return whether the request was accepted. The snapshot then begins only after the next log entry
     boolean demandSnapshot(long logIndex) {
         if (snapshots.isWriting()) {
             return false;
@@ -126,16 +127,16 @@ final class CatalogStateMachine extends BaseStateMachine {
         return true;
     }
 
-    /// Marks the log as started. From this point on, the node fails if the log stops. Before this call, the code
-    /// that starts the log handles such a failure.
+    /// Marks the log as started. After this call, the node fails if the log stops unexpectedly. Before this call,
+    /// the code that starts the log has to report such a failure.
     ///
     /// @param cause supplies the reason why the log stopped
     void started(Supplier<IOException> cause) {
         whyStopped = cause;
     }
 
-    /// @param action runs when the leader changes. It must return immediately, because Ratis holds its lock
-    ///     meanwhile
+    /// @param action runs when the leader changes. The action must not block, because it runs while a Ratis lock
+    ///     is held
     void onNewLeader(Runnable action) {
         onNewLeader = action;
     }
@@ -151,7 +152,8 @@ final class CatalogStateMachine extends BaseStateMachine {
         loading.close();
     }
 
-    /// Sets the log segments to drop from memory once they are applied. The replay may begin before this call.
+    /// Sets the object that drops old log segments from memory once their entries are applied. Ratis may begin to
+    /// replay the log before this call.
     void replays(ReplayedSegments segments) {
         replayed = segments;
     }
@@ -245,8 +247,8 @@ final class CatalogStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(answer(entry.getIndex()));
     }
 
-    /// Runs a step, and stops the node if the step throws. Skipping the entry would make this node diverge from
-    /// the cluster.
+    /// Runs an action for a log entry, and stops the node if the action throws. Skipping the log entry would make
+    /// this node diverge from the cluster.
     private void orFail(Runnable step) {
         try {
             step.run();
@@ -275,8 +277,9 @@ final class CatalogStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Message> query(Message request) {
-        // This calls `super`, so that `loading` does not count the call as progress. The updater thread answers
-        // reads that waited for a snapshot before it has marked that snapshot as loaded.
+        // The override of `getLastAppliedTermIndex` is bypassed, because it tells `loading` that the Ratis
+        // updater thread has finished loading a snapshot. That thread answers waiting reads before it has
+        // finished.
         return CompletableFuture.completedFuture(
                 answer(super.getLastAppliedTermIndex().getIndex()));
     }
@@ -348,7 +351,7 @@ final class CatalogStateMachine extends BaseStateMachine {
         }
     }
 
-    /// Ratis also calls this method after an unexpected error, which it does not report in any other way.
+    /// Ratis also calls this method after an unexpected error. This call is the only sign of such an error.
     @Override
     public void close() {
         failUnlessStopping();

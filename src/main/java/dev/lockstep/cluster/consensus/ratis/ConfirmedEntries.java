@@ -34,25 +34,26 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Detects that this node's store (its state directory) was rolled back to an older state, for example from a
-/// virtual machine image or a backup. The node then receives the log entries again that it had already
-/// acknowledged. Until it has them, it does not become the leader, and it restricts its votes.
+/// Detects that this node's state directory was rolled back to an older state, for example from a virtual machine
+/// image or a backup. Such a node has lost log entries that it had already acknowledged, and has to receive them
+/// again. Until the entries have arrived, the node does not become the leader, and does not vote for a candidate
+/// that may lack them.
 ///
 /// *Detection.* The leader knows which entries are on each member's disk. All members store this information (see
-/// [LogEnds]), so the node can ask any of them. A node writes a term to its disk before it acknowledges entries
-/// in that term, and within a term its log only grows. The node was therefore rolled back if a member knows of a
-/// later index in the same term, or of a newer term. The node asks all members when it starts, and then every
-/// second until it has a leader.
+/// [LogEnds]), so the node can ask any member. A node writes a term to its disk before it acknowledges entries in
+/// that term, and within a term its log only grows. The node was therefore rolled back if, according to a member,
+/// it once acknowledged a later index in the same term, or any entry in a newer term. The node asks all members
+/// when it starts, and then every second until it has a leader.
 ///
 /// *Safety.* A committed entry is on a majority of the disks. If one of these disks is rolled back, the entry is
 /// still in the log of another member. The node votes only for candidates whose log reaches as far as the logs of
-/// the members that answered (see [LostEntries]). It cannot learn of entries that only unreachable members have,
-/// but that case requires two simultaneous failures.
+/// the members that answered (see [LostEntries]). The node cannot learn of entries that exist only on unreachable
+/// members, but that case requires two simultaneous failures.
 ///
-/// *Liveness.* The node waits for entries that a member had in its log when that member answered. That member can
-/// be elected: in a cluster of two servers it needs this node's vote, and gets it. If that member fails before it
-/// is elected, the node waits for ten minutes. After a power loss on all members, no member waits, because each
-/// disk has all the entries that it acknowledged.
+/// *Liveness.* The node waits only for entries that the answering member has in its log. The node therefore votes
+/// for that member, which matters in a cluster of two servers. If that member fails before it is elected, the
+/// node gives up after ten minutes. After a power loss on all members, no member waits, because each disk still
+/// has all the entries that its node acknowledged.
 ///
 /// Thread-safe.
 final class ConfirmedEntries {
@@ -78,7 +79,8 @@ final class ConfirmedEntries {
     record End(long term, long lastIndex, long appliedIndex) {
         static End of(RaftServer.Division division) {
             RaftLog log = division.getRaftLog();
-            // The index is read before the term, because the term is always raised before entries are truncated.
+            // The index is read before the term. Raft raises the term before it truncates the log, so a shortened
+            // log is never paired with the old term.
             long lastIndex = Math.max(log.getNextIndex() - 1, log.getLastCommittedIndex());
             DivisionInfo info = division.getInfo();
             return new End(info.getCurrentTerm(), lastIndex, info.getLastAppliedIndex());
@@ -95,12 +97,12 @@ final class ConfirmedEntries {
 
     // --- on the node that may have been rolled back ---
 
-    /// Asks all other members which entries this node has acknowledged. The result takes up to [#TIMEOUT] if a
-    /// member does not respond, and up to twice that time if entries are missing.
+    /// Asks all other members which log entries this node has acknowledged in the past. The future completes
+    /// within [#TIMEOUT], or within twice that time if entries are missing.
     ///
-    /// @param own supplies the end of this node's log. It is read after each answer, because a leader may have
-    ///     sent the missing entries in the meantime
-    /// @return a future with true if this node has acknowledged entries that its log lacks
+    /// @param own supplies the end of this node's log. The supplier is called again after each answer, because a
+    ///     leader may have sent the missing entries in the meantime
+    /// @return a future with true if this node has lost log entries that it had acknowledged
     CompletableFuture<Boolean> isLogOlder(List<Member> members, Supplier<End> own) {
         List<CompletableFuture<Boolean>> answers = members.stream()
                 .filter(member -> !member.store().equals(self.store()))
@@ -115,7 +117,7 @@ final class ConfirmedEntries {
                 .thenCompose(answer -> {
                     End end = own.get();
                     long index = answer.getLong();
-                    // A member that runs the first release answers with only the index.
+                    // A member that runs the first release of Lockstep sends only a log index, without a term.
                     boolean isFirstRelease = !answer.hasRemaining();
                     TermIndex confirmed = TermIndex.valueOf(isFirstRelease ? end.term() : answer.getLong(), index);
                     if (confirmed.compareTo(TermIndex.valueOf(end.term(), end.lastIndex())) <= 0) {
@@ -138,9 +140,9 @@ final class ConfirmedEntries {
         return port.call(Target.of(member), LOG_END, question, TIMEOUT).thenApply(Bytes::buffer);
     }
 
-    /// Called when this node rejects an append request because its log lacks the preceding entry. That does not
-    /// prove a rollback, because a new leader also sends such requests until it has found the end of this node's
-    /// log.
+    /// Called when this node rejects an append request because its log lacks the preceding entry. The rejection
+    /// does not prove that this node's state directory was rolled back, because a new leader also sends such
+    /// requests while it searches for the end of this node's log.
     void refused(AppendEntriesRequestProto request, RaftServer.Division division) {
         RaftPeer leader = division.getRaftConf()
                 .getPeer(RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
@@ -158,7 +160,8 @@ final class ConfirmedEntries {
         var _ = isLogOlder(members, () -> End.of(division)).thenAccept(_ -> lost.holdBack(division));
     }
 
-    /// Refuses a candidate that may lack entries that this node has acknowledged and then lost.
+    /// Refuses to vote for a candidate if this node has lost acknowledged log entries and the candidate may lack
+    /// them, too.
     ///
     /// @throws IOException if the candidate is refused
     void requireWhole(RequestVoteRequestProto candidate, RaftServer.Division division) throws IOException {
@@ -175,7 +178,8 @@ final class ConfirmedEntries {
 
     // --- on the members that remember the acknowledged entries ---
 
-    /// Stores the known log ends and, on the leader, sends them to the other voters. Called once per second.
+    /// Writes the last known log index of each member to disk (see [LogEnds]). The leader also sends these
+    /// indexes to the other voters. Called once per second.
     void remember(RaftServer.Division division) {
         lost.settle(division);
         DivisionInfo info = division.getInfo();
@@ -225,8 +229,9 @@ final class ConfirmedEntries {
         return Bytes.EMPTY;
     }
 
-    /// Answers a member that asks which entries it has acknowledged (see [Wire.LogEnd]). The leader also corrects
-    /// its record of the entries that this follower has, because Ratis never resends an acknowledged entry.
+    /// Tells a member which log entries that member has acknowledged in the past (see [Wire.LogEnd]). If the
+    /// member has lost entries, the leader also lowers the log index that it has recorded for the member.
+    /// Otherwise, Ratis would never resend those entries.
     Bytes answer(Bytes request, RaftServer.Division division) throws IOException {
         Wire.LogEnd end = Messages.decode(Wire.LogEnd.parser(), request);
         RaftPeerId asking = RaftMembers.peerId(MemberCodec.decode(end.getMember()));
@@ -242,8 +247,9 @@ final class ConfirmedEntries {
             return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(0, sent).array());
         }
         TermIndex confirmed = ends.of(asking);
-        // A member other than the leader may not know the last entries that the asking node acknowledged. It
-        // reports the end of its own log instead, which covers all the entries that this member needs.
+        // Only the leader is sure to have the last entry that the asking node acknowledged. Any other member
+        // reports the end of its own log as the entry to wait for, so that the asking node can vote for this
+        // member.
         TermIndex known = info.isLeader() ? division.getRaftLog().getTermIndex(confirmed.getIndex()) : null;
         TermIndex needed = known == null ? LostEntries.lastEntry(division) : known;
         return Bytes.wrap(ByteBuffer.allocate(4 * Long.BYTES)
@@ -254,7 +260,8 @@ final class ConfirmedEntries {
                 .array());
     }
 
-    /// Lowers the leader's record of the follower's log if the follower has lost entries.
+    /// If the follower has lost entries, lowers the last acknowledged index (match index) that the leader has
+    /// recorded for that follower.
     ///
     /// @return the last log index that the follower had acknowledged before the correction
     private static long correct(FollowerInfo follower, Wire.LogEnd end) {

@@ -17,8 +17,8 @@ import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets a node with a pending proposal start an election as soon as the leader's process has exited. Ratis would
-/// wait for missing heartbeats, which is necessary only if the leader's host stops responding.
+/// Lets a node with a pending proposal start an election as soon as the leader's process has exited. By default,
+/// Ratis waits for the election timeout. That wait is necessary only if the leader's whole host stops responding.
 ///
 /// Thread-safe.
 final class EarlyElection {
@@ -61,7 +61,7 @@ final class EarlyElection {
             return;
         }
         try {
-            // This imitates the request that a leader sends to the node to which it transfers the leadership.
+            // This imitates the request that a leader sends to its successor during a leadership transfer.
             server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
                     .setServerRequest(RaftRpcRequestProto.newBuilder()
                             .setRequestorId(leader.toByteString())

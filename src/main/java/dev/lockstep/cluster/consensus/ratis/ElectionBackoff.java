@@ -9,9 +9,10 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
 
-/// Increases the election timeout after several failed elections (backoff). A vote takes two fsync calls. If the
-/// disks need more time for them than a candidate waits, no leader would ever be elected. A new term begins only
-/// after a majority has agreed to an election (pre-vote), so a partitioned node does not increase its timeout.
+/// Increases the election timeout after several failed elections (backoff). A vote takes two fsync calls. Without
+/// the backoff, no leader would ever be elected if these calls took longer than the election timeout. A new term
+/// begins only after a majority has agreed to an election (pre-vote), so a partitioned node does not increase its
+/// timeout.
 ///
 /// Ratis 3.3.0 re-reads its timeout settings only for the first election after a start. This class therefore uses
 /// reflection to set the field that marks an election as the first one. Only the timer thread uses this class.
@@ -25,8 +26,8 @@ final class ElectionBackoff {
     private final RaftServer.Division division;
     private final AtomicBoolean isFirstElection;
     private long lastTerm;
-    /// The number of term changes that this node has seen without a leader. Each change counts as one, because a
-    /// node that was offline skips many terms in one step.
+    /// The number of times that the Raft term has changed while this node had no leader. A jump over many terms
+    /// counts only once, because such a jump is normal for a node that was offline.
     private int failedTerms;
 
     ElectionBackoff(RaftServer server, RaftServer.Division division) {
@@ -51,7 +52,7 @@ final class ElectionBackoff {
             isFirstElection.set(false);
         } else if (term != lastTerm && ++failedTerms > TERMS_AT_FULL_PACE) {
             long millis = (long) RatisConfig.SILENCE_MILLIS * Math.min(failedTerms, SLOWER_MAX);
-            // The maximum is set before the minimum, because the range of timeouts must never be empty.
+            // The maximum is set before the minimum, because the maximum must never be below the minimum.
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
                     settings, TimeDuration.valueOf(2 * millis, TimeUnit.MILLISECONDS));
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(

@@ -17,16 +17,16 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the leader's log entries to one follower, and sends each new commit index once and without delay. By
-/// default, Ratis sends a commit index with the next entry, or with a heartbeat up to 250 ms later. The remedy
-/// that Ratis offers is an extra log entry for every commit, which costs another fsync.
+/// default, Ratis sends a commit index with the next entry, or with a heartbeat up to 250 ms later. The only
+/// alternative in Ratis is an extra log entry for every commit, which costs another fsync.
 ///
-/// While entries are in flight, the only other messages are the regular heartbeats, because Ratis does not add a
-/// commit index to a message that overtakes entries.
+/// While entries are in flight, no extra message is sent for a new commit index, because Ratis omits the commit
+/// index from any message that overtakes entries. Only the regular heartbeats continue.
 ///
 /// A high-latency follower receives the entries compressed, and only as many at a time as the congestion window
 /// of its link allows.
 final class EntrySender extends GrpcLogAppender {
-    /// The time after which unacknowledged entries are resent. It is longer than Ratis takes to record an
+    /// The time after which unacknowledged entries are resent. The delay gives Ratis enough time to process an
     /// acknowledgement that has just arrived.
     private static final long UNCONFIRMED_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -69,8 +69,8 @@ final class EntrySender extends GrpcLogAppender {
         }
     }
 
-    /// Ratis calls this method before each request. It always returns null, because [SnapshotCatchUp] sends the
-    /// snapshots instead of Ratis.
+    /// Ratis calls this method before each request. The result is always null, so that Ratis never sends a
+    /// snapshot itself. [SnapshotCatchUp] sends the snapshots.
     @Override
     public @Nullable SnapshotInfo shouldInstallSnapshot() {
         lacksSnapshot = !catchUp.sendIfNeeded();
@@ -104,7 +104,8 @@ final class EntrySender extends GrpcLogAppender {
         try {
             return shouldSendAppendEntries() || hasUnsentCommit();
         } catch (IllegalStateException closed) {
-            // The log has just been closed. The sending thread is woken up, so that it detects this and exits.
+            // The log has just been closed. The sending thread is woken up, so that the thread notices the closed
+            // log and exits.
             return true;
         }
     }
@@ -145,8 +146,8 @@ final class EntrySender extends GrpcLogAppender {
         return link.isFar() && link.takesCompressed() ? CompressedEntries.compress(request) : request;
     }
 
-    /// Shortens the request to about a third of the congestion window, so that the number of concurrent requests
-    /// that Ratis allows can fill the window.
+    /// Shortens the request to about a third of the congestion window. Ratis allows only a few requests in
+    /// flight, and at this size they can still fill the window.
     private AppendEntriesRequestProto shortened(AppendEntriesRequestProto request) {
         List<LogEntryProto> entries = request.getEntriesList();
         int count = 0;
@@ -164,8 +165,9 @@ final class EntrySender extends GrpcLogAppender {
     }
 
     /// Resends the last entry if its acknowledgement was lost with a broken connection. Ratis 3.3.0 would wait
-    /// for the acknowledgement of the next entry, because the answer to a heartbeat acknowledges nothing. A new
-    /// leader accepts no further entry before its first entry is committed, so it would wait indefinitely.
+    /// until the follower acknowledges a later entry, because the answer to a heartbeat acknowledges no entries.
+    /// A new leader would then wait indefinitely, because it accepts no later entry until its first entry is
+    /// committed.
     private void repeatIfUnconfirmed() {
         long last = getFollower().getNextIndex() - 1;
         if (last > getFollower().getMatchIndex()
@@ -177,7 +179,7 @@ final class EntrySender extends GrpcLogAppender {
         }
     }
 
-    /// Returns whether the follower has a committed entry for which it has not been sent the commit index.
+    /// Returns whether the follower has an entry that is committed, but has not been told about the commit yet.
     private boolean hasUnsentCommit() {
         long committed = getRaftLog().getLastCommittedIndex();
         return committed > sentCommitIndex

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/// The most recent [EntrySender] that this node has created, as the leader, for each follower. The senders are
-/// kept after the node has lost the leadership. Thread-safe.
+/// Holds the most recent [EntrySender] for each follower. This node creates the senders while it is the leader.
+/// The senders are kept after the node has lost the leadership. Thread-safe.
 final class EntrySenders {
     private final Collection<EntrySender> senders = new ConcurrentLinkedQueue<>();
 
@@ -36,8 +36,8 @@ final class EntrySenders {
         return senders.stream();
     }
 
-    /// Returns the first log index that any follower needs to catch up after a snapshot, or [Long#MAX_VALUE] if
-    /// no follower needs one.
+    /// Returns the first log index that must be kept for the followers that are catching up after a snapshot, or
+    /// [Long#MAX_VALUE] if there is no such follower.
     long neededIndex() {
         return senders.stream().mapToLong(EntrySender::neededIndex).min().orElse(Long.MAX_VALUE);
     }
@@ -52,10 +52,11 @@ final class EntrySenders {
     /// Marks all current members as caught up. Called on the leader before each membership change. If a change
     /// fails because a new node is slow, Ratis stops the senders of all followers that have not caught up. Ratis
     /// 3.3.0 never counts a learner as caught up, so one slow new node would cut off all learners until the next
-    /// leader is elected. The mark is correct, because a node becomes a member only after it has caught up.
+    /// leader is elected. Marking the members is safe, because a node becomes a member only after it has caught
+    /// up.
     ///
-    /// Ratis has no public method for this, so the internal method is called by reflection, as in
-    /// [ReplayedSegments].
+    /// Ratis has no public method to mark a follower as caught up, so the internal method is called by
+    /// reflection, as in [ReplayedSegments].
     void keepMembers(RaftServer.Division division) {
         // Ratis holds the same lock when it decides which new nodes have caught up.
         synchronized (division) {

@@ -40,7 +40,8 @@ public final class GrpcWithOwnSenders implements RpcType {
     private static final class TellingFactory extends GrpcFactory {
         private final ConfirmedEntries confirmed;
         private final EntrySenders senders;
-        /// For each follower, the leader state for which an [IdleSender] was last created.
+        /// For each follower, the Ratis `LeaderState` that last received an [IdleSender] for this follower. The
+        /// map ensures that only the first of two duplicate senders is idle.
         private final Map<RaftPeerId, LeaderState> idle = new ConcurrentHashMap<>();
 
         private TellingFactory(Parameters parameters, ConfirmedEntries confirmed, EntrySenders senders) {

@@ -9,11 +9,11 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
 
-/// A sender that does nothing. It replaces the first of the two senders that a new leader creates for a learner
-/// that is being promoted to a voter.
+/// A log sender that does nothing, as a workaround for a bug in Ratis. If a learner is being promoted to a voter,
+/// a newly elected leader creates two senders for that learner. This class replaces the first sender.
 ///
-/// Ratis 3.3.0 creates one sender for the node as a voter, and another for the node as a learner. It then refuses
-/// to have two senders for the same node, and neither acts as the leader nor steps down. The cluster would never
+/// Ratis 3.3.0 creates one sender for the node as a voter, and another for the node as a learner. Ratis then
+/// rejects the duplicate, and the elected node neither starts leading nor steps down. The cluster would never
 /// have a leader again.
 final class IdleSender extends LogAppenderBase {
     private final RaftPeerId ownId;
@@ -23,8 +23,8 @@ final class IdleSender extends LogAppenderBase {
         this.ownId = RaftPeerId.valueOf(follower.getId() + "-as-voter");
     }
 
-    /// Returns whether Ratis is creating two senders for this follower. A leader that is already ready creates
-    /// only one.
+    /// Returns whether Ratis is creating two senders for this follower. This happens only while a newly elected
+    /// leader is starting up.
     static boolean isOneOfTwo(RaftServer.Division server, FollowerInfo follower) {
         return !server.getInfo().isLeaderReady()
                 && isListed(server.getRaftConf(), RaftPeerRole.FOLLOWER, follower)

@@ -13,19 +13,20 @@ import org.apache.ratis.util.JvmPauseMonitor;
 final class IdleWakeups {
     private IdleWakeups() {}
 
-    /// @param division the division of `server`. Both must have been started
+    /// @param division the server's membership in its Raft group (a *division* in Ratis). The server and the
+    ///     division must have been started
     static void rest(RaftServer server, RaftServer.Division division) {
         try {
-            // The updater thread applies the entries. By default it polls ten times per second, because it may
-            // miss a signal.
+            // The Ratis updater thread applies the log entries. By default, the thread polls ten times per
+            // second, because it may miss a wake-up signal.
             Object state =
                     ReplayedSegments.method(division.getClass(), "getState").invoke(division);
             Object updater = ReplayedSegments.method(state.getClass(), "getStateMachineUpdater")
                     .invoke(state);
             field(updater, "awaitForSignal").set(updater, new KeptSignal("applying", TimeUnit.MINUTES.toMillis(1)));
-            // The pause monitor makes a leader step down after a process pause of ten seconds. That is
-            // unnecessary: another leader has been elected by then, and the first answer from a follower reports
-            // it.
+            // The pause monitor makes a leader step down after a process pause of ten seconds. The monitor is
+            // unnecessary, because another leader has been elected by then, and the old leader learns of the
+            // election from the first answer of a follower.
             ((JvmPauseMonitor) field(server, "pauseMonitor").get(server)).stop();
         } catch (ReflectiveOperationException another) {
             throw new IllegalStateException(

@@ -16,10 +16,10 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
-/// Proves that this node was still the only leader after a read began: a majority confirms that it has not
-/// entered a later term. Section 8 of the Raft paper requires this check for every read. Ratis skips the check if
-/// nothing was committed since the last answered heartbeat, so a paused or partitioned leader could return stale
-/// data.
+/// Proves that this node was still the only leader after a read began: a majority of the voters must confirm that
+/// they have not entered a later term. Section 8 of the Raft paper requires this check for every read. Ratis
+/// skips the check if nothing was committed since the last answered heartbeat, so a paused or partitioned leader
+/// could return stale data.
 ///
 /// Thread-safe.
 final class LeadershipProof {
@@ -36,15 +36,16 @@ final class LeadershipProof {
         this.timeout = timeout;
     }
 
-    /// Answers a leader with the latest term that this node has entered, encoded in eight bytes.
+    /// Answers a leader that is checking its leadership. The answer is this node's current Raft term, encoded in
+    /// eight bytes.
     Bytes answer() {
         return Bytes.wrap(ByteBuffer.allocate(Long.BYTES)
                 .putLong(0, division.getInfo().getCurrentTerm())
                 .array());
     }
 
-    /// @return a future that completes once a majority has confirmed the leadership. It fails with an
-    ///     [IOException] if no majority can confirm it
+    /// @return a future that completes once a majority has confirmed the leadership. The future fails with an
+    ///     [IOException] if no majority confirms the leadership
     CompletableFuture<Void> prove() {
         Round round = new Round(division.getInfo().getCurrentTerm(), division.getRaftConf());
         round.begin();

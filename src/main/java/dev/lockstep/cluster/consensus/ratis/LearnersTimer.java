@@ -8,19 +8,19 @@ import org.apache.ratis.server.RaftServer;
 /// Stops the election timer thread of a learner. On a follower this thread starts elections, but on a learner it
 /// only wakes up and sleeps again.
 ///
-/// When a learner becomes a voter, Ratis 3.3.0 waits for this thread to exit while it holds the lock of the
-/// division. If the thread has just woken up and is waiting for the same lock, the two deadlock, and the node
-/// receives no more entries. The thread of a learner is therefore stopped before any entry is appended. Ratis
-/// starts a new thread when the node becomes a voter.
+/// When a learner becomes a voter, Ratis 3.3.0 holds the server's lock (the lock of the `Division`) and waits for
+/// the timer thread to exit. If the timer thread has just woken up and is waiting for the same lock, a deadlock
+/// occurs, and the node receives no more entries. The thread of a learner is therefore stopped before any entry
+/// is appended. Ratis starts a new thread when the node becomes a voter.
 ///
 /// Ratis has no public method for this, so the internal method is called by reflection, as in [ReplayedSegments].
 final class LearnersTimer {
     private LearnersTimer() {}
 
-    /// Makes a node a learner if its own member list does not contain it as a voter. Ratis starts an unlisted
-    /// node as a follower, for example after the node has rotated its key and kept its log. Such a node would
-    /// remain a follower when it is added as a learner. It would start an election as soon as the leader stops
-    /// responding, and then close its log because it is not a voter.
+    /// Starts this node as a learner, unless the stored member list names this node as a voter. Ratis starts an
+    /// unlisted node as a follower, for example after the node has rotated its key and kept its log. Such a node
+    /// would remain a follower when it is added as a learner. It would start an election as soon as the leader
+    /// stops responding, and then close its log because it is not a voter.
     static void startAsLearnerUnlessVoter(RaftServer.Division division) {
         synchronized (division) {
             if (division.getInfo().isFollower() && division.getRaftConf().getPeer(division.getId()) == null) {
@@ -35,8 +35,8 @@ final class LearnersTimer {
         }
     }
 
-    /// Stops the election timer thread if this node is a learner. The caller must not hold the lock of the
-    /// division.
+    /// Stops the election timer thread if this node is a learner. The caller must not hold the lock of
+    /// `division`.
     static void end(RaftServer.Division division) {
         if (division.getInfo().getCurrentRole() == RaftPeerRole.LISTENER) {
             stop(division).join();

@@ -13,7 +13,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 
-/// Deletes the beginning of the log from the disk on request, as part of an erasure. Ratis deletes only whole
+/// Deletes the beginning of the log from the disk when an administrator erases a file. Ratis deletes only whole
 /// segments that are closed and covered by a snapshot. The deletion therefore takes three steps: close the open
 /// segment, take a snapshot after it, and purge the log.
 ///
@@ -26,8 +26,9 @@ record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, 
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-(\\d+))?");
     private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.\\d+_(\\d+)(?:\\.md5)?");
 
-    /// Takes the next step (see [dev.lockstep.cluster.consensus.Consensus#discardUpTo]). The next step is derived
-    /// only from the files on disk, so the deletion resumes after a crash.
+    /// Performs the next of the three deletion steps (see
+    /// [dev.lockstep.cluster.consensus.Consensus#discardUpTo]). The files on disk alone determine which step is
+    /// next, so the deletion resumes after a crash.
     boolean step(long logIndex) throws IOException {
         RaftStorageDirectory home = division.getRaftStorage().getStorageDir();
         List<Matcher> segments = named(home.getCurrentDir().toPath(), SEGMENT, logIndex);
@@ -35,7 +36,8 @@ record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, 
             closeOpenSegment(logIndex);
             return false;
         }
-        // The snapshot includes one entry after the segments, so the log never becomes empty.
+        // The snapshot must include the first entry after the segments that will be deleted. This ensures that
+        // the log never becomes empty.
         long wantedIndex = segments.stream()
                 .mapToLong(segment -> Long.parseLong(segment.group(2)) + 1)
                 .max()
@@ -58,7 +60,8 @@ record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, 
         return true;
     }
 
-    /// Returns the matches for the file names in a directory whose first number is at most `logIndex`.
+    /// Returns a matcher for each file in `directory` whose name matches the pattern `name`. A file is included
+    /// only if the first number in its name is at most `logIndex`.
     private static List<Matcher> named(Path directory, Pattern name, long logIndex) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> name.matcher(file.getFileName().toString()))

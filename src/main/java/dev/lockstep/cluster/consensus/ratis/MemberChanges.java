@@ -62,8 +62,8 @@ record MemberChanges(
         boolean isVoter = now.getPeer(RaftMembers.peerId(change.member())) != null;
         if (isVoter
                 && (change.standing() == Standing.LEARNER || change.standing().isReader())) {
-            // A voter is never demoted, because Ratis would leave it in the follower role and close its log at
-            // its next election.
+            // A voter is never demoted to a learner. Ratis would keep the demoted node in the follower role, and
+            // would close the node's log as soon as the node starts an election.
             return CompletableFuture.completedFuture(now.getLogEntryIndex());
         }
         SetConfigurationRequest request = new SetConfigurationRequest(
@@ -92,8 +92,9 @@ record MemberChanges(
         return changed.whenComplete((index, failure) -> feeding.cancel(false));
     }
 
-    /// Gives up the leadership if a new member has no running sender. Ratis may mistake a new node whose sender
-    /// has failed for a node that has caught up, and only the next leader would send entries to that node.
+    /// Gives up the leadership if the thread that sends log entries to a new member has stopped. Ratis may
+    /// wrongly treat such a member as caught up. The member would then receive no entries until another leader is
+    /// elected.
     private void requireSender(RaftPeerId member) {
         if (division.getInfo().isLeader()
                 && !member.equals(server.getId())
@@ -106,10 +107,11 @@ record MemberChanges(
     /// Keeps a joining node supplied with log entries. Ratis sends entries to a joining node only while new
     /// entries arrive, so this method writes empty entries on an idle cluster.
     ///
-    /// Ratis abandons an unresponsive joining node only while no entries arrive, or when this node loses the
-    /// leadership. Until then it accepts no other membership change. This method therefore stops writing entries
-    /// when the joining node stops responding, and later gives up the leadership. It gives up the leadership
-    /// immediately if the sender has failed, because Ratis restarts only the senders of members.
+    /// Ratis accepts no other membership change until it has abandoned an unresponsive joining node. Ratis does
+    /// that only while no new entries arrive, or when this node loses the leadership. If the joining node stops
+    /// responding, this method therefore stops writing entries, and later gives up the leadership. If the thread
+    /// that sends entries to the joining node has failed, this method gives up the leadership immediately,
+    /// because Ratis restarts such threads only for members.
     private void feed(MemberChange change, CompletableFuture<Long> changed) {
         RaftPeerId joiner = RaftMembers.peerId(change.member());
         boolean isComing = change.standing() != Standing.GONE && !RaftMembers.isIn(joiner, division.getRaftConf());

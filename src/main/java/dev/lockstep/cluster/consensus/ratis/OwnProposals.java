@@ -25,7 +25,8 @@ final class OwnProposals {
     static final String PROPOSE = PeerPort.LOG_CALLS + "offer";
 
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
-    /// The timeout for the leader's own proposals, which may never complete if this node loses the leadership.
+    /// The timeout for proposals that this node makes as the leader. Without a timeout, such a proposal might
+    /// never complete if this node loses the leadership.
     private static final Duration LOCAL_TIMEOUT = Duration.ofSeconds(10);
 
     private static final int NEAR = Integer.MAX_VALUE;
@@ -82,7 +83,8 @@ final class OwnProposals {
     }
 
     /// Returns the congestion window for proposals (see [RatisConsensus#windowBytes]). A follower uses the link
-    /// to the leader. The leader uses the slowest link within its best-connected majority.
+    /// to the leader. The leader selects the majority of voters with the largest windows, and uses the smallest
+    /// window among them.
     int windowBytes(NodeId self, NodeId leader, List<NodeId> voters) {
         int bytes = leader.equals(self)
                 ? voters.stream()

@@ -17,29 +17,31 @@ import org.jspecify.annotations.Nullable;
 
 /// Preserves the order of a node's proposals on their way to the leader, although the calls run in parallel.
 ///
-/// The node numbers its proposals, and the leader accepts each proposal only after its predecessor. After a
-/// failed proposal or a change of leader, the node starts a new *stream* of numbers. Thread-safe.
+/// The node numbers its proposals, and the leader accepts each proposal only after the proposal with the previous
+/// number. After a failed proposal or a change of leader, the node starts a new *stream* of numbers. Thread-safe.
 final class ProposalOrder {
-    /// The maximum number of streams that a leader remembers. Proposals of a forgotten stream fail, and the node
-    /// then starts a new stream.
+    /// The maximum number of proposal streams (sequences of numbered proposals) that a leader remembers. If the
+    /// leader has forgotten a stream, the stream's proposals fail, and the proposing node starts a new stream.
     private static final int STREAMS_MAX = 256;
     /// How long the leader waits for a preceding proposal. On a slow link, a small proposal may overtake a larger
     /// one.
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /// The leader of the current stream. The proposing node uses this field and the next two.
+    /// The leader to which this node currently sends its proposals. This field and the next two are used only on
+    /// the proposing side.
     private @Nullable Member leader;
     private long stream;
     private long nextNumber;
 
-    /// The progress of each stream, in least-recently-used order. Only the leader uses this field.
+    /// For each stream of proposals, how far the leader has accepted the proposals. The map is in
+    /// least-recently-used order. Only the leader uses this field.
     private final Map<Long, Sequence> byStream = new LinkedHashMap<>(16, 0.75f, true);
 
     /// An encoded proposal, and the stream that its number belongs to.
     record Numbered(long stream, Frame frame) {}
 
-    /// Assigns the next sequence number to a proposal for the leader, in the order in which this method is
-    /// called.
+    /// Assigns the next sequence number to a proposal that will be sent to the leader. The numbers follow the
+    /// order of the calls.
     synchronized Numbered number(Member to, Bytes command) {
         if (!to.equals(leader)) {
             leader = to;
@@ -52,7 +54,8 @@ final class ProposalOrder {
         return new Numbered(stream, Frame.of(command).within(proposal, Wire.NumberedProposal.COMMAND_FIELD_NUMBER));
     }
 
-    /// Starts a new stream, so that later proposals do not wait for the failed one.
+    /// Restarts the numbering of proposals in a new stream, so that later proposals do not wait for the failed
+    /// proposal.
     synchronized void failed(Numbered proposal) {
         if (proposal.stream() == stream) {
             begin();

@@ -8,10 +8,11 @@ import java.util.UUID;
 /// The settings with which a node starts the log.
 ///
 /// @param group the id of the cluster
-/// @param self this node, which is one of `members` unless it joins a running cluster
+/// @param self this node. It is one of `members`, unless this node joins a running cluster
 /// @param members the founding members, or an empty list for a node that joins a running cluster
 /// @param directory the directory that contains the log
-/// @param isNew whether the directory may be formatted, which is true only at the first start of a store
+/// @param isNew whether the directory may be formatted, which is true only at the first start with a new state
+///     directory
 /// @param snapshotTriggerEntries the maximum number of entries between two snapshots. Each snapshot allows the
 ///     log to be compacted
 /// @param segmentBytesMax the maximum size of one log file

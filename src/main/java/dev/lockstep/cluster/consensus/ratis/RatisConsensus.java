@@ -151,8 +151,8 @@ public final class RatisConsensus implements Consensus {
             patience.adjust();
         };
         this.eachSecond = Periodic.every("consensus-upkeep", Duration.ofSeconds(1), upkeep, defect -> {
-            // The log of a stopped division cannot be read, so this failure is ignored. The state machine reports
-            // why the division stopped.
+            // The failure is ignored if the Ratis server has stopped, because its log cannot be read then. The
+            // state machine reports why the server stopped.
             if (division.getInfo().isAlive()) {
                 machine.failed(defect);
             }
@@ -162,8 +162,8 @@ public final class RatisConsensus implements Consensus {
 
     /// Starts the log of this node and takes over the peer port. From then on, `state` receives the commits.
     ///
-    /// @throws IOException if the directory is damaged, belongs to another store, or is missing although the
-    ///     store is not new
+    /// @throws IOException if the directory is damaged, belongs to a different store id, or is missing although
+    ///     this is not the node's first start
     public static RatisConsensus start(RatisConfig config, PeerPort port, ReplicatedState state) throws IOException {
         RaftGroupId groupId = RaftGroupId.valueOf(config.group());
         boolean isFormatted =
@@ -183,8 +183,9 @@ public final class RatisConsensus implements Consensus {
         }
         kept.endInterruptedPromotion(config.self());
         long lastClosedIndex = ReplayedSegments.lastIndex(home.resolve("current"));
-        // A joining node has no vote until the leader makes it a voter. Ratis also falls back to this list while
-        // a snapshot replaces the stored member list, and a founder must not elect itself during that time.
+        // This initial member list gives a vote only to a founder that has no stored member list yet. A joining
+        // node must not vote until the leader promotes it. A restarted founder must not elect itself when Ratis
+        // falls back to this list, which happens while a snapshot replaces the stored member list.
         List<RaftPeer> peers = config.members().isEmpty() || !kept.known().isEmpty()
                 ? List.of(RaftMembers.learner(config.self()))
                 : config.members().stream().map(RaftMembers::peer).toList();
@@ -259,19 +260,19 @@ public final class RatisConsensus implements Consensus {
         IdleWakeups.rest(server, started);
     }
 
-    /// Returns the reason why the log stopped although it was not closed.
+    /// Returns the reason why the Raft log stopped unexpectedly.
     private static IOException whyStopped(RaftServer.Division division) {
         return RaftMembers.isIn(division.getId(), division.getRaftConf())
                 ? new IOException("the Raft log stopped unexpectedly")
                 : new RemovedFromCluster(RaftMembers.node(division.getId()));
     }
 
-    /// Refuses a log that lacks entries that this node has acknowledged. If the snapshot that precedes a
-    /// compacted log is missing, the state would silently stop changing. If the log is too short, the node could
-    /// vote for a candidate that lacks commits.
+    /// Refuses to start if acknowledged entries are missing from this node's log. If the snapshot that precedes a
+    /// compacted log is missing, the node would silently stop applying commits. If the log is too short, the node
+    /// could vote for a candidate that lacks commits.
     ///
-    /// @param appliedIndex the applied index of the state machine, which contains only entries that were durable
-    ///     in the log
+    /// @param appliedIndex the last index that the state machine has applied. All entries up to this index were
+    ///     once durable in the log
     private static void requireUnbroken(
             RatisConfig config, RaftServer server, CatalogStateMachine machine, long appliedIndex) throws IOException {
         RaftLog log = server.getDivision(RaftGroupId.valueOf(config.group())).getRaftLog();
@@ -345,7 +346,7 @@ public final class RatisConsensus implements Consensus {
     }
 
     /// Returns whether a command may enter the log. The size is checked because a leader steps down if it is
-    /// asked to write an entry above its size limit, and released versions propose such commands repeatedly.
+    /// asked to write an oversized entry. Older versions of Lockstep propose oversized commands repeatedly.
     private boolean isAdmissible(Bytes command) {
         return command.size() <= Limits.COMMAND_BYTES_MAX && machine.isReadable(command);
     }
@@ -354,8 +355,9 @@ public final class RatisConsensus implements Consensus {
         return submit(message, RaftClientRequest.writeRequestType()).thenApply(RaftClientReply::getLogIndex);
     }
 
-    /// Returns a log index that covers everything that was committed before the call. The result is available
-    /// only after a majority has confirmed that this node was the only leader at some point after the call.
+    /// Returns a log index that is at least as high as every index committed before the call. The result is
+    /// available only after a majority has confirmed that this node was the only leader at some point after the
+    /// call.
     private CompletableFuture<Long> read() {
         CompletableFuture<Void> proof = leadership.prove();
         return submit(Message.EMPTY, RaftClientRequest.readRequestType())
@@ -374,8 +376,8 @@ public final class RatisConsensus implements Consensus {
                 .setType(type)
                 .build();
         try {
-            // The request goes directly to the division, because `server` would pass it to another thread and
-            // wait.
+            // The request bypasses `server`, which would pass the request to another thread and wait for that
+            // thread.
             return ((RaftClientAsynchronousProtocol) division)
                     .submitClientRequestAsync(request)
                     .thenApply(RatisConsensus::checked);
@@ -450,7 +452,7 @@ public final class RatisConsensus implements Consensus {
                 .thenAccept(index -> {});
     }
 
-    /// Returns the peers from which this node should receive messages but does not. A leader expects messages
+    /// Returns the peers that are silent although this node expects messages from them. A leader expects messages
     /// from its followers and learners. If there is no leader, all other voters are returned.
     private Set<RaftPeer> unheard() {
         DivisionInfo info = division.getInfo();
@@ -521,8 +523,8 @@ public final class RatisConsensus implements Consensus {
         return CompletableFuture.failedFuture(new IOException(reason));
     }
 
-    /// Closes the log, and waits only for a limited time. Ratis closes the log first, but then waits indefinitely
-    /// for all connections of its server to close.
+    /// Closes the log, with a timeout. The timeout is needed because Ratis, after it has closed the log, waits
+    /// indefinitely for all server connections to close.
     @Override
     public void close() {
         eachSecond.close();

@@ -34,8 +34,8 @@ final class RatisSettings {
         GrpcConfigKeys.Server.setPort(properties, listen.port());
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(Limits.MESSAGE_BYTES_MAX));
         GrpcConfigKeys.setFlowControlWindow(properties, SizeInBytes.valueOf("4MB"));
-        // This limits the entries that a returning node receives before it has applied any of them (see
-        // StoredEntries).
+        // This setting limits how many unapplied entries a node receives when it catches up after being offline
+        // (see StoredEntries).
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 4);
         // The default thread pools grow with the number of cores, although these threads mostly wait.
         RaftServerConfigKeys.ThreadPool.setClientSize(properties, 4);
@@ -64,15 +64,15 @@ final class RatisSettings {
         // Log metadata would add an entry, and therefore an fsync, for every commit. It is not needed, because a
         // node learns the commit index again when it starts.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-        // If composing is enabled, a Ratis 3.3.0 follower acknowledges entries that it has not appended. This
-        // happens when the leader resends entries together with newer ones while the first request is still being
-        // written. The follower appends nothing from the second request, but the leader counts its entries as
-        // stored and never resends them.
+        // If this option is enabled, a Ratis 3.3.0 follower can acknowledge entries without having appended them.
+        // This happens when the leader resends entries together with newer ones while the first request is still
+        // being written. The follower appends nothing from the second request, but the leader treats the entries
+        // of that request as stored and never resends them.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(config.segmentBytesMax()));
-        // Ratis preallocates the log by writing zeros. With steps of 4 MB, a test with 10,000 small files used
-        // the disk 20 % more.
+        // Ratis preallocates the log by writing zeros. The increment is small, because increments of 4 MB
+        // increased the disk load by 20 % in a test with 10,000 small files.
         RaftServerConfigKeys.Log.setPreallocatedSize(
                 properties, SizeInBytes.valueOf(Math.min(64 << 10, config.segmentBytesMax())));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
@@ -82,20 +82,20 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf(Limits.LOG_QUEUE_BYTES_MAX));
         RaftServerConfigKeys.Write.setElementLimit(properties, 1024);
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(Limits.LOG_QUEUE_BYTES_MAX));
-        // This is also the size limit of one entry. A leader steps down if it is asked to write a larger entry,
-        // so Consensus refuses such a command first.
+        // The buffer limit is also the size limit of one log entry. A leader steps down if it is asked to write a
+        // larger entry, so Consensus refuses such a command first.
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
                 properties, SizeInBytes.valueOf(Limits.LOG_ENTRY_BYTES_MAX));
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, millis(1));
-        // This lets a node catch up immediately after a long absence. By default, the leader retries only every 5
-        // s.
+        // Frequent retries let a node catch up immediately after it was offline for a long time. By default, the
+        // leader retries only every 5 s.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,10, 500ms,100000000");
     }
 
     private static void snapshots(RaftProperties properties) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        // With a threshold of 1, Ratis asks the state machine for a snapshot after each entry, and SnapshotSchedule
-        // decides.
+        // With a threshold of 1, Ratis asks the state machine for a snapshot after each entry, and
+        // SnapshotSchedule decides whether a snapshot is due.
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, 1);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.util.TimeDuration;
 
-/// Extends the request timeout of a sender by the time that its bytes may need on a slow link. Ratis 3.3.0
-/// resends entries when the timeout expires. It reads the setting only once, so this class sets the field by
-/// reflection. Only the sender's thread uses this class.
+/// Extends the timeout of the leader's append requests by their expected transfer time on a slow link. Ratis
+/// 3.3.0 resends entries when the timeout expires. Ratis reads the timeout setting only once, so this class sets
+/// the field by reflection. Only the sender's thread uses this class.
 final class SenderDeadlines {
     private final GrpcLogAppender sender;
     private final NetworkLink link;

@@ -16,16 +16,17 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /// Detects when an unresponsive peer is reachable again, and closes the Raft connection to that peer, so that
-/// Ratis opens a new one. After a network failure the old connection may stay dead for minutes, because TCP and
-/// gRPC use exponential backoff. This class sends no probes while Ratis receives messages from all peers.
+/// Ratis opens a new connection. After a network failure the old connection may stay dead for minutes, because
+/// TCP and gRPC use exponential backoff. This class sends no probes while Ratis receives messages from all peers.
 ///
 /// Thread-safe.
 final class SilentPeers {
     /// The number of consecutive unanswered probes after which a connection counts as lost. After a shorter
     /// outage, TCP recovers by itself within about the duration of the outage.
     private static final int LOST = 2;
-    /// The number of consecutive answered probes after which a connection counts as lost, if Ratis still receives
-    /// nothing from the peer. The number is high, because a large message on a slow link may take that long.
+    /// If a peer answers this many consecutive probes while Ratis still receives nothing from that peer, the Raft
+    /// connection is considered dead. The number is high, because a large Raft message can take a long time on a
+    /// slow link.
     private static final int DEAF = 30;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -36,7 +37,7 @@ final class SilentPeers {
     private final Consumer<RaftPeerId> reconnect;
     private final Map<RaftPeerId, Replies> asked = new HashMap<>();
 
-    /// The probe results for one peer since it stopped responding.
+    /// The results of probing one peer, counted since that peer stopped responding.
     private static final class Replies {
         private boolean isAwaited;
         private int missing;

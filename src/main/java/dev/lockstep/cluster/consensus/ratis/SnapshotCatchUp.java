@@ -17,14 +17,15 @@ import org.slf4j.LoggerFactory;
 ///
 /// 1. A new member waits for a new snapshot if that is cheaper than replaying the log since the last snapshot.
 /// 2. [SnapshotSender] sends the snapshot.
-/// 3. `Compaction` keeps the entries after the snapshot until the follower has caught up. Otherwise, a transfer
-///    that takes longer than the interval between two snapshots would be followed by another transfer,
-///    indefinitely.
+/// 3. `Compaction` keeps the entries after the snapshot until the follower has caught up. Otherwise, if a
+///    transfer took longer than the interval between two snapshots, the follower would need one snapshot after
+///    another, indefinitely.
 ///
 /// Only the thread of the follower's [EntrySender] uses this class, except for [#neededIndex].
 final class SnapshotCatchUp {
-    /// The maximum time to wait for a new snapshot. A snapshot waits for a sync point, which a halted folder may
-    /// never reach. After this time, the new member receives the previous snapshot and the log.
+    /// The maximum time to wait for a new snapshot. A snapshot is complete only once its commits are durable in
+    /// the folder, which may never happen while replication is halted. After this time, the new member receives
+    /// the previous snapshot and the log.
     private static final Duration NEW_SNAPSHOT_MAX = Duration.ofSeconds(60);
 
     /// Log entries are no longer kept for a follower that has not responded for this long.
@@ -44,8 +45,9 @@ final class SnapshotCatchUp {
     /// The log index of the snapshot that was sent last. It is reset when the follower has caught up.
     private volatile long sentIndex = NOTHING;
 
-    /// After a failed transfer, the next transfer waits until the follower has answered a heartbeat later than
-    /// this time. Otherwise the snapshot would be read repeatedly for a member that is switched off.
+    /// A point in time shortly after a failed snapshot transfer, or null if the last transfer did not fail. The
+    /// next transfer waits until the follower has answered a heartbeat after this time. Otherwise, the leader
+    /// would read the snapshot repeatedly for a member that is switched off.
     private @Nullable Timestamp retryAfter;
 
     SnapshotCatchUp(GrpcLogAppender sender, NetworkLink link) {

@@ -33,16 +33,16 @@ import org.jspecify.annotations.Nullable;
 /// acknowledged entry towards the majority.
 ///
 /// Ratis 3.3.0 waits only for the entries that a request adds to the in-memory log. If the leader resends entries
-/// on a new connection while the first request is still being written, Ratis acknowledges them immediately. Ratis
-/// also checks the leader's term some time before it appends the entries. By then, this node may have voted for a
-/// new leader that lacks these entries, or it may have received entries from the new leader that the old entries
-/// would overwrite.
+/// on a new connection while the first request is still being written, Ratis acknowledges them immediately. In
+/// addition, some time passes between the check of the leader's term and the append. In that time, this node may
+/// have voted for a new leader that lacks these entries. This node may also have received entries from a new
+/// leader, which the old leader's entries would then overwrite.
 ///
 /// This class also applies backpressure. A node that was offline receives the missed entries faster than it
 /// applies them, and Ratis keeps unapplied entries in memory. Entries that are already committed are therefore
 /// acknowledged only once all earlier entries are applied, or after [#APPLY_MAX].
 ///
-/// A vote is also sent only once it is on disk.
+/// Likewise, this node sends its vote only after the vote is on disk.
 ///
 /// Thread-safe.
 final class StoredEntries {
@@ -50,8 +50,8 @@ final class StoredEntries {
     /// the entries.
     private static final Duration WRITE_MAX = Duration.ofSeconds(10);
 
-    /// The maximum wait for earlier entries to be applied. It is shorter than the timeout after which the leader
-    /// abandons the request and sends more entries.
+    /// The maximum wait for earlier entries to be applied. The wait is shorter than the leader's request timeout,
+    /// because the leader would otherwise abandon the request and send more entries.
     private static final Duration APPLY_MAX = Duration.ofMillis(1500);
 
     private static final Duration POLL_PAUSE = Duration.ofMillis(2);
@@ -67,7 +67,8 @@ final class StoredEntries {
         this.confirmed = confirmed;
     }
 
-    /// Wraps the Ratis server, so that its answers to other nodes have the guarantees of this class.
+    /// Wraps the Ratis server, so that the server sends acknowledgements and votes only once they are backed by
+    /// data on disk.
     static RaftServer confirmedBy(RaftServer server, ConfirmedEntries confirmed) {
         StoredEntries entries = new StoredEntries(server, confirmed);
         return (RaftServer) Proxy.newProxyInstance(
@@ -102,8 +103,8 @@ final class StoredEntries {
 
     /// Removes the member list from a snapshot part if this node already has that list. For each part that
     /// contains a member list, Ratis 3.3.0 removes its own list and then sets it again, without a lock. An
-    /// election that begins in between uses an earlier list, and stops the log if this node is not a voter in
-    /// that list.
+    /// election that begins between these two actions uses an earlier list. If this node is not a voter in the
+    /// earlier list, Ratis stops the log.
     private static InstallSnapshotRequestProto withoutKnownMembers(
             InstallSnapshotRequestProto part, RaftServer.Division division) throws IOException {
         if (!part.hasLastRaftConfigurationLogEntryProto()) {
@@ -170,7 +171,8 @@ final class StoredEntries {
         return known;
     }
 
-    /// Appends the entries of one request at a time. Returns once the entries are in the in-memory log.
+    /// Appends the entries of a request to the log. Only one request is processed at a time. Returns once the
+    /// entries are in the in-memory log.
     private synchronized CompletableFuture<AppendEntriesReplyProto> appendInTurn(AppendEntriesRequestProto request)
             throws IOException {
         RaftServer.Division division = division(request.getServerRequest());
@@ -182,9 +184,9 @@ final class StoredEntries {
                 : server.appendEntriesAsync(request);
     }
 
-    /// Handles a request whose entries are all in the log already, by passing it to Ratis as a heartbeat.
-    /// Otherwise Ratis 3.3.0 would forget every membership change after the first of these entries, although the
-    /// changes remain in the log.
+    /// Answers an append request whose entries are all in the log already. The request is passed to Ratis as a
+    /// heartbeat, without the entries. If Ratis 3.3.0 received the entries again, it would forget every
+    /// membership change that follows the first of them, although those changes remain in the log.
     private CompletableFuture<AppendEntriesReplyProto> confirmAgain(AppendEntriesRequestProto request, TermIndex last)
             throws IOException {
         AppendEntriesRequestProto heartbeat = request.toBuilder()
@@ -217,8 +219,9 @@ final class StoredEntries {
         }
     }
 
-    /// Returns whether the entries of the request are already committed, while this node has not applied all
-    /// earlier entries yet.
+    /// Returns whether this node lags so far behind that the acknowledgement should be delayed. This is the case
+    /// if the entries of the request are already committed, and this node has not applied all earlier entries
+    /// yet.
     private boolean isFarAhead(AppendEntriesRequestProto request) {
         return request.getLeaderCommit()
                         >= request.getEntries(request.getEntriesCount() - 1).getIndex()

@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /// Tracks the append requests that one follower has not acknowledged yet, and counts them against the congestion
-/// window of its link. Thread-safe.
+/// window of the link to that follower. Thread-safe.
 final class UnconfirmedEntries {
     private final CongestionWindow window;
     private final Deque<Sent> requests = new ArrayDeque<>();

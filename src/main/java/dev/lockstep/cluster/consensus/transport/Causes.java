@@ -2,7 +2,8 @@ package dev.lockstep.cluster.consensus.transport;
 
 import java.util.regex.Pattern;
 
-/// Finds the root cause of a failure. The exceptions that wrap the root cause only name the layers of a library.
+/// Finds the root cause of a failure. The wrapping exceptions are not useful to an administrator, because they
+/// only name the library layers that the failure passed through.
 public final class Causes {
     /// Matches the prefix that Netty adds to an operating system error, such as `finishConnect(..) failed with
     /// error(-111): `.

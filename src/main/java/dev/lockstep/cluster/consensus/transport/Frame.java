@@ -14,8 +14,8 @@ import org.apache.ratis.thirdparty.io.grpc.Drainable;
 import org.apache.ratis.thirdparty.io.grpc.KnownLength;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 
-/// An encoded message in the form of a gather list. Its pieces are written to the connection one after the other,
-/// so a large message can be wrapped in another message without being copied.
+/// An encoded message that consists of several pieces (a gather list). The pieces are written to the connection
+/// one after the other, so a large message can be wrapped in another message without being copied.
 public record Frame(List<Bytes> pieces) {
     /// The gRPC marshaller for frames, which passes the bytes through unchanged.
     static final MethodDescriptor.Marshaller<Frame> MARSHALLER = new Marshaller();
@@ -28,8 +28,8 @@ public record Frame(List<Bytes> pieces) {
         return new Frame(List.of(bytes));
     }
 
-    /// Returns a frame that encodes the message `outer`, with this frame as the value of the additional field
-    /// `fieldNumber`.
+    /// Embeds this frame in the protobuf message `outer`, as the value of the field `fieldNumber`, and returns
+    /// the encoded result.
     public Frame within(MessageLite outer, int fieldNumber) {
         Bytes head = Messages.encodeUpToValue(outer, fieldNumber, size());
         return new Frame(Stream.concat(Stream.of(head), pieces.stream()).toList());

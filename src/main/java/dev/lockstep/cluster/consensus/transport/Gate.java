@@ -43,19 +43,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Checks the sender and the receiver of every message on the peer port, because Ratis checks neither. Without
-/// this check, an address that points to the wrong node would let one node count twice, so that two of five nodes
-/// could commit an entry. Thread-safe.
+/// this check, one node could be counted as two voters if another member's address pointed to that node. Two of
+/// five nodes could then commit an entry. Thread-safe.
 public final class Gate implements ServerInterceptor {
     private static final Metadata.Key<String> MEANT_FOR =
             Metadata.Key.of("lockstep-store", Metadata.ASCII_STRING_MARSHALLER);
     private static final Context.Key<Caller> CALLER = Context.key("caller");
     private static final long WARN_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int WARNINGS_MAX = 256;
-    /// How long an incompatible caller is remembered. This is longer than the pause between two calls of a
-    /// member, even after a refusal.
+    /// How long this node remembers a caller that runs an incompatible version. A running member always calls
+    /// again within this time, even after its last call was refused.
     private static final long MISFIT_NANOS = Duration.ofSeconds(30).toNanos();
-    /// Delays the warning about an unknown key, because a new member may call before this node has learned of its
-    /// membership.
+    /// Delays the warning about an unknown key, because a new member may call before this node has learned that
+    /// the caller has joined.
     private static final Executor NEWCOMERS = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
     private static final Logger log = LoggerFactory.getLogger(Gate.class);
 
@@ -85,7 +85,7 @@ public final class Gate implements ServerInterceptor {
         members = allowed;
     }
 
-    /// Returns one sentence for each calling member whose version is incompatible with this node's version.
+    /// Returns a human-readable message for each member that has called this node with an incompatible version.
     List<String> misfits() {
         return misfits.values().stream()
                 .filter(IncompatiblePeer::isCurrent)
@@ -209,7 +209,7 @@ public final class Gate implements ServerInterceptor {
 
     /// Logs a warning, at most once a minute for the same peer and reason.
     ///
-    /// @return the reason, to be sent to the refused peer
+    /// @return `why`, so that the caller can send the reason to the refused peer
     String refused(String who, String why) {
         if (claimWarning(who, why)) {
             warn(who, why);
@@ -255,7 +255,8 @@ public final class Gate implements ServerInterceptor {
         return isHonest ? null : "the caller claims to be " + sender + ", but that node has a different key";
     }
 
-    /// Checks each Raft message individually, because a stream of messages may outlive a membership change.
+    /// Checks each Raft message individually, because the sender may be removed from the cluster while its gRPC
+    /// stream stays open.
     private final class RaftMessages<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ServerCall<Q, ?> call;
         private final Caller caller;

@@ -32,8 +32,8 @@ public final class MemberUri {
     private static final String SCHEME = "lockstep";
     private static final String START = SCHEME + ":///";
 
-    /// The addresses for all nodes in this process, because gRPC has only one resolver per process. Entries
-    /// cannot collide, because no store is in two clusters.
+    /// The address book that all nodes in this process share, because gRPC has only one resolver per process.
+    /// Entries of different clusters cannot collide, because each store id belongs to only one cluster.
     private static final AddressBook ALL = new AddressBook();
 
     private MemberUri() {}
@@ -102,7 +102,7 @@ public final class MemberUri {
         }
     }
 
-    /// Resolves host names on a separate thread that may block, because gRPC calls a resolver on threads that all
+    /// Resolves host names on a separate thread, because a DNS lookup must not block the gRPC threads that all
     /// connections share. While the DNS server is slow or unreachable, the last known address is used, even for
     /// new connections. After a network failure, that may be the only address available.
     static final class Resolver extends NameResolver {
@@ -136,7 +136,7 @@ public final class MemberUri {
             this.context = arguments.getSynchronizationContext();
         }
 
-        /// Returns the store id, which must match the key of the other side.
+        /// Returns the store id of the called member. The TLS handshake checks the member's key against this id.
         @Override
         public String getServiceAuthority() {
             return store.value();

@@ -7,7 +7,7 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
 
 /// The software version of a node. Each call carries it in a header, as `PROTOCOL OLDEST NODE VERSION`. The first
-/// release sends no such header, and its protocol is 1.
+/// release of Lockstep sends no such header, and uses protocol 1.
 ///
 /// @param protocol the version of the message and log entry formats, which is higher in newer releases
 /// @param oldest the protocol of the oldest compatible release

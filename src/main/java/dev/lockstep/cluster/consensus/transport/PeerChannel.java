@@ -23,13 +23,13 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/// Carries the calls from this node to one peer, and replaces the connection when it seems dead. A peer may
-/// become reachable again at any time, but gRPC waits up to two minutes before it reconnects, and keeps a dead
+/// Carries the calls from this node to one peer, and replaces a connection that seems dead. A peer may become
+/// reachable again at any time, but gRPC waits up to two minutes before it reconnects, and keeps a dead
 /// connection even longer. After a timeout, new calls therefore use a new connection. Calls in flight may still
 /// complete on the old connection. Thread-safe.
 final class PeerChannel {
-    /// The time after which a call fails if it receives no bytes although other calls are answered. In that case
-    /// the service that handles the call hangs.
+    /// The time after which a call fails if no byte of its answer arrives, even though the peer answers other
+    /// calls. Such silence means that the peer's handler for this call hangs.
     private static final long HANGING_NANOS = Duration.ofMinutes(3).toNanos();
 
     private static final String SILENT = "no answer in time";
@@ -79,7 +79,8 @@ final class PeerChannel {
         return exchange.answer;
     }
 
-    /// Makes the next call open a new connection, unless another call has already replaced the connection `used`.
+    /// Makes the next call open a new connection. Does nothing if the connection `used` has already been
+    /// replaced.
     private synchronized void renew(Connection used) {
         if (used.equals(connection)) {
             channel.enterIdle();
@@ -170,8 +171,8 @@ final class PeerChannel {
         @Override
         public void onError(Throwable failure) {
             Status status = Status.fromThrowable(failure);
-            // Only local connection errors have a cause. An error that the peer reports has none, even if the
-            // peer could not reach a third node.
+            // The gRPC status has a cause only if this node's own connection failed. An error that the peer
+            // reports has no cause, even if the peer could not reach a third node.
             Throwable broken = status.getCause();
             if (broken != null) {
                 renew(used);

@@ -47,8 +47,8 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/// The port on which a node answers its peers. Until the log runs, this class listens on the port itself. The
-/// Ratis server then takes over the port, and also answers the calls of this class. Thread-safe.
+/// The port on which a node answers its peers. Until the Ratis server starts, this class listens on the port
+/// itself. The Ratis server then takes over the port, and also answers the calls of this class. Thread-safe.
 public final class PeerPort implements PeerCalls {
     /// The prefix of the calls that the log implementation makes itself.
     public static final String LOG_CALLS = "raft.";
@@ -62,8 +62,8 @@ public final class PeerPort implements PeerCalls {
     /// method.
     private static final MethodDescriptor<Frame, Frame> COMPRESSED_CALL = method("CompressedCall");
 
-    /// The gRPC logger, whose level is raised so that gRPC does not print a startup message to standard error. It
-    /// is held in a field, because an unreferenced logger may be garbage-collected and lose its level.
+    /// The gRPC logger. Its level is raised, so that gRPC does not print a startup message to standard error. The
+    /// logger is held in a field, because an unreferenced logger may be garbage-collected and lose its level.
     private static final Logger GRPC = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
 
     static {
@@ -126,13 +126,13 @@ public final class PeerPort implements PeerCalls {
         return links;
     }
 
-    /// Sets the stores that may call this node. Until this method is called, only calls whose names begin with
-    /// [#OPEN] are answered.
+    /// Sets the check that decides, by store id, which nodes may call this node. Until this method is called,
+    /// only calls whose names begin with [#OPEN] are answered.
     public void trust(Predicate<StoreId> members) {
         gate.trust(members);
     }
 
-    /// Returns one sentence for each calling member whose version is incompatible with this node's version.
+    /// Returns a human-readable message for each member that has called this node with an incompatible version.
     public List<String> misfits() {
         return gate.misfits();
     }
@@ -159,7 +159,7 @@ public final class PeerPort implements PeerCalls {
         services.put(prefix, service);
     }
 
-    /// Listens on the port until the Ratis server takes it over.
+    /// Starts listening on the port. This class keeps listening until the Ratis server takes over the port.
     ///
     /// @throws IOException if the port is in use; the message names the address
     public synchronized void listen() throws IOException {
@@ -276,7 +276,8 @@ public final class PeerPort implements PeerCalls {
         PeerChannel channel = channel(target);
         channel.runsOver(link);
         PeerChannel.Deadline deadline = new PeerChannel.Deadline(silenceMax, true);
-        // A greeting is always tried with compression, to detect whether the peer has been upgraded.
+        // The periodic greeting call is compressed even if the peer did not support compression before. This
+        // detects whether the peer has been upgraded.
         if (!link.isFar() || !(link.takesCompressed() || method.equals(GREETING)) || !Compression.isAvailable()) {
             return plainCall(target, method, request, deadline);
         }
@@ -319,13 +320,13 @@ public final class PeerPort implements PeerCalls {
 
     private CompletableFuture<Bytes> plainCall(
             Target peer, String method, Frame request, PeerChannel.Deadline deadline) {
-        // The answers to log calls are short and are only passed on, so they are handled on the network thread.
+        // The answers to Raft calls are short and need little work, so the network thread delivers them directly.
         boolean isDirect = method.startsWith(LOG_CALLS);
         return channel(peer).call(peer.address(), CALL, frame(method, request), deadline, isDirect);
     }
 
-    /// Completes `to` with the result of `from`. Unlike `thenApply`, this passes a failure on without wrapping
-    /// it.
+    /// Completes `to` with the result of `from`. Unlike `thenApply`, this method does not wrap the exception of a
+    /// failed future.
     private static void relay(CompletableFuture<Bytes> from, CompletableFuture<Bytes> to) {
         var _ = from.whenComplete((value, failure) -> {
             boolean _ = failure == null ? to.complete(value) : to.completeExceptionally(failure);
@@ -359,8 +360,8 @@ public final class PeerPort implements PeerCalls {
         streams.close();
     }
 
-    /// Starts the calls of this port on the network thread, because they continue on their own threads. The calls
-    /// of Ratis may block, so they keep their usual executor.
+    /// Chooses the executor for an incoming call. The calls of this class start on the network thread, because
+    /// each call immediately moves to a thread of its own. Ratis calls may block, so they use the usual executor.
     private static final class HandedOn implements ServerCallExecutorSupplier {
         @Override
         public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata metadata) {

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens and accepts separate connections for raw bytes between members, on the same port as the gRPC calls.
-/// Sending bytes this way takes half the CPU time of sending them in calls. A connection begins with
+/// Opens and accepts separate connections for raw bytes between members, on the same port as the gRPC calls. A
+/// raw connection needs half as much CPU time as gRPC calls for the same data. A connection begins with
 /// [SharedPort#MARK], which the other side echoes. A TLS handshake follows, with the same keys as for calls,
 /// unless the cluster has no keys. Thread-safe.
 public final class PeerStreams implements AutoCloseable {
@@ -47,7 +47,8 @@ public final class PeerStreams implements AutoCloseable {
     private final Set<Stream> accepted = ConcurrentHashMap.newKeySet();
     private volatile Service service = Stream::close;
 
-    /// Serves a stream that another member opened, on a thread that may block. The stream is closed afterwards.
+    /// Serves a stream that another member has opened. The service runs on its own thread, and may block. The
+    /// stream is closed afterwards.
     @FunctionalInterface
     public interface Service {
         /// @throws IOException if the peer closes the stream or it breaks

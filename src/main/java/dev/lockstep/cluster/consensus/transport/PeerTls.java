@@ -20,10 +20,10 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
 /// Mutual TLS 1.3 between nodes, without a certificate authority: each side proves that it has its private key.
 ///
-/// The calling side accepts only the key of the store that it wants to call. That store id, or [Target#ANYBODY],
-/// is passed to the TLS engine as the peer's host name. The called side accepts any key. [Gate] then checks for
-/// every message whether the key belongs to a member, because a connection may outlive the membership of the node
-/// that opened it.
+/// The calling side accepts only the key of the node that it wants to call. That node's store id (the digest of
+/// its key), or [Target#ANYBODY], is passed to the TLS engine as the peer's host name. The called side accepts
+/// any key. [Gate] then checks for every message whether the key belongs to a member, because the caller may be
+/// removed from the cluster while its connection stays open.
 public final class PeerTls {
     private static final String ALIAS = "node";
     static final String PROTOCOL = "TLSv1.3";
@@ -60,7 +60,7 @@ public final class PeerTls {
         return new NamedKey(gate);
     }
 
-    /// Always presents the only key of this node.
+    /// A key manager that presents this node's single key in every TLS handshake.
     private static final class OneKey extends X509ExtendedKeyManager {
         private final NodeKey key;
 

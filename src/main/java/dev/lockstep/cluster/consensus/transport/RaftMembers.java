@@ -23,10 +23,11 @@ public final class RaftMembers {
     /// Ratis transfers the leadership to them. The value is not 0, because older versions give 0 to every member.
     private static final int WITNESS_PRIORITY = 1;
 
-    /// The value that marks a reader in the Ratis member list. It is stored as the peer's admin address, which no
-    /// node uses.
+    /// The value that identifies a reader in the Ratis member list. The value is stored in the peer's admin
+    /// address field, which is otherwise unused.
     private static final String READER_MARK = "reader";
-    /// The value that marks a writing reader. It is stored as the peer's data stream address, which no node uses.
+    /// The value that identifies a reader whose changes are replicated. The value is stored in the peer's data
+    /// stream address field, which is otherwise unused.
     private static final String WRITER_MARK = "writes";
 
     private RaftMembers() {}
@@ -56,8 +57,8 @@ public final class RaftMembers {
                 .build();
     }
 
-    /// Returns the Ratis peer with which a joining node starts before it knows any members. That peer has no
-    /// vote.
+    /// Returns the member as a non-voting Ratis peer. A joining node uses this peer for itself until it has
+    /// received a member list.
     public static RaftPeer learner(Member member) {
         return RaftPeer.newBuilder(peer(member))
                 .setStartupRole(RaftPeerRole.LISTENER)

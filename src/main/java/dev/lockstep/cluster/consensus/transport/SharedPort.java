@@ -11,16 +11,17 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelOutboundBuffer;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
 
-/// The server socket for gRPC, which passes connections that begin with [#MARK] to a separate handler. The mark
-/// is unambiguous, because TLS begins with the byte 22 and HTTP/2 begins with `P`. The caller sends only the mark
-/// and then waits for an answer, so this class never reads any bytes after the mark.
+/// The server socket for gRPC. Connections whose first byte is [#MARK] are passed to a separate handler instead
+/// of gRPC. This byte is unambiguous, because TLS begins with the byte 22 and HTTP/2 begins with `P`. The caller
+/// sends only this byte and then waits for an answer, so this class never consumes any data that belongs to the
+/// handler.
 final class SharedPort extends NioServerSocketChannel {
     static final byte MARK = 'L';
 
     private final Consumer<SocketChannel> marked;
 
-    /// @param marked receives the connections that began with the mark, in non-blocking mode. It is called on a
-    ///     gRPC thread
+    /// @param marked receives the connections that began with [#MARK], in non-blocking mode. The consumer is
+    ///     called on a gRPC thread
     SharedPort(Consumer<SocketChannel> marked) {
         this.marked = marked;
     }
@@ -35,8 +36,9 @@ final class SharedPort extends NioServerSocketChannel {
         return 1;
     }
 
-    /// Closes the socket and makes the selector release it. The port is free only after that, and the next server
-    /// listens on the port immediately. This socket is the only one that is registered with its selector.
+    /// Closes the socket, and makes the NIO selector release the socket immediately. The port stays in use until
+    /// that release, and the next server needs the port right away. No other socket is registered with this
+    /// selector.
     @Override
     protected void doClose() throws Exception {
         Selector selector = isRegistered() ? selectionKey().selector() : null;
@@ -49,7 +51,7 @@ final class SharedPort extends NioServerSocketChannel {
     /// An accepted connection. Only the thread of its event loop uses it.
     private static final class Connection extends NioSocketChannel {
         private final Consumer<SocketChannel> marked;
-        /// Whether the first bytes were not the mark, so that the connection belongs to gRPC.
+        /// Whether the connection is known to belong to gRPC, because it did not begin with [#MARK].
         private boolean isKnown;
         private volatile boolean isReleased;
 
@@ -73,8 +75,8 @@ final class SharedPort extends NioServerSocketChannel {
             return size;
         }
 
-        /// Delays the SETTINGS frame, which an HTTP/2 server sends immediately, until the first bytes from the
-        /// other side have arrived.
+        /// Delays all output until the client's first bytes have arrived. An HTTP/2 server would otherwise send
+        /// its SETTINGS frame immediately, even to a client that wants a raw stream.
         @Override
         protected void doWrite(ChannelOutboundBuffer pending) throws Exception {
             if (isKnown) {
@@ -89,8 +91,8 @@ final class SharedPort extends NioServerSocketChannel {
             hand();
         }
 
-        /// Passes the socket to the handler once the selector has released it, which happens at the selector's
-        /// next select operation.
+        /// Passes the socket to the handler for raw streams. This has to wait until the NIO selector has released
+        /// the socket during its next select operation.
         private void hand() {
             SocketChannel socket = javaChannel();
             if (socket.isRegistered()) {

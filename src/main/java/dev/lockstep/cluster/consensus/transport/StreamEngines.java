@@ -21,10 +21,10 @@ import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// Creates the TLS engines for streams. It prefers the engines of BoringSSL, which is bundled with Ratis.
-/// BoringSSL is fast without JIT warm-up, and works on direct buffers without copying. It is loaded for the first
-/// stream. If loading fails, for example because the temporary directory is mounted `noexec`, the engines of the
-/// JDK are used. Thread-safe.
+/// Creates the TLS engines for raw byte streams. This class prefers the engines of BoringSSL, which is bundled
+/// with Ratis. BoringSSL is fast without JIT warm-up, and works on direct buffers without copying. The library is
+/// loaded when the first stream is opened. If loading fails, for example because the temporary directory is
+/// mounted `noexec`, the engines of the JDK are used. Thread-safe.
 final class StreamEngines implements AutoCloseable {
     /// The maximum number of simultaneous streams with large buffers, which take 0.5 MB per stream. Further
     /// streams get 80 KB.
@@ -83,7 +83,7 @@ final class StreamEngines implements AutoCloseable {
         return withBuffers(engine);
     }
 
-    /// @param store the id of the store whose key the other side has to present
+    /// @param store the store id of the called node, which determines the key that the node has to present
     synchronized Tls calling(String store, int port) throws IOException {
         if (isNative.getAsBoolean()) {
             return withBuffers(contexts().calling().newEngine(UnpooledByteBufAllocator.DEFAULT, store, port));
@@ -127,7 +127,7 @@ final class StreamEngines implements AutoCloseable {
         return context;
     }
 
-    /// Releases the TLS contexts. Engines that are still in use keep their context until they are released.
+    /// Releases the TLS contexts. A context that an engine still uses is freed only when that engine is released.
     @Override
     public synchronized void close() {
         isClosed = true;

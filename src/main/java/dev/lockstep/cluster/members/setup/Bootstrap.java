@@ -24,17 +24,19 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/// Lets a machine without a state find the cluster that the listed machines run, or found a new cluster with
-/// them. One thread makes the attempts. Any thread may answer calls.
+/// Sets up a machine that is not a member yet. The machine finds the existing cluster of the machines that
+/// `--with` lists, or founds a new cluster with those machines. Only one thread may call [#attempt]. Any thread
+/// may answer calls.
 ///
-/// If a listed machine is already a member, it issues an invitation. A new cluster is founded only if all listed
-/// machines respond and none of them has ever been a member. The first three machines are the founders. The first
-/// founder writes a [FoundingRecord], and becomes a member once the other two have stored the record. The other
-/// two become members when a member of that cluster answers them.
+/// If a listed machine is already a member, that member invites this machine. A new cluster is founded only if
+/// all listed machines respond and none of them has ever been a member. The first three machines are the
+/// founders. The first founder writes a [FoundingRecord], and becomes a member once the other two have stored the
+/// record. Each of the other two founders becomes a member as soon as it receives an answer from a member of the
+/// new cluster.
 ///
-/// This prevents a split brain. A member refuses any further founding record, and a machine that stores a record
-/// discards the answers to all requests that it sent before. Other machines can join only while two founders are
-/// running, so the loss of one disk never leaves all machines without a state.
+/// Three rules prevent a split brain. First, a member refuses any further founding record. Second, a machine that
+/// stores a founding record discards the answers to its earlier requests. Third, other machines can join only
+/// while two founders are running, so at least one machine still knows the cluster after the loss of one disk.
 public final class Bootstrap {
     private static final Duration INVITE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -57,14 +59,14 @@ public final class Bootstrap {
             this(text, addresses, false);
         }
 
-        /// Returns the list as it is reported to other machines. If this machine only joins, the text differs
-        /// from the list of every founder, so that the founders do not rely on this machine.
+        /// Returns the list as it is reported to other machines. A join-only machine appends `--join-only`. Its
+        /// list then differs from the list of every founder, so the machine is never used as a founder.
         String introduced() {
             return isJoinOnly ? text + " --join-only" : text;
         }
     }
 
-    /// The result of an attempt.
+    /// The result of one attempt to join or found a cluster.
     public sealed interface Progress {
         /// This machine is a founding member.
         record Founded() implements Progress {}
@@ -77,7 +79,7 @@ public final class Bootstrap {
 
     private record Answer(Target from, Member member, Wire.Introduction told) {}
 
-    /// @param markedFor the cluster that the folder's marker names, if the node has lost its state
+    /// @param markedFor the cluster that the folder's marker names, if the node has lost its state directory
     Bootstrap(Member self, LocalStore own, Optional<UUID> markedFor, Listed listed, SecretCalls calls) {
         this.self = self;
         this.own = own;
@@ -88,7 +90,8 @@ public final class Bootstrap {
 
     // --- querying the listed machines ---
 
-    /// Queries the listed machines once, and takes the steps that their answers allow.
+    /// Queries the listed machines once. Depending on their answers, this machine obtains an invitation, founds a
+    /// cluster, or has to wait.
     ///
     /// @throws StartRefused if the folder belongs to a different cluster than the listed machines
     public Progress attempt() throws IOException, StartRefused, InterruptedException {
@@ -236,7 +239,8 @@ public final class Bootstrap {
 
     // --- answering other machines ---
 
-    /// Answers a call from a machine that has proved that it knows the secret. See [SecretCalls.Answers].
+    /// Answers a call from a machine that has proved its knowledge of the shared secret. See
+    /// [SecretCalls.Answers].
     synchronized Bytes answer(StoreId caller, String method, Bytes request) throws IOException {
         return switch (method) {
             case SecretCalls.MEET -> Messages.encode(introduction());
@@ -260,7 +264,7 @@ public final class Bootstrap {
                         .build());
     }
 
-    /// Returns the introduction of a machine that is already a member.
+    /// Returns the message with which an existing member describes itself and its cluster to other machines.
     static Wire.Introduction introduction(Member self, Identity identity) {
         return Wire.Introduction.newBuilder()
                 .setSelf(MemberCodec.encode(self))

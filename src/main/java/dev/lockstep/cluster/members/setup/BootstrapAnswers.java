@@ -13,8 +13,8 @@ import dev.lockstep.cluster.members.Members;
 import java.io.IOException;
 import java.util.Optional;
 
-/// A member's answers to the [Bootstrap] of other machines. Any machine that knows the shared secret receives an
-/// invitation. Thread-safe.
+/// Answers, on a member, the calls of other machines that are looking for their cluster (see [Bootstrap]). Any
+/// machine that knows the shared secret receives an invitation. Thread-safe.
 ///
 /// @param self this member, with its current address
 public record BootstrapAnswers(Member self, Identity identity, Members members, Departure.Survey survey) {

@@ -17,7 +17,7 @@ import java.security.MessageDigest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// Lists every entry of a folder without recording anything.
+/// Lists the files, directories and symlinks in a folder, without writing anything to disk.
 final class FolderListing {
     private static final int BUFFER_BYTES = 1 << 20;
 
@@ -33,8 +33,8 @@ final class FolderListing {
         void take(RelativePath path, Wire.Content content) throws IOException, InterruptedException;
     }
 
-    /// Passes every entry to `taker`, with each directory before its entries. Skips files that vanish during the
-    /// listing, FIFOs, sockets, devices and the marker.
+    /// Passes every entry to `taker`. A directory is passed before its contents. FIFOs, sockets, devices and the
+    /// folder marker are skipped, as are files that vanish during the listing.
     void forEach(Taker taker) throws IOException, InterruptedException {
         Deque<RelativePath> directories = new ArrayDeque<>();
         directories.add(RelativePath.ROOT);

@@ -30,14 +30,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Finds the cluster that this store belongs to, or founds a new cluster. If the process is killed at any point,
+/// Finds the cluster that this node belongs to, or founds a new cluster. If the process is killed at any point,
 /// running the same command again resumes the procedure. Only one thread may use this class.
 ///
-/// Every listed node durably stores a random store id. The node with the lowest node id writes a [FoundingRecord]
-/// that lists all stores, and sends it to every listed node. The record takes effect once all nodes have stored
-/// it. Its author then becomes a member, and the other nodes follow when they see that the author is a member. A
-/// record that has not taken effect can be replaced, but a member refuses any new record. Two different records
-/// can therefore never both have members, because the second record would need the consent of every store.
+/// Every listed node durably stores a random store id, which identifies its state directory. The node with the
+/// lowest node id, the *author*, writes a [FoundingRecord] that lists all store ids, and sends the record to
+/// every listed node. Once all nodes have stored the record, the author becomes a member. The other nodes become
+/// members when they see that the author is a member.
+///
+/// A node may accept a replacement record until the node is a member. A member refuses any new record. A second
+/// cluster can therefore never be founded, because its record would need the consent of every listed node.
 public final class Founding {
     private static final Duration CALL_TIMEOUT = Duration.ofMillis(800);
     private static final long PAUSE_MILLIS = 100;
@@ -71,10 +73,11 @@ public final class Founding {
         }
     }
 
-    /// Queries every peer once, and completes the steps that their answers allow.
+    /// Queries every peer once. Depending on their answers, this node joins their cluster, founds a cluster, or
+    /// has to wait.
     ///
-    /// @return the identity of this node, or empty if it has to wait for other nodes, whose names have been
-    ///     printed
+    /// @return the identity of this node, or empty if this node has to wait for other nodes. In that case, the
+    ///     names of those nodes have been printed
     public Optional<Identity> attempt() throws IOException, StartRefused, InterruptedException {
         Map<NodeId, PeerHello> peers = askAll();
         Optional<Identity> known = own.identity();
@@ -172,8 +175,8 @@ public final class Founding {
     private Optional<Identity> membership(UUID cluster, List<PeerHello> founded) throws StartRefused {
         for (PeerHello peer : founded) {
             Optional<Member> self = peer.member(own.id());
-            // If the folder has a marker but the state directory has no identity, the state was lost, whichever
-            // store id it had.
+            // A folder with a marker shows that this node has lost its state directory, because the node has no
+            // identity file. The node must then not resume as a member, even if the peer knows its store id.
             if (self.isPresent() && own.marker().isEmpty()) {
                 requireNamed(self.get());
                 return Optional.of(new Identity(cluster, self.get(), peer.members(), 0));
@@ -201,8 +204,8 @@ public final class Founding {
         }
     }
 
-    /// Refuses to start this node, which the peer does not know as a member. Does nothing if the peer's log is
-    /// not running yet, because the peer's member list may be outdated.
+    /// Refuses to start this node, because the peer does not know this node as a member. Does nothing if the peer
+    /// has not started its Raft log yet, because the peer's member list may then be outdated.
     private void refuseStranger(PeerHello peer) throws StartRefused {
         if (peer.membership() != PeerHello.Membership.RUNNING) {
             return;
@@ -226,7 +229,8 @@ public final class Founding {
                 + home.node());
     }
 
-    /// Returns the highest number of lost stores that any peer reports, because a lagging peer knows of fewer.
+    /// Returns how many state directories this node has lost. The highest number that any peer reports is used,
+    /// because a lagging peer may report a number that is too low.
     private static int lostStores(List<PeerHello> peers) {
         return peers.stream().mapToInt(PeerHello::lostStores).max().orElse(0);
     }

@@ -9,10 +9,10 @@ import java.util.List;
 /// @param different the number of files whose content differs. The cluster's version keeps the name, and the
 ///     local version becomes a conflict copy
 /// @param missing the number of entries that will be copied to this folder
-/// @param ignored the number of entries that exist only in this folder and that the cluster ignores. They are not
-///     counted in `onlyHere`
-/// @param mayIgnoreMore whether `onlyHere` may include ignored entries, because the member could not apply the
-///     cluster's ignore rules or because this folder has different rules
+/// @param ignored the number of entries that exist only in this folder and match the cluster's ignore rules. They
+///     are not counted in `onlyHere`
+/// @param mayIgnoreMore whether `onlyHere` may include ignored entries. This is the case if the inviting member
+///     could not apply the cluster's ignore rules, or if this folder has different rules
 /// @param examples some of the paths that differ, to show to the user
 public record JoinPlan(
         long same,

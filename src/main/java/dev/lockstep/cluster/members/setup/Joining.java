@@ -45,14 +45,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.LongConsumer;
 
 /// Makes a node on this machine a member of a cluster, either by founding a new cluster or by joining the cluster
-/// that invited it. Joining has four steps:
+/// that invited the node. Joining has four steps:
 ///
-/// 1. `Members.invite` commits the digest of a token, which admits one node within an hour.
+/// 1. `Members.invite` creates a token and commits the token's digest. The token admits one node, and is valid
+///    for an hour.
 /// 2. [Invited#plan] compares the folder with the catalog, without changing anything.
-/// 3. [JoinAnswers] checks the token, the node name and the log format, calls the new node back, and commits the
-///    admission of its key.
-/// 4. The node is started as usual. `Promotion` makes it a learner, and then a voter once it has caught up and
-///    written all files to its folder.
+/// 3. [JoinAnswers] checks the token, the node name and the log format, and tests that the new node is reachable.
+///    It then records in the log that the new node's key is admitted.
+/// 4. The node is started as usual. `Promotion` makes the node a learner. Once the node has caught up and written
+///    all files to its folder, it becomes a voter.
 ///
 /// The files that are already in the folder are replicated. A file that differs from the cluster's version
 /// becomes a conflict copy, unless the [JoinTerms] give one side precedence. All changes are durable when a
@@ -94,7 +95,8 @@ public final class Joining implements AutoCloseable {
             this.key = KeyFile.readOrMake(files, home.state());
             Optional<FolderMarker> marker = FolderMarker.read(home.folder());
             this.markedFor = marker.map(FolderMarker::cluster);
-            // A marker whose state directory was removed is ignored, so that the folder can join again.
+            // The marker is ignored if the state directory that it names was removed, so that the folder can be
+            // used to join again.
             boolean isOwned = marker.isPresent() && marker.get().hasState();
             this.own = LocalStore.open(home, files, marker.filter(_ -> isOwned));
             requireBlank();
@@ -142,7 +144,8 @@ public final class Joining implements AutoCloseable {
         made.remove();
     }
 
-    /// A [Bootstrap] that listens on this node's port. Closing the search frees the port.
+    /// The search for a cluster to join or found: a [Bootstrap], and the port on which it listens. Closing this
+    /// object frees the port.
     public record Search(Bootstrap bootstrap, PeerCalls port) implements AutoCloseable {
         @Override
         public void close() {
@@ -150,7 +153,7 @@ public final class Joining implements AutoCloseable {
         }
     }
 
-    /// Starts answering the listed machines, and prepares the search for their cluster.
+    /// Starts answering calls from the machines that `--with` lists, and prepares the search for their cluster.
     ///
     /// @param isJoinOnly whether to only join an existing cluster and never found one
     public Search search(Seeds seeds, Secret secret, boolean isJoinOnly) throws IOException {
@@ -169,8 +172,9 @@ public final class Joining implements AutoCloseable {
                 new PeerPort(self(), bound, key, new AddressBook(), new NetworkLinks(System::nanoTime));
         private final Target member;
         private final Bytes secret;
-        /// Whether the inviting member supports witnesses and readers. It is assumed to do so until [#plan] shows
-        /// otherwise, because every member that answers a [Bootstrap] supports them.
+        /// Whether the inviting member supports witnesses and readers. [#plan] sets the actual value. The default
+        /// is true, because `lockstep up` joins without calling [#plan], and every member that answers a
+        /// [Bootstrap] supports both roles.
         private boolean knowsDuties = true;
 
         private Invited(Address inviter, Invitation invitation) throws IOException {
@@ -268,8 +272,8 @@ public final class Joining implements AutoCloseable {
             }
         }
 
-        /// Makes this node a member, which uses up the invitation. If a person supplied the token, call [#plan]
-        /// first.
+        /// Makes this node a member. The invitation cannot be used again afterwards. If a user supplied the token
+        /// on the command line, call [#plan] first.
         ///
         /// @param isGuessed whether this node's address was detected automatically instead of being configured
         /// @return the address at which the inviting member reached this node
@@ -317,8 +321,8 @@ public final class Joining implements AutoCloseable {
         return key.store();
     }
 
-    /// Removes everything that this object created. It is called when the process exits before joining is
-    /// complete.
+    /// Removes the files and directories that this object created. This method is called if the process exits
+    /// before joining is complete.
     public void undo() {
         try {
             close();
@@ -327,8 +331,8 @@ public final class Joining implements AutoCloseable {
         }
     }
 
-    /// Removes everything that this object created, unless the node became a member. A node that has stored a
-    /// founding record keeps its key, because the other founders may already rely on it.
+    /// Removes the files and directories that this object created, unless the node became a member. If the node
+    /// has stored a founding record, the key is kept, because the other founders may already rely on that key.
     @Override
     public synchronized void close() throws IOException {
         if (isClosed) {

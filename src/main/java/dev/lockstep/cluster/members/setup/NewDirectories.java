@@ -32,7 +32,7 @@ final class NewDirectories {
         return Files.notExists(path, LinkOption.NOFOLLOW_LINKS);
     }
 
-    /// Removes the new directories, except for those in which someone else has created files.
+    /// Removes the new directories, but keeps any directory in which someone else has created files.
     void remove() throws IOException {
         if (missing.contains(home.state()) && Files.exists(home.state())) {
             try (Stream<Path> all = Files.walk(home.state())) {

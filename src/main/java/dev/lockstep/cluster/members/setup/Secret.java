@@ -19,7 +19,7 @@ import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The shared secret by which machines recognize each other before they are members. The secret is never
+/// The shared secret by which machines recognize each other before they are cluster members. The secret is never
 /// transmitted. Instead, each message carries a proof, which is an HMAC (RFC 2104) over the keys of its sender
 /// and its receiver. TLS has authenticated both keys, so the proof is useless on a connection between any other
 /// machines.
@@ -27,8 +27,8 @@ import javax.crypto.spec.SecretKeySpec;
 /// The file may contain several secrets (see [SecretFile]), and two machines need one secret in common. The file
 /// is read for each message, so a change takes effect without a restart. Thread-safe.
 public record Secret(Path file) {
-    /// The minimum length of a secret, in characters. Anyone who answers at a listed address receives a proof,
-    /// and can run an offline brute-force attack against it.
+    /// The minimum length of a secret, in characters. Anyone who answers at an address in `--with` receives an
+    /// HMAC that was made with the secret, and could find a short secret by offline brute force.
     static final int LENGTH_MIN = 32;
 
     private static final int SECRETS_MAX = 8;
@@ -62,7 +62,7 @@ public record Secret(Path file) {
         return read().doubts();
     }
 
-    /// Wraps the message together with one proof for each secret that the sender knows.
+    /// Returns the message together with one proof (an HMAC) for each secret in the file.
     Bytes prove(Bytes message, StoreId sender, StoreId receiver) throws IOException {
         Wire.Proven.Builder proven = Wire.Proven.newBuilder().setMessage(Messages.share(message));
         for (String secret : secrets()) {

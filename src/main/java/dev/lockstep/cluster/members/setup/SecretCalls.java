@@ -15,8 +15,8 @@ import java.util.Optional;
 /// answer carry a proof of the secret. Thread-safe.
 record SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
     static final String PREFIX = JoinAnswers.PREFIX + "up.";
-    /// The call that asks the node at an address for its key. It is the only call without a proof. The next call
-    /// verifies the answer.
+    /// The call that asks the node at an address for its key. This is the only call without a proof of the shared
+    /// secret. The proof in the next call confirms that the key is genuine.
     private static final String KEY = PREFIX + "key";
     /// The call that asks a machine for its [dev.lockstep.base.wire.Wire.Introduction].
     static final String MEET = PREFIX + "meet";
@@ -28,7 +28,7 @@ record SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
     /// This timeout is long, because the first TLS handshake of a new process takes seconds on a busy machine.
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /// Answers callers that have proved that they know the secret.
+    /// Answers callers that have proved their knowledge of the shared secret.
     @FunctionalInterface
     interface Answers {
         Bytes answer(StoreId caller, String method, Bytes request) throws IOException, InterruptedException;

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 
 /// The parsed text of a secret file, which contains one secret per line and may contain comments.
 ///
-/// Configuration management tools put the same comment into every file. A comment is therefore public, and must
-/// never count as a secret.
+/// Configuration management tools put the same well-known comment into every file. A comment is therefore easy to
+/// guess, and must never count as a secret.
 final class SecretFile {
     private static final Pattern COMMENT_START = Pattern.compile("#|;|//");
     private static final Pattern SPACE = Pattern.compile("(?U)\\s");
@@ -62,8 +62,8 @@ final class SecretFile {
         return hasComments && secrets.isEmpty();
     }
 
-    /// Returns a warning for each line that counts as a secret although its author may not have intended that.
-    /// The warnings never include the text of the line.
+    /// Returns a warning for each line that is used as a secret, but looks like prose or seems to end with a
+    /// comment. The warnings never include the text of the line.
     List<String> doubts() {
         List<String> doubts = new ArrayList<>();
         for (Line line : secrets) {

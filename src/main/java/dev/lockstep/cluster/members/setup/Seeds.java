@@ -50,8 +50,8 @@ public record Seeds(List<Address> listed) {
                 "--with: " + text + " is not a valid host: write it like web1, 10.0.0.1 or web1:" + OwnAddress.PORT);
     }
 
-    /// Returns this machine's source address on the route to the listed machines, with the port of the first
-    /// listed machine.
+    /// Returns the address at which the listed machines can reach this machine. The host is the source address of
+    /// the route to those machines. The port is taken from the first listed machine.
     public Address own() throws InvalidConfiguration {
         int port = listed.getFirst().port() == 0
                 ? OwnAddress.PORT
@@ -96,8 +96,8 @@ public record Seeds(List<Address> listed) {
         return alike.isEmpty() ? Stream.of(seed) : alike.stream();
     }
 
-    /// Returns whether `seed` is this machine's own host name, which Debian's `/etc/hosts` maps to a loopback
-    /// address.
+    /// Returns whether `seed` is this machine's own host name. On Debian, `/etc/hosts` maps that name to a
+    /// loopback address.
     private static boolean isOwnName(Address seed, InetAddress found) {
         return found.isLoopbackAddress() && !seed.host().equals("localhost") && !OwnAddress.isLiteral(seed.host());
     }

@@ -14,13 +14,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/// The result of an on-demand measurement of the link to one member, made by transferring random bytes.
+/// The result of measuring the network link to one member. The measurement runs on request, and transfers random
+/// bytes.
 ///
 /// @param passes which packets get through: `all`, `small` if large packets are dropped, or `nothing` if the
 ///     member does not respond
 /// @param sendRate the bandwidth to the member in bytes per second. It is null unless all packets get through and
 ///     the member's version supports the measurement
-/// @param receiveRate the bandwidth from the member in bytes per second, or null in the same cases
+/// @param receiveRate the bandwidth from the member in bytes per second, or null in the same cases as `sendRate`
 public record LinkMeasurement(
         String node,
         String passes,
@@ -97,8 +98,8 @@ public record LinkMeasurement(
                 .setLoad(Messages.share(random(sent)))
                 .setWantedBytes(wanted)
                 .build());
-        // The probe has a fixed deadline, because answers to other calls must not extend the wait for a lost
-        // probe.
+        // The probe uses a fixed deadline instead of an idle timeout. With an idle timeout, answers to other
+        // calls would prolong the wait for a lost probe.
         Duration timeout =
                 SILENCE_MAX.plusSeconds(sent + wanted == 0 ? 0 : BYTES_FIRST / NetworkLink.BYTES_PER_SECOND_MIN);
         try {

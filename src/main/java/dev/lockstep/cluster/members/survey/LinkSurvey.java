@@ -30,10 +30,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Measures the round-trip time to each member once a minute. Moves the leadership to a server that is close to a
-/// majority, or to the server that an administrator has chosen. For this purpose the members exchange a greeting
-/// message, which also reveals whether they support compressed calls. Thread-safe, but only one thread may call
-/// [#round].
+/// Measures the round-trip time to each member once a minute. Moves the leadership to a server that has a low
+/// latency to a majority of the voters, or to the server that an administrator has chosen. For this purpose the
+/// members exchange a greeting message. The greeting also reveals whether a member supports compressed calls.
+/// Thread-safe, but only one thread may call [#round].
 public final class LinkSurvey {
     public static final String PREFIX = "line.";
 
@@ -51,8 +51,8 @@ public final class LinkSurvey {
     private final PreferredLeader wanted;
     private final LeaderChoice choice = new LeaderChoice();
     private final Map<StoreId, Visits> visits = new HashMap<>();
-    /// The reach of each member that answered its last greeting, which is its round-trip time to the nearest
-    /// majority.
+    /// For each member that answered the last greeting call, the round-trip time from that member to its nearest
+    /// majority of voters.
     private final Map<NodeId, Duration> reaches = new ConcurrentHashMap<>();
     private final Set<NodeId> unreachable = ConcurrentHashMap.newKeySet();
     private long rounds;
@@ -110,7 +110,7 @@ public final class LinkSurvey {
         return members.all().stream().filter(one -> !one.node().equals(self)).toList();
     }
 
-    /// Measures the round-trip time to a member and sends it a greeting.
+    /// Measures the round-trip time to a member and makes the periodic greeting call to that member.
     ///
     /// @return whether the member answered
     private boolean visit(Member member) {
@@ -147,7 +147,8 @@ public final class LinkSurvey {
         try {
             wanted.take(greeting.getWish());
         } catch (IOException full) {
-            // The failure is harmless, because the next greeting delivers the chosen leader again.
+            // The failure is harmless, because the next greeting call reports the administrator's choice of a
+            // leader again.
             log.atDebug().addKeyValue("cause", full.toString()).log("the chosen leader could not be stored");
         }
         return greeting;
@@ -189,18 +190,18 @@ public final class LinkSurvey {
         }
     }
 
-    /// Makes a server the leader until the next election. A pinned server also regains the leadership whenever it
-    /// becomes available again.
+    /// Makes a server the leader until the next election. If `isPinned` is true, the server also regains the
+    /// leadership whenever that server is available.
     public void chooseLeader(NodeId leader, boolean isPinned) throws IOException, InterruptedException {
         long termBefore = consensus.status().term();
         boolean isChange = !leader.equals(consensus.status().leader());
         members.transferLeadership(leader);
-        // This node may not have seen the new term yet.
+        // A leadership transfer starts a new Raft term, but this node may not have seen that term yet.
         long term = Math.max(termBefore + (isChange ? 1 : 0), consensus.status().term());
         announce(Optional.of(leader), isPinned ? 0 : term);
     }
 
-    /// Lets the cluster choose its leader again.
+    /// Cancels the administrator's choice of a leader, so that the cluster chooses the leader automatically.
     public void unpinLeader() throws IOException {
         announce(Optional.empty(), 0);
     }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /// The leader that an administrator has chosen. The members pass the newest choice to each other in their
-/// greetings, and each member stores it in its state directory. Thread-safe.
+/// periodic greeting calls. Each member stores the choice in its state directory. Thread-safe.
 final class PreferredLeader {
     private static final String FILE = "leader";
 
@@ -51,7 +51,7 @@ final class PreferredLeader {
                 .build());
     }
 
-    /// Stores a choice from another member if it is newer than the current choice.
+    /// Stores the given choice of a leader, unless the stored choice is at least as new.
     synchronized void take(Wire.LeaderWish other) throws IOException {
         if (other.getVersion() > wish.getVersion()) {
             CheckedFile.write(

@@ -13,14 +13,14 @@ import java.time.Duration;
 /// time to the local end of the tunnel is measured.
 final class RoundTrips {
     private static final int TIMEOUT_MILLIS = 3_000;
-    /// The maximum number of attempts. A long time may be caused by a pause of this thread, so it is measured
-    /// again.
+    /// The maximum number of connection attempts for the first measurement. A high result is measured again,
+    /// because a pause of this thread may have caused it.
     private static final int TRIES = 4;
 
     private RoundTrips() {}
 
-    /// Measures the round-trip time and records it in `link`. This method blocks. Do not call it on a virtual
-    /// thread, because the wait for a carrier thread would distort the measurement.
+    /// Measures the round-trip time and records it in `link`. This method blocks. Do not call this method on a
+    /// virtual thread, because the wait for a carrier thread would distort the measurement.
     ///
     /// @throws IOException if the member does not accept connections
     static void measure(Address address, NetworkLink link) throws IOException {

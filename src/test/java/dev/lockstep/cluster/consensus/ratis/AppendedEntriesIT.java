@@ -37,8 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests how a follower answers a leader that sends log entries.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class AppendedEntriesIT {
-    /// The name of the Ratis injection point that runs test code on the log writer thread before that thread
-    /// writes anything.
+    /// The name of a Ratis code injection point. Code that is injected there runs on the log writer thread,
+    /// before the thread writes anything.
     private static final String WRITER = "SegmentedRaftLogWorker.runWorker";
 
     @TempDir
@@ -104,7 +104,7 @@ final class AppendedEntriesIT {
     void followerDoesNotAcknowledgeEntriesBeforeTheyAreOnDisk() throws IOException {
         var _ = server.appendEntriesAsync(request(1, 2));
         CompletableFuture<AppendEntriesReplyProto> again = server.appendEntriesAsync(request(1, 2));
-        // Without the wrapper, Ratis acknowledges the repeated request immediately.
+        // Without StoredEntries, Ratis acknowledges the repeated request immediately.
         assertThat(cluster.ended(
                         "the request to Ratis", follower.getRaftServer().appendEntriesAsync(request(1, 2))))
                 .isCompleted();
@@ -149,13 +149,13 @@ final class AppendedEntriesIT {
         assertThat(again.getIsHearbeat()).isFalse();
     }
 
-    /// Ratis keeps all unapplied entries in memory, so a node that returns to a long log would otherwise run out
-    /// of memory.
+    /// Ratis keeps all unapplied entries in memory, so without the delay, a node that has missed many entries
+    /// would run out of memory.
     @Test
     void laggingFollowerDelaysAcknowledgementUntilEarlierEntriesAreApplied() throws IOException {
         mayWrite.countDown();
         CompletableFuture<AppendEntriesReplyProto> second = new CompletableFuture<>();
-        // Holding the lock of the state prevents entries from being applied.
+        // While the test holds the lock of the replicated state, the node cannot apply entries.
         synchronized (cluster.state(cluster.founders().getFirst())) {
             var first = server.appendEntriesAsync(
                     request(1, 0, 2).toBuilder().setLeaderCommit(3).build());

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// A TCP proxy that is the only route to one node. When it is cut, it silently drops all traffic, and the
-/// connections stay open. Thread-safe.
+/// A TCP proxy that is the only route to one node. While the cable is cut, the proxy silently drops all traffic,
+/// but keeps the connections open. Thread-safe.
 public final class Cable implements AutoCloseable {
     private final ServerSocket end;
     private final Address node;
@@ -53,7 +53,7 @@ public final class Cable implements AutoCloseable {
         losesAnswers = true;
     }
 
-    /// Closes all connections in a way that both sides notice.
+    /// Closes all connections, so that both ends see the disconnect.
     void reset() {
         sockets.forEach(Cable::close);
         losesAnswers = false;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the state machine by making the calls of the Ratis updater thread one at a time.
+/// Tests the state machine by calling its methods one at a time, as the Ratis updater thread would.
 final class CatalogStateMachineTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final long BYTES_MIN = 1000;
@@ -110,7 +110,8 @@ final class CatalogStateMachineTest {
         awaitWaiting(next);
         isSlow.countDown();
         Awaitility.await().atMost(PATIENCE).until(() -> state.appliedIndex() == 5);
-        // This call must not count as progress, because it does not come from the updater thread.
+        // This call does not come from the Ratis updater thread, so it must not signal that the previous snapshot
+        // has finished loading.
         machine.getLastAppliedTermIndex();
         awaitWaiting(next);
         mayGoOn.countDown();

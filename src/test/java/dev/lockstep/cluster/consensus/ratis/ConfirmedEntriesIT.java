@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests which answers a node accepts as proof that its store was restored to an older state.
+/// Tests which answers a node accepts as proof that its state directory was restored to an older state.
 final class ConfirmedEntriesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -72,8 +72,8 @@ final class ConfirmedEntriesIT {
         ByteBuffer answer = ByteBuffer.allocate(numbers.length * Long.BYTES);
         LongStream.of(numbers).forEach(answer::putLong);
         otherPort.serve(ConfirmedEntries.LOG_END, (_, _, _) -> Bytes.wrap(answer.array()));
-        // This call opens the connection, which on a busy machine may take longer than the timeout of the real
-        // requests.
+        // This call opens the connection in advance. On a busy machine, connecting may take longer than the
+        // timeout of the calls under test.
         Futures.await(port.call(Target.of(other), ConfirmedEntries.LOG_END, Bytes.EMPTY, PATIENCE), PATIENCE);
     }
 
@@ -85,8 +85,8 @@ final class ConfirmedEntriesIT {
         assertThat(isOlder(3, 50)).isFalse();
     }
 
-    /// The answering member may have been the leader in term 3, and may not know yet that the next leader has
-    /// overwritten its last entries.
+    /// The answering member may have been the leader in term 3. That member may not know yet that the leader of
+    /// term 4 has overwritten the last entries of term 3.
     @Test
     void shorterLogInANewerTermIsNotARollback() throws Exception {
         otherAnswers(50, 3, 50, 3);
@@ -100,7 +100,8 @@ final class ConfirmedEntriesIT {
         assertThat(isOlder(3, 50)).isFalse();
     }
 
-    /// The leader may send a snapshot just before the process exits.
+    /// A follower may exit just after it has received a snapshot. The snapshot is then newer than the follower's
+    /// last log entry.
     @Test
     void snapshotCountsAsPartOfTheLog() throws IOException {
         Files.createFile(Files.createDirectory(directory.resolve("sm")).resolve("snapshot.3_40"));

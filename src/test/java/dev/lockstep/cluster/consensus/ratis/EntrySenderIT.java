@@ -66,8 +66,8 @@ final class EntrySenderIT {
         }
     }
 
-    /// The commit must not depend on a further entry, because a new leader accepts no entry before its first
-    /// entry is committed.
+    /// The leader must recover from the lost acknowledgement without sending a later entry, because a new leader
+    /// accepts no later entry until its first entry is committed.
     @Test
     void entryIsCommittedAlthoughTheOnlyAcknowledgementWasLost() throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
@@ -95,8 +95,8 @@ final class EntrySenderIT {
         }
     }
 
-    /// @param isAnswerDue whether entries are in flight when the sender fails. Their acknowledgement makes the
-    ///     new node a member
+    /// @param isAnswerDue whether log entries are in flight when the leader's sender fails. If so, the
+    ///     acknowledgement of those entries makes the new node a member
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void newNodeJoinsAlthoughTheFirstLogSenderFails(boolean isAnswerDue) throws IOException {

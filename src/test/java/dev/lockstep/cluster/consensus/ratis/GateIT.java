@@ -99,7 +99,7 @@ final class GateIT {
         }
     }
 
-    /// A member that uses the name of another member is refused, too.
+    /// A real member is also refused if it sends a message under the name of another member.
     @Test
     void raftMessagesFromNonMembersAndImpostorsAreRefused() throws Exception {
         List<NodeKey> keys = GeneratedKeys.in(home, 6);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/// Tests a node that was offline, together with a leader that does not know yet where the log of that node ends.
+/// Tests a node that returns after being offline, while the leader does not know yet where that node's log ends.
 @Timeout(120)
 final class LaggingStoreIT {
     private static final int MISSED = 30;
@@ -25,8 +25,8 @@ final class LaggingStoreIT {
     @TempDir
     private Path home;
 
-    /// The leader is so busy that it answers the node's rollback check only after it has sent the missing
-    /// entries.
+    /// The returning node asks the leader whether the node has lost acknowledged entries. In this test, the
+    /// leader answers so late that the missing entries arrive first.
     @Test
     void laggingNodeIsNotMistakenForARestoredBackup() throws IOException {
         ListAppender<ILoggingEvent> warnings = new ListAppender<>();

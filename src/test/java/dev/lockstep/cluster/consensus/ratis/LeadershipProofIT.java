@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that a leader answers a read only after a majority has confirmed its leadership since the read began.
+/// Tests that a leader answers a read only after a majority has confirmed the leadership. The confirmation must
+/// be newer than the read request.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class LeadershipProofIT {
     @TempDir

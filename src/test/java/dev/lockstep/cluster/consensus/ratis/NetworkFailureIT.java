@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// outage stay dead.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class NetworkFailureIT {
-    /// The number of lost connections to wait for. It covers one Raft connection and several consecutive probes
-    /// of the peer.
+    /// The number of connection attempts that must be lost before the network is repaired. This is enough for one
+    /// Raft connection and several consecutive probes of the peer.
     private static final int MANY = 4;
 
     @TempDir
@@ -60,7 +60,8 @@ final class NetworkFailureIT {
 
     @Test
     void partitionedNodeCatchesUpAfterReconnecting() {
-        // A follower is chosen, because a leader opens the connections itself and does not need incoming ones.
+        // The test cuts off a follower, because the cable blocks only incoming connections, and a leader needs
+        // only outgoing connections.
         int number = cluster.log(cluster.founders().getLast()).status().role() == RaftRole.LEADER ? 0 : 2;
         Member away = cluster.founders().get(number);
         cut(List.of(cables.get(number)));

@@ -72,8 +72,8 @@ final class NewcomersIT {
         assertThat(change(next, Standing.LEARNER)).isCompleted();
     }
 
-    /// A node that has rotated its key keeps its log, and the member list in that log does not contain the new
-    /// store.
+    /// A node keeps its log when it rotates its key. The member list in that log does not contain the node's new
+    /// store id.
     @Test
     void learnerWithANewKeyAndAnOldLogStartsNoElection() throws IOException {
         Member learner = RatisCluster.newcomer(5);
@@ -128,7 +128,8 @@ final class NewcomersIT {
         assertThat(cluster.log(here).status().term()).isEqualTo(term);
     }
 
-    /// The next leader finds a member list in which the node is both a learner and a voter.
+    /// After the restart, the new leader's member list contains the promoted node twice: as a learner and as a
+    /// voter.
     @Test
     void promotionCompletesAlthoughTheLeaderRestarts() throws IOException {
         Member learner = cluster.withNewStore(lost);
@@ -148,7 +149,8 @@ final class NewcomersIT {
                         && cluster.log(other).members().voters().contains(learner));
     }
 
-    /// Appends the promotion to the leader's log, where it remains uncommitted because `other` is down.
+    /// Appends the promotion to the leader's log, and stops the node `other` first, so that the promotion remains
+    /// uncommitted.
     private void beginToVote(Member learner, Member other) throws IOException {
         while (true) {
             cluster.stop(other);
@@ -158,7 +160,8 @@ final class NewcomersIT {
             if (isVoter(learner)) {
                 return;
             }
-            // Without a majority the leader steps down after a second, which may be too soon on a busy machine.
+            // The leader has stepped down before it appended the promotion. It does so after one second without a
+            // majority, which can be too short on a busy machine, so the attempt is repeated.
             cluster.start(other);
             cluster.await("there is a leader", () -> cluster.log(here).status().hasQuorum());
             // The transfer is retried, because it may fail, or the other node may be elected in the meantime.

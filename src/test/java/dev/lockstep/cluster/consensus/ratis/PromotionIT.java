@@ -28,8 +28,8 @@ final class PromotionIT {
     @TempDir
     private Path home;
 
-    /// Ratis logs the new member list while it holds the lock of the division. This log filter blocks Ratis at
-    /// that point until the election thread is waiting for the same lock.
+    /// Ratis logs the new member list while it holds the server's lock (the lock of the `Division`). This log
+    /// filter blocks Ratis at that point until the election thread is waiting for the same lock.
     private record UntilElectionThreadWaits(RaftServer.Division division) {
         private TurboFilter filter() {
             return new TurboFilter() {

@@ -56,8 +56,8 @@ public final class RatisCluster extends LogCluster {
         this.told = founders;
     }
 
-    /// Creates five founders, all of which are configured with the second founder's address for the third
-    /// founder.
+    /// Creates a misconfigured cluster of five founders. In the member list of every node, the third founder has
+    /// the address of the second founder.
     ///
     /// @param keys the keys of the founders, or an empty list for a cluster without authentication
     RatisCluster(Path home, List<NodeKey> keys) throws IOException {

@@ -33,8 +33,8 @@ final class SlowLinkIT {
     void start() throws IOException {
         cluster = new RatisCluster(home, 1000);
         cables = cluster.routeThroughCables();
-        // With this long election timeout, heartbeats overtake a slow entry in time, and a busy machine causes no
-        // election.
+        // The election timeout is long, so that neither a heartbeat that is delayed by a slow entry nor a busy
+        // machine causes an election.
         cluster.setElectionTimeout(Duration.ofSeconds(5));
         cluster.startUntilOneLeads();
         cluster.proposeToAll("first");
@@ -60,7 +60,8 @@ final class SlowLinkIT {
         return Bytes.wrap(bytes);
     }
 
-    /// @return the number of bytes that crossed the cable until the follower had applied the command
+    /// @return the number of bytes that passed through the `cable` proxy until the follower had applied the
+    ///     command
     private long carried(Cable cable, Member proposer, Bytes command) {
         long before = cable.carriedBytes();
         long index = cluster.ended("the proposal", cluster.log(proposer).propose(command))

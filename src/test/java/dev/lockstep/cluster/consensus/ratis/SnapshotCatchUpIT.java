@@ -27,7 +27,7 @@ final class SnapshotCatchUpIT {
     private static final int SNAPSHOT_ENTRIES = 20;
     private static final int SLOW_BYTES_PER_SECOND = 100_000;
 
-    /// A command that is large enough to fill several log segments between two snapshots.
+    /// The test command. It is so large that the commands between two snapshots fill several log segments.
     private static final Bytes COMMAND = Bytes.utf8("x".repeat(1000));
 
     @TempDir
@@ -98,7 +98,7 @@ final class SnapshotCatchUpIT {
         }
     }
 
-    /// Starts the nodes, which all request to join simultaneously and retry until they are members.
+    /// Starts the new nodes. All of them ask to join simultaneously, and retry until they are members.
     private void join(List<Member> newcomers) throws IOException {
         for (Member newcomer : newcomers) {
             cluster.start(newcomer);
@@ -176,7 +176,8 @@ final class SnapshotCatchUpIT {
         assertThat(cluster.state(member).tape()).isEqualTo(cluster.state(leader).tape());
     }
 
-    /// While Ratis replaces its member list, it falls back to an earlier list, which an election would then use.
+    /// While Ratis replaces its member list, it briefly falls back to an earlier list. An election at that moment
+    /// would use the outdated list.
     @Test
     void snapshotWithUnchangedMembersDoesNotReplaceTheMemberList() throws IOException {
         beginSlowTransfer();

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 final class PeerPortIT {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /// The nodes of a cluster start one after the other, so the first node's early calls fail, and it calls
-    /// again.
+    /// The nodes of a cluster start one after the other. The first node's calls fail until the next node listens,
+    /// and must succeed soon afterwards.
     @Test
     void nodeIsReachableAsSoonAsThePortIsOpen() throws Exception {
         List<Member> members = RatisCluster.members(2, List.of());
@@ -38,8 +38,8 @@ final class PeerPortIT {
                     .hasMessage(late.address() + ": Connection refused");
 
             called.listen();
-            // One more call may fail together with the first call. By default, gRPC would fail all calls for a
-            // whole second.
+            // One retry is allowed, because the next call may still see the failure of the first connection
+            // attempt. With its default settings, gRPC would fail all calls for a whole second.
             try {
                 assertThat(ask(caller, late)).isEqualTo(Bytes.utf8("hello"));
             } catch (IOException withTheFirst) {
@@ -108,7 +108,7 @@ final class PeerPortIT {
         }
     }
 
-    /// The first release does not send the version header.
+    /// The first release of Lockstep does not send the version header.
     @Test
     void missingVersionHeaderIsTolerated() {
         assertThat(PeerBuild.of(new Metadata())).isNull();

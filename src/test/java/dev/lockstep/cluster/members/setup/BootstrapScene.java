@@ -29,9 +29,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Simulates machines that run a real [Bootstrap] on real directories. Only one machine runs at a time, and only
-/// until its next request or answer, so the test controls the order of all events. A member admits other machines
-/// while a majority of the founders is running.
+/// Simulates machines that run a real [Bootstrap] on real directories. Only one machine runs at a time, and it
+/// pauses at each network request or answer. The test therefore controls the order of all events. A member admits
+/// other machines while a majority of the founders is running.
 final class BootstrapScene implements AutoCloseable {
     final List<Machine> machines = new ArrayList<>();
     private final Path home;
@@ -61,7 +61,8 @@ final class BootstrapScene implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    /// Runs one step of every machine in each round.
+    /// Runs the given number of rounds. In each round, every machine advances to its next network request or
+    /// answer.
     void run(int rounds) throws InterruptedException {
         for (int round = 0; round < rounds; round++) {
             for (Machine machine : machines) {

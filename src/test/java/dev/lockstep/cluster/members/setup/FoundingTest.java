@@ -25,8 +25,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that founding either produces exactly one cluster or waits, no matter which nodes are killed, wiped or
-/// misconfigured.
+/// Tests that the nodes either create exactly one cluster or keep waiting, no matter which nodes are killed,
+/// wiped or misconfigured.
 final class FoundingTest {
     private static final List<String> ALL = List.of("node1", "node2", "node3");
     private static final int RANDOM_RUNS = 60;
@@ -97,7 +97,7 @@ final class FoundingTest {
         }
     }
 
-    /// Whatever answers a wiped node receives, no second cluster may form next to the existing one.
+    /// A wiped node must never create a second cluster, regardless of which answers it receives from its peers.
     @Test
     void killsAndWipesNeverCreateTwoClusters() throws Exception {
         for (int seed = 1; seed <= RANDOM_RUNS; seed++) {
@@ -134,7 +134,7 @@ final class FoundingTest {
         }
     }
 
-    /// The founding record that names the lost store is replaced by a record that names the new store.
+    /// The wiped node gets a new store id, so the founding record with the old id has to be replaced.
     @Test
     void clusterCreationCompletesAlthoughANodeIsWiped() throws Exception {
         int kill = 0;
@@ -288,7 +288,8 @@ final class FoundingTest {
         assertThat(scene.clusters()).containsExactly(cluster);
     }
 
-    /// A member that joined later has no founding record that could conflict with a new record.
+    /// A member that joined after the cluster was created has no founding record of its own, but must still
+    /// refuse to found a second cluster.
     @Test
     void wipedFoundersCreateNoClusterWhileALaterMemberSurvives() throws Exception {
         FoundingScene scene = founded();

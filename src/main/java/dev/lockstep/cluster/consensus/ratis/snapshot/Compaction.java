@@ -8,25 +8,25 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// Decides up to which index the log is compacted after a snapshot.
 ///
 /// The entries since the previous snapshot are kept, so that a member that was briefly offline can catch up from
-/// the log. If these entries are larger than the snapshot, only the newest ones are kept, because the snapshot is
-/// cheaper for a member that is further behind.
+/// the log. If these entries take more space than the snapshot, only the newest entries are kept. A member that
+/// is further behind catches up faster from the snapshot.
 ///
-/// Compaction waits for a follower that is catching up after a snapshot (see `SnapshotCatchUp`), but only while
-/// the log grows by a limited amount. A follower that is slower than the growth of the log would never catch up
-/// anyway.
+/// Compaction waits for a follower that is catching up after a snapshot (see `SnapshotCatchUp`), but only until
+/// the log has grown by a certain amount. A follower that is slower than the growth of the log would never catch
+/// up anyway.
 ///
-/// Only the applying thread uses this class.
+/// Only the thread that applies log entries uses this class.
 public final class Compaction {
-    /// The maximum number of new entries for which compaction is delayed. Ratis uses about 100 bytes of heap for
-    /// each entry in the log.
+    /// Compaction stops waiting for a slow follower once this many new entries have been applied. Ratis uses
+    /// about 100 bytes of heap for each entry in the log.
     private static final long DELAYED_ENTRIES_MAX = 100_000;
 
-    /// The maximum growth of the log for which compaction is delayed, as a multiple of the bytes that are kept
-    /// before a snapshot.
+    /// Compaction stops waiting for a slow follower once the log has grown by this multiple of `keptBytes`. That
+    /// field is the amount of old log that is normally kept after a snapshot.
     private static final int DELAYED_BYTES_FACTOR = 8;
 
-    /// The maximum number of remembered log positions. With 16 positions for each `keptBytesMin`, they cover 16
-    /// GiB of log.
+    /// The maximum number of remembered log positions at which the log can be cut. A position is recorded each
+    /// time the log grows by a sixteenth of `keptBytesMin`, so the positions cover 16 GiB of log.
     private static final int MARKS_MAX = 4096;
 
     private static final int MARKS_FOR_KEPT_BYTES = 16;
@@ -43,9 +43,10 @@ public final class Compaction {
     /// @param bytes the total size of the commands that this process has applied up to `index`
     private record Position(long index, long bytes) {}
 
-    /// @param keptBytesMin the number of log bytes that may be kept before a snapshot, however small the snapshot
-    ///     is
-    /// @param neededIndex supplies the first log index that a follower still needs after its snapshot
+    /// @param keptBytesMin how many bytes of the entries that precede a snapshot may be kept, even if the
+    ///     snapshot is smaller
+    /// @param neededIndex supplies the first log index that a follower still needs after it has received a
+    ///     snapshot
     public Compaction(long keptBytesMin, LongSupplier neededIndex) {
         this.keptBytesMin = keptBytesMin;
         this.neededIndex = neededIndex;
@@ -81,8 +82,8 @@ public final class Compaction {
         }
     }
 
-    /// Cancels a pending compaction when a snapshot is loaded. Ratis would close the log if it were asked to
-    /// compact up to an index below that snapshot.
+    /// Cancels a pending compaction when a snapshot is loaded. Ratis would close the log if the compaction index
+    /// were lower than the index of the loaded snapshot.
     public void loaded() {
         dueIndex = RaftLog.INVALID_LOG_INDEX;
     }

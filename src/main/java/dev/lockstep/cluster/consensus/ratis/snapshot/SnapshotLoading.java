@@ -4,15 +4,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Delays a snapshot from the leader until the previous snapshot is loaded. After loading a snapshot, the updater
-/// thread of Ratis 3.3.0 records that nothing is left to load, even if another snapshot has arrived in the
+/// thread of Ratis 3.3.0 resets its "snapshot pending" state, even if another snapshot has arrived in the
 /// meantime. Ratis would never load the second snapshot, and the node would wait indefinitely for entries that
 /// its log no longer has.
 ///
-/// Ratis does not report when the updater has recorded this. This class infers it from the updater's next step,
-/// which is to apply an entry or to read the applied index. Thread-safe.
+/// Ratis does not report when the updater has reset that state. This class assumes that the reset is done as soon
+/// as the updater applies an entry or reads the applied index. Thread-safe.
 public final class SnapshotLoading {
-    /// The maximum wait for the updater to start loading an announced snapshot. The updater normally starts after
-    /// the current entry, but never starts if the file could not be moved into place.
+    /// The maximum wait for the updater to start loading a snapshot that has arrived. The updater thread normally
+    /// starts after it has applied the current log entry. It never starts if Ratis failed to move the snapshot
+    /// file into the snapshot directory.
     private static final long UNTAKEN_NANOS = TimeUnit.SECONDS.toNanos(10);
     /// The maximum wait for the previous snapshot to load. The leader gives up after 30 seconds and resends the
     /// snapshot.
@@ -21,10 +22,12 @@ public final class SnapshotLoading {
 
     private enum Phase {
         NONE,
-        /// A snapshot has arrived. Ratis moves it into place and notifies the updater thread.
+        /// A snapshot has arrived. Ratis moves the file into the snapshot directory and notifies the updater
+        /// thread.
         ANNOUNCED,
         LOADING,
-        /// The snapshot is loaded, but the updater thread may not have recorded that yet.
+        /// The snapshot is loaded, but the Ratis updater thread may not have reset its "snapshot pending" state
+        /// yet.
         LOADED,
         /// No further snapshots will be loaded.
         CLOSED
@@ -34,10 +37,10 @@ public final class SnapshotLoading {
     private volatile @Nullable Thread updater;
 
     /// Blocks until the previous snapshot is loaded. Called when a new snapshot has arrived. Ratis moves the new
-    /// snapshot into place when this method returns.
+    /// snapshot into the snapshot directory when this method returns.
     ///
-    /// @throws IllegalStateException if the snapshot cannot be loaded now, in which case the leader will send
-    ///     another one
+    /// @throws IllegalStateException if the snapshot cannot be loaded now, in which case the leader sends a
+    ///     snapshot again
     public synchronized void announce() {
         long start = System.nanoTime();
         try {
@@ -75,8 +78,8 @@ public final class SnapshotLoading {
         change(Phase.LOADING, Phase.LOADED);
     }
 
-    /// Called when an entry is applied or the applied index is read. If the updater thread makes this call, it
-    /// has finished with the loaded snapshot.
+    /// Called when an entry is applied or the applied index is read. A call from the Ratis updater thread shows
+    /// that the thread has completely finished loading the previous snapshot.
     public void goesOn() {
         if (phase == Phase.LOADED && Thread.currentThread().equals(updater)) {
             change(Phase.LOADED, Phase.NONE);

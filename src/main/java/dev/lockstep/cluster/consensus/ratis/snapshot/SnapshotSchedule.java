@@ -5,14 +5,15 @@ import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when the next snapshot is due. This is a trade-off: the entries since the last snapshot use disk space
-/// and are read at each start, but each snapshot writes the whole state. Only the applying thread uses this
-/// class, except for [#requestIfCheaper] and [#demand].
+/// and are read at each start, but each snapshot writes the whole state. Only the thread that applies log entries
+/// uses this class, except for [#requestIfCheaper] and [#demand].
 public final class SnapshotSchedule {
-    /// The number of log bytes that justify writing one byte of a snapshot.
+    /// A regular snapshot is due only after the log has grown by this multiple of the last snapshot's size,
+    /// unless the limit on the number of entries is reached first.
     private static final int LOG_BYTES_FOR_ONE = 2;
 
-    /// A new member replays the log instead of waiting for a snapshot if the log is shorter than `bytesMin`
-    /// divided by this number.
+    /// If the log since the last snapshot is smaller than `bytesMin` divided by this number, a new member replays
+    /// the log instead of waiting for a new snapshot.
     private static final int REPLAYED_FRACTION = 16;
 
     private final long entriesMax;
@@ -38,7 +39,7 @@ public final class SnapshotSchedule {
         bytes.addAndGet(sizeBytes);
     }
 
-    /// Makes a snapshot due if a new member would catch up faster with a new snapshot than by replaying the log
+    /// Schedules a snapshot if a new member would catch up faster with a new snapshot than by replaying the log
     /// since the last snapshot. Replaying a byte of the log costs several times as much as writing and loading a
     /// byte of a snapshot. Thread-safe.
     ///
@@ -65,8 +66,9 @@ public final class SnapshotSchedule {
                 || bytes.get() >= Math.max(bytesMin, LOG_BYTES_FOR_ONE * lastBytes);
     }
 
-    /// Called when a snapshot at `logIndex` was loaded or is being written. If writing fails, for example on a
-    /// full disk, the next snapshot is due after the log has grown by the usual amount again.
+    /// Called when a snapshot at `logIndex` has been loaded, or when writing such a snapshot begins. If writing
+    /// fails, for example on a full disk, the next snapshot is due after the log has grown by the usual amount
+    /// again.
     public void begun(long logIndex) {
         begunIndex = logIndex;
         unfinishedBytes.addAndGet(bytes.get());

@@ -20,22 +20,23 @@ import org.apache.ratis.util.PeerProxyMap;
 import org.jspecify.annotations.Nullable;
 
 /// Sends one snapshot to one follower, with backpressure: only a limited number of parts is in flight, and a part
-/// is not referenced after it has been sent. The transfer has no overall timeout. It fails only if the follower
-/// stops responding.
+/// can be garbage-collected as soon as it has been sent. The transfer has no overall timeout. It fails only if
+/// the follower stops responding.
 ///
-/// This class uses the messages of Ratis 3.3.0, but replaces its sender. The Ratis sender keeps each part on the
-/// heap until the part's deadline, even if the part was acknowledged, so a fast link fills the heap. It also
-/// fails if an answer arrives before it has recorded the part as sent.
+/// This class replaces the snapshot sender of Ratis 3.3.0, but uses the same messages. The Ratis sender keeps
+/// each part on the heap until the part's deadline, even if the part was acknowledged, so a fast link fills the
+/// heap. The Ratis sender also fails if an answer arrives before the part has been recorded as sent.
 ///
 /// The thread of the follower's `EntrySender` runs the transfer. Answers arrive on any thread.
 public final class SnapshotSender implements StreamObserver<InstallSnapshotReplyProto> {
-    /// The size of one part of a snapshot. It is small, because only the answers to parts show the leader that a
-    /// follower behind a slow link is alive.
+    /// The size of one part of a snapshot. The parts are small, because on a slow link the answers to these parts
+    /// are the leader's only sign that the follower is alive.
     public static final int PART_BYTES = 64 << 10;
 
     private static final int WINDOW_PARTS_MAX = 32;
 
-    /// The timeout for an answer. It is longer than a follower may delay the last part (see [SnapshotLoading]).
+    /// The timeout for an answer. It is longer than the time for which a follower may delay its answer to the
+    /// last part (see [SnapshotLoading]).
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
     private static final long POLL_MILLIS = 100;
@@ -53,8 +54,8 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
         this.link = link;
     }
 
-    /// Sends the snapshot. Returns once the follower has the snapshot, or has committed all entries that it
-    /// covers.
+    /// Sends the snapshot. Returns once the follower has the snapshot, or has committed all entries that the
+    /// snapshot covers.
     ///
     /// @throws IOException if the transfer fails, or if this node no longer replicates to the follower
     public void send(SnapshotInfo snapshot) throws IOException {
@@ -90,8 +91,8 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
         return link.isFar() ? Math.clamp(link.entries().bytes() / PART_BYTES, 2, WINDOW_PARTS_MAX) : WINDOW_PARTS_MAX;
     }
 
-    /// Removes the member list from all parts except the first and the last, because the follower writes the list
-    /// to disk for each part that contains it.
+    /// Removes the member list from a snapshot part, unless the part is the first or the last one. The follower
+    /// would otherwise write the list to disk once for every part.
     private static InstallSnapshotRequestProto withoutRepeatedMembers(InstallSnapshotRequestProto part) {
         return part.getSnapshotChunk().getRequestIndex() == 0
                         || part.getSnapshotChunk().getDone()

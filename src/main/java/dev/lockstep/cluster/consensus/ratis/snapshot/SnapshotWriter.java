@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// 1. A snapshot is due after 20,000 entries, or when the log has grown by both 64 MiB and twice the size of the
 ///    last snapshot (see [SnapshotSchedule]).
-/// 2. The state is pinned immediately, and is written on another thread. The snapshot is used only after a sync
-///    point has made the effects of all commits up to its index durable outside of the log.
+/// 2. A frozen view of the state is taken immediately, and another thread writes that view to a file. The
+///    snapshot is used only after the effects of all its commits are durable outside of the log (a *sync point*).
 /// 3. [Compaction] then compacts the log at least up to the previous snapshot, even if a member is offline.
 ///
 /// A member that is further behind catches up by installing the leader's snapshot (see `SnapshotCatchUp`).
@@ -78,11 +78,13 @@ public final class SnapshotWriter {
         return taken;
     }
 
-    /// Starts a snapshot of the current state, unless a snapshot is in progress. Called on the applying thread.
+    /// Starts a snapshot of the current state, unless a snapshot is in progress. Called on the thread that
+    /// applies log entries.
     ///
     /// @return whether a snapshot was started
     public synchronized boolean begin(TermIndex applied) {
-        // After a restart, the state is ahead of the applied index until its commits have been replayed.
+        // After a restart, the state already contains commits that Ratis has yet to replay. A snapshot has to
+        // wait until the replay has caught up with the state.
         if (writing != null || finished != null || isClosed || state.appliedIndex() > applied.getIndex()) {
             return false;
         }
@@ -120,8 +122,8 @@ public final class SnapshotWriter {
         }
     }
 
-    /// Computes the MD5 checksum of a file by streaming it. The Ratis 3.3.0 method maps the whole file, which
-    /// counts as resident memory, and fails for files above 2 GiB.
+    /// Computes the MD5 checksum of a file by streaming it. The equivalent method in Ratis 3.3.0 memory-maps the
+    /// whole file. That increases the resident memory, and fails for files above 2 GiB.
     static MD5Hash md5(Path file) throws IOException {
         MessageDigest digest = MD5FileUtil.newMD5();
         try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {

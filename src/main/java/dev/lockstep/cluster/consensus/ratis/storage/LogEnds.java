@@ -15,9 +15,9 @@ import java.util.zip.CRC32C;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/// Records, for each member, the last log index that a leader knew to be on that member's disk, together with the
-/// term of that leader. Every member stores the records of all members. A record remains valid, because entries
-/// are truncated only in a newer term.
+/// Records how far each member's log is known to reach. A record consists of the last log index that the member
+/// acknowledged to a leader, and the term of that leader. Every member stores the records of all members. A
+/// record remains valid, because entries are truncated only in a newer term.
 ///
 /// Thread-safe.
 public final class LogEnds {
@@ -39,8 +39,8 @@ public final class LogEnds {
         Path file = directory.resolve(NAME);
         if (Files.exists(file)) {
             ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-            // A power loss may leave the file incomplete. It is ignored then, because the other members have the
-            // same records.
+            // A power loss may leave the file incomplete. An incomplete file is ignored, because the other
+            // members have the same records.
             if (bytes.remaining() > Integer.BYTES && bytes.getInt() == checksum(bytes.slice())) {
                 ends.learn(Bytes.copyOf(bytes));
             }
@@ -59,8 +59,9 @@ public final class LogEnds {
         return ends.getOrDefault(member.toString(), NONE);
     }
 
-    /// @param end the end of the member's log, with the term of the leader that reported it. It is ignored if a
-    ///     later end is known, or if the index is -1 because that leader does not know it yet
+    /// @param end the end of the member's log, with the term of the leader that reported it. The value is ignored
+    ///     if a later end is already known. It is also ignored if the index is -1, which means that the leader
+    ///     does not know the end yet
     public synchronized void learn(RaftPeerId member, TermIndex end) {
         if (end.getIndex() >= 0 && end.compareTo(of(member)) > 0) {
             ends.put(member.toString(), end);

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Prevents a node that has lost acknowledged log entries from becoming the leader, and from voting for a
-/// candidate that may lack those entries. The restriction ends when the node's log has the entries again. It also
-/// ends when the log has an entry from a later leader, because that leader has already decided without the lost
-/// entries.
+/// candidate that may lack those entries. The restriction ends when the node's log has the entries again. The
+/// restriction also ends when the log has an entry from a later leader, because that leader has already continued
+/// the log without the lost entries.
 ///
 /// Thread-safe.
 public final class LostEntries {
@@ -50,8 +50,8 @@ public final class LostEntries {
         }
     }
 
-    /// Lifts the restriction if the lost entries are back, or if the wait has timed out. Called once per second
-    /// and before each vote. The log must be open.
+    /// Lets this node vote and start elections normally again if it has received the lost entries, or if the wait
+    /// has timed out. Called once per second and before each vote. The log must be open.
     public synchronized void settle(RaftServer.Division division) {
         if (newest == null) {
             return;
@@ -85,7 +85,7 @@ public final class LostEntries {
     }
 
     /// Prevents this node from starting elections while entries are missing. Call this method after [#add], as
-    /// soon as a division exists.
+    /// soon as the Ratis server has been created.
     public synchronized void holdBack(RaftServer.Division division) {
         if (newest != null) {
             pauseElections(division, true);
@@ -100,8 +100,8 @@ public final class LostEntries {
                     ReplayedSegments.method(division.getClass(), "getRole").invoke(division);
             ReplayedSegments.method(role.getClass(), "setLeaderElectionPause", boolean.class)
                     .invoke(role, isPaused);
-            // A candidate is reset to a follower. Otherwise it would continue its election when elections are
-            // paused, and would never start one when they are resumed.
+            // If this node is a candidate, it is reset to a follower. A candidate would ignore a pause and
+            // continue its election, and would not start a new election after a resume.
             if (division.getInfo().getCurrentRole() == RaftPeerRole.CANDIDATE) {
                 ReplayedSegments.method(
                                 division.getClass(),
@@ -118,7 +118,7 @@ public final class LostEntries {
     }
 
     /// @param candidate the last entry in the candidate's log
-    /// @throws IOException if the candidate may lack entries that this node has lost
+    /// @throws IOException if this node has lost log entries, and the candidate may lack them, too
     public synchronized void requireIn(TermIndex candidate, RaftServer.Division division) throws IOException {
         settle(division);
         if (newest != null && candidate.compareTo(newest) < 0) {

@@ -55,8 +55,8 @@ public record MembersFile(Path directory) {
         files.place(staged, file);
     }
 
-    /// Makes `survivor` the only member, starting after the end of its log. The log must not be in use. The
-    /// change is durable on return.
+    /// Makes `survivor` the only member. The new member list takes effect at the index after the last log entry.
+    /// The log must not be in use. The change is durable on return.
     ///
     /// @return the other members that were in the list before
     public List<Member> keepOnly(Member survivor) throws IOException {
@@ -72,10 +72,9 @@ public record MembersFile(Path directory) {
                 .toList();
     }
 
-    /// Completes a promotion to voter that was in progress when this node stopped. If the node was not a voter
-    /// before the change, Ratis 3.3.0 does not vote until a leader contacts it. If the node's vote is needed to
-    /// elect a leader, no leader would ever be elected. The log must not be in use. The change is durable on
-    /// return.
+    /// Completes a promotion to voter that was in progress when this node stopped. Otherwise, Ratis 3.3.0 would
+    /// not let the node vote until a leader contacts the node. If the node's vote is needed to elect a leader, no
+    /// leader would ever be elected. The log must not be in use. The change is durable on return.
     public void endInterruptedPromotion(Member self) throws IOException {
         ByteString id = RaftMembers.peerId(self).toByteString();
         RaftConfigurationProto newest = kept();

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /// The log segment to which Ratis appends. A crash or a power failure may leave an incomplete (torn) record after
 /// the last complete one. Such a record was never synced, so it was never acknowledged. Ratis would still refuse
-/// the log, because it is configured to refuse any damaged log. This class therefore removes the torn record
-/// before Ratis reads the log.
+/// to start, because Lockstep configures Ratis to reject any damaged log. This class therefore removes the torn
+/// record before Ratis reads the log.
 ///
 /// A segment consists of a header followed by records, and the rest of the file is zeros. A record consists of
 /// the size of an entry as a variable-length integer, the entry itself, and the CRC-32C of both.
@@ -132,9 +132,10 @@ public record OpenSegment(Path file) {
         return 0;
     }
 
-    /// Returns whether the record at `at` is torn: nothing follows it, and its end or one of its sectors was
-    /// never written. A record that the disk corrupted later is not torn, because it was once complete and may
-    /// have been acknowledged. The write-ahead log of etcd also checks for sectors of zeros.
+    /// Returns whether the record at offset `at` is torn (only partially written). A torn record is the last
+    /// record, and either its end or one of its sectors was never written. The write-ahead log of etcd detects
+    /// unwritten sectors in the same way, by looking for zeros. A record that the disk corrupted later is not
+    /// torn, because that record was once complete and may have been acknowledged.
     private static boolean isTorn(byte[] bytes, int at, int written) {
         long end = claimedEnd(bytes, at);
         if (written > end) {
@@ -152,8 +153,8 @@ public record OpenSegment(Path file) {
         return false;
     }
 
-    /// Returns whether only the end of the checksum is missing, which means that the written part of the checksum
-    /// matches the entry.
+    /// Returns whether the record lacks only the last bytes of its checksum. The checksum bytes that were written
+    /// must match the entry.
     private static boolean isChecksumCutOff(byte[] bytes, int at, int end, int written) {
         int stored = end - CHECKSUM_BYTES;
         byte[] expected = ByteBuffer.allocate(CHECKSUM_BYTES)

@@ -11,12 +11,13 @@ import java.util.stream.Stream;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
-/// Drops replayed entries from memory, namely the entries in log segments that were closed before this process
-/// started. To apply such an entry, Ratis reads its whole segment into memory. Ratis frees none of these segments
-/// until it closes a new segment, so replaying a long log would fill the heap.
+/// Drops log entries from memory after they have been replayed at startup. This concerns the entries in log
+/// segments that were closed before this process started. To apply such an entry, Ratis reads its whole segment
+/// into memory. Ratis frees none of these segments until it closes a new segment, so replaying a long log would
+/// fill the heap.
 ///
 /// Ratis has no public method for this, so the internal method of the bundled Ratis version is called by
-/// reflection. Only the applying thread uses this class.
+/// reflection. Only the thread that applies log entries uses this class.
 public final class ReplayedSegments {
     private static final Pattern CLOSED = Pattern.compile("log_\\d+-(\\d+)");
     private static final long DROPPED_EACH_BYTES = 4 << 20;

@@ -7,9 +7,9 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/// Drops from memory the entries that a follower has in its log but has not applied yet. Ratis keeps each such
-/// entry in memory until it is applied, although it could read the entry from the log. A burst of small files
-/// that the folder cannot keep up with would therefore fill the heap.
+/// Frees the memory of log entries that a follower has written to its log, but has not applied yet. Ratis keeps
+/// each such entry in memory until it is applied, although it could read the entry from the log. The heap would
+/// therefore fill up if small files arrive faster than the node can write them to the folder.
 ///
 /// Ratis has no public method to drop the entries, so the internal method is called by reflection, as in
 /// [ReplayedSegments]. Thread-safe.

@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 
-/// The file in which Ratis stores the current term and vote. The file has no checksum, and Ratis treats a store
-/// without the file as new. A node that has lost its vote could vote twice in one term, so this class refuses a
-/// missing file or an unexpected format.
+/// The file in which Ratis stores the current term and vote. The file has no checksum, and if the file is
+/// missing, Ratis assumes that the node is new. A node that has forgotten its vote could vote twice in one term,
+/// so this class refuses a missing file or an unexpected format.
 ///
 /// @param directory the storage directory of one Raft group
 public record VoteFile(Path directory) {

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// Simulates that all servers stop during the few milliseconds in which a learner is promoted. The log then ends
-/// with the entry that announces the new member list.
+/// Simulates a shutdown of all servers during the few milliseconds in which a learner is promoted. The log then
+/// ends with the entry that announces the new member list.
 @Execution(ExecutionMode.CONCURRENT) // The tests mostly wait, so they can run in parallel.
 @Timeout(120)
 final class InterruptedPromotionIT {

@@ -36,8 +36,8 @@ final class LostEntriesIT {
     private Member behind;
     private RaftServer.Division division;
 
-    /// After this setup, only `older` can become the leader, because the log of `behind` is shorter and the third
-    /// node is down.
+    /// After this setup, only the node `older` can become the leader, because the node `behind` has a shorter log
+    /// and the third node is down.
     @BeforeEach
     void start() throws IOException {
         cluster = new RatisCluster(home, 1000);

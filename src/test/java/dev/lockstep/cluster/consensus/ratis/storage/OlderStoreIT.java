@@ -133,7 +133,8 @@ final class OlderStoreIT {
     @Test
     void restoredNodeVotesForTheMemberWithTheCompleteLog() throws IOException {
         try (Leaderless nodes = new Leaderless()) {
-            // After this restart, the node knows the acknowledged entries only from its disk.
+            // The restart forces the node `knowing` to read from its disk which entries the node `older` had
+            // acknowledged.
             nodes.cluster.stop(nodes.knowing);
             nodes.cluster.start(nodes.knowing);
             nodes.startOlder();
@@ -208,7 +209,8 @@ final class OlderStoreIT {
                 "the command is applied", () -> cluster.state(until).commands().contains(command));
     }
 
-    /// Waits until node `at` has stored on its disk that the log of node `of` has reached `logIndex`.
+    /// Waits until the node `at` has recorded on its own disk that another node, `of`, has all log entries up to
+    /// `logIndex`.
     private static void awaitKnown(RatisCluster cluster, Member at, Member of, long logIndex) {
         cluster.await(
                 "the end of the log is stored on disk",

@@ -35,7 +35,8 @@ final class ReplayedSegmentsIT {
             Bytes command = Bytes.utf8("x".repeat(1000));
             Member one = cluster.founders().getFirst();
             cluster.proposeUntilCommitted(one, command);
-            // This loops on the applied index, because some proposals may fail on a busy machine.
+            // The loop checks the applied index instead of counting proposals, because some proposals may fail on
+            // a busy machine.
             while (cluster.state(one).appliedIndex() < ENTRIES) {
                 List<CompletableFuture<Long>> proposals = Stream.generate(
                                 () -> cluster.log(one).propose(command))
@@ -43,8 +44,8 @@ final class ReplayedSegmentsIT {
                         .toList();
                 cluster.awaitEnded("the proposals", proposals);
             }
-            // A follower that returns to the same leader closes no segment, so Ratis itself would not drop the
-            // segments that it reads.
+            // The test restarts a follower. Ratis drops old segments from memory only when it closes a segment,
+            // and a follower closes no segment when it returns to the same leader.
             Member back = cluster.founders().stream()
                     .filter(member -> cluster.log(member).status().role() != ConsensusStatus.RaftRole.LEADER)
                     .findFirst()

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that a follower that applies entries slowly keeps them on disk and not in memory.
+/// Tests that a slow follower keeps its unapplied log entries only on disk, not in memory.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class UnappliedEntriesIT {
     private static final int ENTRIES = 100;
@@ -48,7 +48,8 @@ final class UnappliedEntriesIT {
                 cluster.await(
                         "the slow follower has all entries in its log",
                         () -> division.getRaftLog().getFlushIndex() >= ENTRIES);
-                // The entries of a request are dropped just after they are flushed.
+                // The test has to wait, because entries are dropped from memory shortly after they are flushed to
+                // disk.
                 cluster.await(
                         "few entries are in memory", () -> inMemory(division).size() < ENTRIES / 5);
             }
