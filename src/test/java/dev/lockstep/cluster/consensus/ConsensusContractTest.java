@@ -74,8 +74,8 @@ public abstract class ConsensusContractTest {
         return asked.get().join();
     }
 
-    /// Proposes the commands in a pipeline. After a failure, the commands from the first failed one onward are
-    /// proposed again in order.
+    /// Proposes the commands without waiting for each commit. If a proposal fails, that command and all later
+    /// commands are proposed again in order.
     private void proposeAll(Member member, List<String> commands) {
         List<CompletableFuture<Long>> proposals = new ArrayList<>();
         AtomicInteger done = new AtomicInteger();
@@ -185,7 +185,7 @@ public abstract class ConsensusContractTest {
 
     /// The large commands must also survive a restart, in which all nodes read their logs again.
     @Test
-    void logAcceptsCommandsUpToTheSizeLimitAndRefusesLargerCommands() throws IOException {
+    void logAcceptsCommandsOnlyUpToTheSizeLimit() throws IOException {
         Member leader = leader();
         Member follower = followers().getFirst();
         List<String> taken = new ArrayList<>();
@@ -241,7 +241,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void withoutMajorityProposalsAndReadsFailAndNothingIsCommitted() throws IOException {
+    void proposalsAndReadsFailWithoutAMajority() throws IOException {
         Member alone = leader();
         for (Member other : followers()) {
             cluster.stop(other);
@@ -268,8 +268,8 @@ public abstract class ConsensusContractTest {
                 .containsExactlyInAnyOrder("founded", "to nobody");
     }
 
-    /// A recent confirmation does not prove current leadership, because the other nodes may have elected a new
-    /// leader since then.
+    /// A recent confirmation by the majority does not prove that a node is still the leader, because the other
+    /// nodes may have elected a new leader since then.
     @Test
     void readFailsWithoutMajorityEvenRightAfterASuccessfulRead() throws IOException {
         Member alone = leader();
@@ -342,7 +342,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void logIsNotCompactedBeforeASyncPointSucceeds() throws IOException {
+    void logIsNotCompactedUntilTheAppliedStateIsDurable() throws IOException {
         cluster.state(two).refuseSyncPoints();
         // The commands are proposed in small batches, because a node that falls behind the leader's log would
         // receive a snapshot.
@@ -356,8 +356,8 @@ public abstract class ConsensusContractTest {
         assertThat(cluster.log(two).status().snapshotIndex()).isEqualTo(-1);
         assertThat(cluster.firstKeptIndex(two)).isLessThanOrEqualTo(1);
 
-        // After the restart, more entries are replayed than it takes to trigger a snapshot, while the state is
-        // still ahead of the replay.
+        // After the restart, the node replays enough entries to trigger a snapshot. During that replay, its state
+        // already contains later commits.
         cluster.stop(two);
         cluster.start(two);
         awaitCompacted(two, two);
@@ -375,7 +375,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void nodeThatLostItsStateStartsFromItsOwnSnapshot() throws IOException {
+    void nodeRestoresLostStateFromALocalSnapshot() throws IOException {
         proposeAll(one, commands("many", MORE_THAN_THE_LOG_KEEPS));
         awaitCompacted(two, one);
         cluster.stop(two);
@@ -386,7 +386,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void idleLogIsDiscardedOnRequestAndTheClusterContinues() throws IOException {
+    void idleClusterKeepsWorkingAfterTheLogIsDiscarded() throws IOException {
         Member away = followers().getFirst();
         cluster.stop(away);
         Member here = leaderAmongRunning(away);
@@ -409,8 +409,8 @@ public abstract class ConsensusContractTest {
         assertThat(cluster.state(away).installed()).isEqualTo(1);
     }
 
-    /// Waits until the member has compacted its log. Keeps proposing, because a finished snapshot takes effect
-    /// only with the next entry.
+    /// Waits until the member has compacted its log. Keeps proposing commands during the wait, because a finished
+    /// snapshot takes effect only with the next entry.
     private void awaitCompacted(Member member, Member writer) {
         cluster.await("the log of " + member + " is compacted", () -> {
             var _ = cluster.ended("one more", cluster.log(writer).propose(Bytes.utf8("one more")));
@@ -428,12 +428,12 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void memberCanBeReplacedWithANewStoreOnAnIdleCluster() throws IOException {
+    void memberOfAnIdleClusterCanBeReplaced() throws IOException {
         replaceAMember();
     }
 
     @Test
-    void newStoreReceivesASnapshotIfTheLogWasCompacted() throws IOException {
+    void replacementNodeReceivesASnapshotIfTheLogWasCompacted() throws IOException {
         proposeAll(one, commands("many", MORE_THAN_THE_LOG_KEEPS));
         for (Member member : cluster.founders()) {
             awaitCompacted(member, one);
@@ -477,7 +477,7 @@ public abstract class ConsensusContractTest {
 
     /// A node that installs a snapshot briefly has no member list, and therefore asks to be admitted again.
     @Test
-    void aVoterThatAsksToBecomeALearnerKeepsItsVote() {
+    void voterRemainsAVoterAfterAskingToBecomeALearner() {
         Member here = leader();
         change(here, followers().getFirst(), Standing.LEARNER);
         assertThat(cluster.log(here).members().voters()).containsExactlyInAnyOrderElementsOf(cluster.founders());

@@ -40,8 +40,8 @@ final class LinkSimulationTest {
         fill();
     }
 
-    /// Sends flights until the window is full. As in TCP, a lost packet is retransmitted one round trip later,
-    /// and delays all packets behind it.
+    /// Sends batches of bytes until the congestion window is full. As in TCP, a lost packet is retransmitted one
+    /// round trip later, and delays all packets behind it.
     private void fill() {
         while (window.hasRoom()) {
             CongestionWindow.Flight flight = window.begin(partBytes > 0 ? partBytes : window.partBytes());
@@ -82,7 +82,7 @@ final class LinkSimulationTest {
         "100000,30,120",
         "100000,100,120"
     })
-    void windowSaturatesTheLinkAndKeepsTheRouterQueueShort(int kilobits, int millis, int queueMillisMax) {
+    void congestionWindowSaturatesTheLinkWithoutFillingTheRouterQueue(int kilobits, int millis, int queueMillisMax) {
         open(kilobits, millis, 0);
         double _ = run(10);
 
@@ -123,9 +123,9 @@ final class LinkSimulationTest {
         assertThat(run(5)).isGreaterThan(0.95);
     }
 
-    /// Log entries cannot be split, so a single flight can be larger than the window.
+    /// Log entries cannot be split, so a single message can be larger than the congestion window.
     @Test
-    void flightsLargerThanTheWindowAreSentOneAtATime() {
+    void messagesLargerThanTheWindowAreSentOneAtATime() {
         partBytes = 256 << 10;
         open(1_000, 100, 0);
         double _ = run(10);
@@ -135,7 +135,7 @@ final class LinkSimulationTest {
     }
 
     @Test
-    void largeFlightsArePipelinedIfWaitingWouldWasteBandwidth() {
+    void largeMessagesArePipelinedIfWaitingWouldWasteBandwidth() {
         partBytes = 256 << 10;
         open(10_000, 100, 0);
         double _ = run(10);

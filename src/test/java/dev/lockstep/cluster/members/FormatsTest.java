@@ -67,7 +67,7 @@ final class FormatsTest {
     }
 
     @Test
-    void marksAreOmittedUntilEveryMemberSupportsThem() {
+    void proposalsOmitMarksUntilEveryMemberSupportsMarks() {
         Change marked = new Change.Put(
                 FILE,
                 Optional.empty(),
@@ -91,7 +91,7 @@ final class FormatsTest {
     }
 
     @Test
-    void largerProposalsAreUsedOnlyIfEveryMemberSupportsThem() {
+    void largerProposalsRequireSupportFromEveryMember() {
         formats.reported(WEB2.store(), 3);
         assertThat(formats.changesMax()).isEqualTo(64);
         assertThat(creations(64).at(1)).as("the format").isEqualTo((byte) 1);
@@ -113,7 +113,7 @@ final class FormatsTest {
     }
 
     @Test
-    void numericOwnersNeedAllMembersUpgradedAndThenExcludeOlderVersions() {
+    void numericFileOwnersRequireSupportFromCurrentAndFutureMembers() {
         assertThat(OwnerAgreement.obstacle(formats))
                 .contains("the version of web2 is not known; start or remove that node first");
         formats.reported(WEB2.store(), CommandCodec.MANY_CHANGES);
@@ -129,7 +129,8 @@ final class FormatsTest {
 
     @Test
     void newMemberMustSupportEveryFormatThatMayBeProposed() {
-        // The other member may already know that all members can read this format, and may propose it.
+        // The new member must support this format, because WEB2 may already have received all format reports and
+        // may propose the format.
         assertThat(formats.required()).isEqualTo(CommandCodec.MANY_CHANGES);
         formats.reported(WEB2.store(), 0);
         assertThat(formats.required()).isEqualTo(1);
@@ -139,14 +140,14 @@ final class FormatsTest {
     }
 
     @Test
-    void memberWithoutReportIsAssumedToSupportFormatsInTheLog() {
+    void memberOfUnknownVersionIsAssumedToSupportAlreadyUsedFormats() {
         apply(create());
         apply(edit("two", 0600));
         assertThat(formats.mayPropose(2)).isTrue();
     }
 
-    /// The catalog `older` stands for a member that supports only format 1. It must reach the same outcome for
-    /// every command as the other members, and must never receive a command that it cannot read.
+    /// The catalog `older` simulates a member that supports only format 1. For every command, that member must
+    /// reach the same result as the other members. It must never receive a command in a newer format.
     @Test
     void membersWithDifferentVersionsReachTheSameCatalogState() {
         Catalog older = new Catalog(new MemoryStore());

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests the start of a node that has prepared a new key.
+/// Tests which key a node uses if it starts during a key renewal.
 final class KeyRenewalTest {
     private static final UUID CLUSTER = new UUID(1, 2);
     private static final JoinTerms NEXT_TERMS = new JoinTerms(JoinTerms.Duty.WRITING_READER, Precedence.LOG);
@@ -49,13 +49,13 @@ final class KeyRenewalTest {
     }
 
     @Test
-    void oldKeyIsUsedUntilTheClusterRemovesTheOldStore() throws Exception {
+    void oldKeyIsUsedUntilTheClusterRemovesTheOldIdentity() throws Exception {
         assertThat(LocalStore.open(home, files).id()).isEqualTo(old);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {KeyFile.FILE, JoinTerms.FILE, Identity.FILE})
-    void nodeStartsWithNewKeyAfterAKillAtAnyRename(String file) throws Exception {
+    void keyRenewalSurvivesAKillAtAnyFileRename(String file) throws Exception {
         assertThat(KeyRenewal.recordRemoval(home.state())).isTrue();
         for (boolean isAfter : List.of(false, true)) {
             assertThatThrownBy(() -> LocalStore.open(home, killedAt(home.state().resolve(file), isAfter)))

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests which answers a node accepts as proof that its store was restored to an older state.
+/// Tests which answers a node accepts as proof that its state directory was restored to an older state.
 final class ConfirmedEntriesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -72,21 +72,21 @@ final class ConfirmedEntriesIT {
         ByteBuffer answer = ByteBuffer.allocate(numbers.length * Long.BYTES);
         LongStream.of(numbers).forEach(answer::putLong);
         otherPort.serve(ConfirmedEntries.LOG_END, (_, _, _) -> Bytes.wrap(answer.array()));
-        // This call opens the connection, which on a busy machine may take longer than the timeout of the real
-        // requests.
+        // This call opens the connection in advance. On a busy machine, connecting may take longer than the
+        // timeout of the calls under test.
         Futures.await(port.call(Target.of(other), ConfirmedEntries.LOG_END, Bytes.EMPTY, PATIENCE), PATIENCE);
     }
 
     @Test
-    void rollbackIsDetectedIfEntriesOfCurrentOrNewerTermAreMissing() throws Exception {
+    void missingEntriesOfTheSameOrANewerTermRevealARollback() throws Exception {
         otherAnswers(50, 3, 50, 3);
         assertThat(isOlder(3, 49)).isTrue();
         assertThat(isOlder(2, 70)).isTrue();
         assertThat(isOlder(3, 50)).isFalse();
     }
 
-    /// The answering member may have been the leader in term 3, and may not know yet that the next leader has
-    /// overwritten its last entries.
+    /// The answering member may have been the leader in term 3. That member may not know yet that the leader of
+    /// term 4 has overwritten the last entries of term 3.
     @Test
     void shorterLogInANewerTermIsNotARollback() throws Exception {
         otherAnswers(50, 3, 50, 3);
@@ -94,13 +94,14 @@ final class ConfirmedEntriesIT {
     }
 
     @Test
-    void rollbackIsDetectedFromIndexOnlyAnswerOfTheFirstRelease() throws Exception {
+    void rollbackIsDetectedWhenAnOldPeerReportsOnlyAnIndex() throws Exception {
         otherAnswers(50);
         assertThat(isOlder(3, 49)).isTrue();
         assertThat(isOlder(3, 50)).isFalse();
     }
 
-    /// The leader may send a snapshot just before the process exits.
+    /// A follower may exit just after it has received a snapshot. The snapshot is then newer than the follower's
+    /// last log entry.
     @Test
     void snapshotCountsAsPartOfTheLog() throws IOException {
         Files.createFile(Files.createDirectory(directory.resolve("sm")).resolve("snapshot.3_40"));
@@ -108,7 +109,7 @@ final class ConfirmedEntriesIT {
     }
 
     @Test
-    void logEndsArePersistedAndADamagedFileIsIgnored() throws IOException {
+    void lastLogIndexesAreReloadedUnlessTheFileIsDamaged() throws IOException {
         RaftPeerId peer = RaftMembers.peerId(other);
         LogEnds ends = LogEnds.read(directory);
         ends.learn(peer, TermIndex.valueOf(3, 50));

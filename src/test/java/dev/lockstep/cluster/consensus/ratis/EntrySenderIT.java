@@ -43,7 +43,7 @@ final class EntrySenderIT {
     }
 
     @Test
-    void followerGetsOneMessageForAnEntryAndOneForItsCommit() throws IOException {
+    void followerGetsOneMessagePerEntryAndOnePerCommit() throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
             cluster.setElectionTimeout(Duration.ofSeconds(10));
             for (Member member : cluster.founders()) {
@@ -66,10 +66,10 @@ final class EntrySenderIT {
         }
     }
 
-    /// The commit must not depend on a further entry, because a new leader accepts no entry before its first
-    /// entry is committed.
+    /// The leader must recover from the lost acknowledgement without sending a later entry, because a new leader
+    /// accepts no later entry until its first entry is committed.
     @Test
-    void entryIsCommittedAlthoughItsOnlyAcknowledgementWasLost() throws IOException {
+    void entryIsCommittedAlthoughTheOnlyAcknowledgementWasLost() throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
             List<Cable> cables = cluster.routeThroughCables();
             cluster.setElectionTimeout(Duration.ofSeconds(6));
@@ -95,11 +95,11 @@ final class EntrySenderIT {
         }
     }
 
-    /// @param isAnswerDue whether entries are in flight when the sender fails. Their acknowledgement makes the
-    ///     new node a member
+    /// @param isAnswerDue whether log entries are in flight when the leader's sender fails. If so, the
+    ///     acknowledgement of those entries makes the new node a member
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void newcomerJoinsAlthoughItsFirstSenderFails(boolean isAnswerDue) throws IOException {
+    void newNodeJoinsAlthoughTheFirstLogSenderFails(boolean isAnswerDue) throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
             cluster.startUntilOneLeads();
             // These entries do not fit into one message.

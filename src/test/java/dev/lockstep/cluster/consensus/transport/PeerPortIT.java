@@ -23,10 +23,10 @@ import org.junit.jupiter.api.Test;
 final class PeerPortIT {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /// The nodes of a cluster start one after the other, so the first node's early calls fail, and it calls
-    /// again.
+    /// The nodes of a cluster start one after the other. The first node's calls fail until the next node listens,
+    /// and must succeed soon afterwards.
     @Test
-    void nodeIsReachedAsSoonAsItListens() throws Exception {
+    void nodeIsReachableAsSoonAsThePortIsOpen() throws Exception {
         List<Member> members = RatisCluster.members(2, List.of());
         Member late = members.get(1);
         try (PeerPort caller = new PeerPort(members.getFirst(), null, new AddressBook());
@@ -38,8 +38,8 @@ final class PeerPortIT {
                     .hasMessage(late.address() + ": Connection refused");
 
             called.listen();
-            // One more call may fail together with the first call. By default, gRPC would fail all calls for a
-            // whole second.
+            // One retry is allowed, because the next call may still see the failure of the first connection
+            // attempt. With its default settings, gRPC would fail all calls for a whole second.
             try {
                 assertThat(ask(caller, late)).isEqualTo(Bytes.utf8("hello"));
             } catch (IOException withTheFirst) {
@@ -75,7 +75,7 @@ final class PeerPortIT {
 
     /// A joining node listens on the port, closes it, and then starts as a member on the same port.
     @Test
-    void portIsFreeOnceItIsClosed() throws Exception {
+    void closedPortCanBeReusedImmediately() throws Exception {
         Member self = RatisCluster.members(1, List.of()).getFirst();
         for (int i = 0; i < 100; i++) {
             port(self, PeerBuild.own(self.node())).close();
@@ -108,7 +108,7 @@ final class PeerPortIT {
         }
     }
 
-    /// The first release does not send the version header.
+    /// The first release of Lockstep does not send the version header.
     @Test
     void missingVersionHeaderIsTolerated() {
         assertThat(PeerBuild.of(new Metadata())).isNull();

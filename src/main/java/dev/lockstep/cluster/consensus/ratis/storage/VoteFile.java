@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 
-/// The file in which Ratis stores the current term and vote. The file has no checksum, and Ratis treats a store
-/// without the file as new. A node that has lost its vote could vote twice in one term, so this class refuses a
-/// missing file or an unexpected format.
+/// The file in which Ratis stores the current term and vote. The file has no checksum, and if the file is
+/// missing, Ratis assumes that the node is new. A node that has forgotten its vote could vote twice in one term,
+/// so this class refuses a missing file or an unexpected format.
 ///
 /// @param directory the storage directory of one Raft group
 public record VoteFile(Path directory) {
@@ -33,7 +33,7 @@ public record VoteFile(Path directory) {
     public void requireWhole(String node) throws IOException {
         Path file = file();
         String remedy =
-                ": this node can no longer vote safely; run on a healthy server: lockstep members replace " + node;
+                ": this node can no longer vote safely; run this on a healthy server: lockstep members replace " + node;
         if (!Files.exists(file)) {
             if (hasLog()) {
                 throw new LostStore("the file " + file + " is missing" + remedy);
