@@ -591,7 +591,7 @@ public final class Catalog implements AutoCloseable {
         if (snapshot.summary().appliedIndex() > logIndex) {
             throw new IOException(
                     "the snapshot contains log index " + snapshot.summary().appliedIndex()
-                            + ", but was offered for the older index " + logIndex + ": " + file);
+                            + ", but was expected to end by log index " + logIndex + ": " + file);
         }
         installing.lock();
         try {

@@ -199,7 +199,7 @@ public final class Edits {
                     .flatMap(decided);
             return result.isEmpty() && System.nanoTime() - deadline > 0
                     ? Optional.of(new WriteResult.Refused(
-                            intent.paths().getFirst() + " kept changing until the request timed out; try again"))
+                            intent.paths().getFirst() + " kept changing, so the request timed out; try again"))
                     : result;
         } catch (TimeoutException late) {
             return Optional.of(new WriteResult.NotInTime(true));
@@ -238,8 +238,8 @@ public final class Edits {
         }
         List<Entry> above = view.along(path);
         if (path.depth() > NEW_NAMES_MAX && above.size() < path.depth() - 1) {
-            return Optional.of("missing directories are created only for paths with at most " + NEW_NAMES_MAX
-                    + " levels, but this path has " + path.depth() + ": choose a shorter path");
+            return Optional.of("cannot create the parent directories of a path with " + path.depth()
+                    + " levels (the limit is " + NEW_NAMES_MAX + "): choose a shorter path");
         }
         return above.isEmpty() || above.getLast().content().isDirectory()
                 ? local.toCreating(path, isDirectory)

@@ -46,13 +46,14 @@ public final class Forgetter {
                 .orElseThrow(() -> new IOException("there is no replicated file or directory at " + path));
         if (!replica.isIgnored(path, top.content().isDirectory())) {
             throw new IOException("no rule in .lockstepignore matches " + path
-                    + ", so it would be replicated again: add a rule first");
+                    + ", so the path would be replicated again: add a rule first");
         }
         long forgotten = 0;
         for (Optional<ReleaseCursor> cursor = open(path); cursor.isPresent(); cursor = open(path)) {
             for (List<Change> changes = next(cursor.get()); !changes.isEmpty(); changes = next(cursor.get())) {
                 if (System.nanoTime() - deadline > 0) {
-                    throw new IOException("timed out while some files were still replicated; run the command again");
+                    throw new IOException(
+                            "timed out before all files were removed from replication; run the command again");
                 }
                 forgotten += propose(path, changes, deadline);
             }
@@ -83,7 +84,8 @@ public final class Forgetter {
                 Optional<Outcome> outcome = Futures.get(proposal, Polling.left(deadline));
                 accepted += outcome.filter(Outcome.Accepted.class::isInstance).isPresent() ? 1 : 0;
             } catch (TimeoutException late) {
-                throw new IOException("the cluster did not decide in time; the change may still take effect", late);
+                throw new IOException(
+                        "the cluster did not confirm the change in time; the change may still take effect", late);
             } catch (IOException failed) {
                 throw new IOException("the change could not be proposed to the cluster", failed);
             }

@@ -28,7 +28,7 @@ public record NewAttributes(Attributes file, Attributes directory) {
         }
         if (all.size() - known > DIRECTORIES_MAX) {
             return Optional.of(Edits.refused("one request can create at most " + DIRECTORIES_MAX + " directories, but "
-                    + (all.size() - known) + " are missing: first upload a file to a parent directory"));
+                    + (all.size() - known) + " are missing: create some of the parent directories first"));
         }
         List<EntryPath> missing = IntStream.range(known, all.size())
                 .limit(Change.Conditional.CHANGES_MAX)

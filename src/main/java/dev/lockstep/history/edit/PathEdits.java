@@ -198,7 +198,7 @@ public final class PathEdits {
                 return new Edits.Intent.Settled(new WriteResult.Stale(from, Optional.of(entry.revision())));
             }
             return path.startsWith(from)
-                    ? Edits.refused("the destination " + path + " is the source " + from + " or is inside it")
+                    ? Edits.refused("cannot move or copy " + from + " onto or into itself (" + path + ")")
                     : plan(view, entry);
         }
 

@@ -149,7 +149,7 @@ public final class Restorer {
                             path + " was changed during the restore, so the old revision was saved as "
                                     + catalog.<@Nullable RelativePath>read(view -> view.path(copy))));
                 case Outcome.Overruled(String reason) ->
-                    Optional.of(new WriteResult.Refused("the restore was overruled by a concurrent change: " + reason));
+                    Optional.of(new WriteResult.Refused("a concurrent change prevented the restore: " + reason));
                 case Outcome.Accepted _, Outcome.Refused _ -> Edits.Edit.super.decided(outcome);
             };
         }

@@ -204,7 +204,7 @@ public final class Uploads {
 
         private void require(Body body) throws IOException {
             if (isClosed || !body.equals(writer)) {
-                throw new IOException("the upload was cancelled, or continued by another request");
+                throw new IOException("the upload was cancelled, or another request took over the upload");
             }
         }
 
@@ -248,7 +248,7 @@ public final class Uploads {
             } catch (IOException leftBehind) {
                 log.atDebug()
                         .addKeyValue("cause", leftBehind.toString())
-                        .log("a partial upload could not be deleted; it is kept until the next start");
+                        .log("a partial upload could not be deleted; it is kept until the node restarts");
             }
         }
     }

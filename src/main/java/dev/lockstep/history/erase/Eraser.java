@@ -71,7 +71,7 @@ public final class Eraser {
         return isKnown
                 ? new ReadResult.Found<>(view.appliedIndex(), new ErasurePlanner(view, selection, scope).plan(target))
                 : new ReadResult.Missing<>(
-                        "no history was found for " + path + "; use lockstep search to find deleted files");
+                        "no history was found for " + path + "; use `lockstep search` to find deleted files");
     }
 
     /// Converts a time to a log index, for times that are older than the journal. Returns the last log index up
@@ -115,7 +115,7 @@ public final class Eraser {
         }
         return catalog.read(Catalog.View::erasureProgress).target().isPresent()
                 ? new ReadResult.Unfit<>(
-                        "another erasure is still running; try again when lockstep status no longer lists it")
+                        "another erasure is still running; try again when `lockstep status` no longer lists it")
                 : new ReadResult.NoQuorum<>();
     }
 

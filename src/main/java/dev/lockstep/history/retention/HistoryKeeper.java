@@ -124,7 +124,7 @@ public final class HistoryKeeper {
             }
             return redundancy.round() ? BEHIND_PAUSE : PAUSE;
         } catch (IOException failure) {
-            log.atWarn().addKeyValue("cause", failure.toString()).log("copying or pruning old contents failed");
+            log.atWarn().addKeyValue("cause", failure.toString()).log("could not copy or prune old file versions");
             pruneAtNanos = parts.clock().getAsLong() + PRUNE_EVERY.toNanos();
             return PAUSE;
         }

@@ -65,7 +65,7 @@ final class PrunedVersions {
         unlogged.forEach((limit, files) -> log.atWarn()
                 .addKeyValue("files", files)
                 .addKeyValue("limit", limit.text())
-                .log("a limit forced the last old versions of some files to be pruned before history-age"));
+                .log("a history limit was reached, so some files lost their last old version before history-age"));
         unlogged.clear();
     }
 

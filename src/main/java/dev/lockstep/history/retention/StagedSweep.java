@@ -104,7 +104,7 @@ public final class StagedSweep {
         } catch (IOException failed) {
             log.atWarn()
                     .addKeyValue("cause", failed.toString())
-                    .log("moving unused staged contents to the history failed");
+                    .log("could not move unused file contents from the staging directory to the history");
         }
     }
 

@@ -244,7 +244,7 @@ final class RewindRules {
 
     private static Entry required(@Nullable Entry entry) {
         if (entry == null) {
-            throw new IllegalStateException("an entry of a deadlock cycle is missing from the tree");
+            throw new IllegalStateException("one of the entries whose moves block each other is missing from the tree");
         }
         return entry;
     }

@@ -180,7 +180,7 @@ public final class Rewinder {
             return new RewindResult.NoQuorum();
         }
         if (!running.tryAcquire()) {
-            return new RewindResult.Refused("another rewind is being planned or run on this node: try again later");
+            return new RewindResult.Refused("another rewind is in progress on this node: try again later");
         }
         try {
             return catalog.walk(view -> {

@@ -145,7 +145,7 @@ public final class Gathering {
     /// number of uncommitted changes in its whole folder. It has to report zero twice in a row, because the first
     /// report may precede the events of the last write.
     private List<String> awaitIdle(NodeId peer, long deadline) throws InterruptedException {
-        String waiting = peer + " runs an older build, and needs a longer timeout";
+        String waiting = peer + " runs an older build, which takes longer to check: use a longer timeout";
         boolean wasIdle = false;
         do {
             boolean isIdle = false;

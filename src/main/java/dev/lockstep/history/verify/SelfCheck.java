@@ -165,7 +165,7 @@ public final class SelfCheck {
                     .limit(LOGGED_MAX)
                     .forEach(one -> log.atWarn()
                             .addKeyValue("difference", one)
-                            .log("the folder differs from the catalog; repairing it"));
+                            .log("the folder differs from the catalog; repairing the folder"));
             host.repair().run();
         }
         List<String> left = lasting(found);

@@ -36,7 +36,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void invitationAdmitsOnlyTheFirstStoreThatPresentsItsSecret() {
+    void invitationAdmitsOnlyTheFirstNodeWithTheSecret() {
         apply(new Command.Invite(secret(1), 1000));
         assertThat(until(1)).contains(1000L);
         apply(new Command.Admit(secret(1), SERVER, FIRST));
@@ -54,7 +54,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void invitationThatExpiresFirstIsDiscardedAtTheLimit() {
+    void tooManyInvitationsEvictTheEarliestToExpire() {
         for (int number = 0; number <= Admissions.INVITATIONS_MAX; number++) {
             apply(new Command.Invite(secret(number), 1000 + number));
         }

@@ -34,7 +34,7 @@ final class CatalogAsOfTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void reconstructedTreeEqualsTheTreeAtThatLogIndex(long seed) {
+    void treeCanBeReconstructedAsOfAnEarlierLogIndex(long seed) {
         RandomProposals proposals = new RandomProposals(new Random(seed));
         Catalog catalog = new Catalog(new MemoryStore());
         List<Map<RelativePath, Entry>> trees = new ArrayList<>();

@@ -254,7 +254,7 @@ final class CatalogTest {
     }
 
     @Test
-    void replayedCommitChangesNothingButReturnsItsContents() {
+    void replayedCommitOnlyReturnsTheInlineFileContents() {
         Scene scene = new Scene();
         Bytes content = Bytes.utf8("one");
         var proposal = new Proposal(new OperationId(NODE1, 1, 1), List.of(scene.create("a", "one")), List.of(content));
@@ -272,7 +272,7 @@ final class CatalogTest {
     }
 
     @Test
-    void aStoreThatFellBehindTheLogCatchesUpByReplay() throws IOException {
+    void outdatedCatalogCatchesUpByReplayingTheLog() throws IOException {
         Random random = new Random(5);
         RandomProposals proposals = new RandomProposals(random);
         Catalog whole = new Catalog(new MemoryStore());
@@ -326,7 +326,7 @@ final class CatalogTest {
     }
 
     @Test
-    void walkSeesAConsistentStateDuringConcurrentCommits() throws IOException {
+    void longReadSeesAConsistentStateDuringConcurrentCommits() throws IOException {
         for (OrderedStore store : List.of(new MemoryStore(), RocksStore.open(directory.resolve("walked")))) {
             try (Catalog catalog = new Catalog(store)) {
                 Scene scene = new Scene(catalog);
@@ -345,7 +345,7 @@ final class CatalogTest {
     }
 
     @Test
-    void lostStoresAreRemembered() {
+    void catalogRemembersTheLostStateDirectoriesOfANode() {
         Catalog catalog = new Catalog(new MemoryStore());
         NodeId node = new NodeId("node3");
         StoreId first = new StoreId("0123456789abcdef");
@@ -420,7 +420,7 @@ final class CatalogTest {
     /// An older version left pre-existing files out of the total size, so deleting them could make the total
     /// negative.
     @Test
-    void totalFileSizeIsRecomputedForACatalogFromAnOlderVersion() throws IOException {
+    void totalFileSizeIsRecomputedAfterAnUpgrade() throws IOException {
         MemoryStore store = new MemoryStore();
         Scene old = new Scene(new Catalog(store));
         old.file("a", "one");

@@ -41,7 +41,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void theFirstCreationOfAPathWinsAndTheSecondIsRefused() {
+    void secondCreationOfAPathIsRefused() {
         Change first = when(List.of(nothingAt("d/f")), scene.create("d/f", "one"));
         Change second = when(List.of(nothingAt("d/f")), scene.create("d/f", "two"));
         Change same = when(List.of(nothingAt("d/f")), scene.create("d/f", "one"));
@@ -57,7 +57,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void creationIsRefusedIfAFileBlocksAParentDirectory() {
+    void creationIsRefusedIfTheParentIsAFile() {
         Change create = when(List.of(nothingAt("x/f")), scene.create("x/f", "one"));
         scene.file("x", "leaf");
 

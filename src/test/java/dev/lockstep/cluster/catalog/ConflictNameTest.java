@@ -23,7 +23,7 @@ final class ConflictNameTest {
     }
 
     @Test
-    void conflictMarkIsInsertedBeforeTheExtension() {
+    void conflictSuffixIsInsertedBeforeTheExtension() {
         assertThat(conflict("report.txt")).isEqualTo("report" + MARK + ".txt");
         assertThat(conflict("a.tar.gz")).isEqualTo("a.tar" + MARK + ".gz");
         assertThat(conflict("README")).isEqualTo("README" + MARK);
@@ -39,7 +39,7 @@ final class ConflictNameTest {
     }
 
     @Test
-    void conflictCopyOfAConflictCopyHasOnlyOneMark() {
+    void copyOfAConflictCopyHasOnlyOneConflictSuffix() {
         Name other = new ConflictName(Name.of("a.txt"), new NodeId("n2"), Digest.of(Bytes.EMPTY)).name(3);
         Name bare = new ConflictName(Name.of("README"), NODE, Digest.of(Bytes.EMPTY)).name(1);
 
@@ -49,7 +49,7 @@ final class ConflictNameTest {
     }
 
     @Test
-    void nameOf255BytesIsTruncatedAndKeepsItsExtension() {
+    void longNameIsTruncatedBeforeTheExtension() {
         Name name = conflict(Name.of("x".repeat(251) + ".txt"), 1);
 
         assertThat(name.bytes().size()).isEqualTo(255);
@@ -68,7 +68,7 @@ final class ConflictNameTest {
     }
 
     @Test
-    void nameThatIsNotUtf8KeepsItsBytes() {
+    void invalidUtf8BytesInANameArePreserved() {
         byte[] wanted = new byte[255];
         Arrays.fill(wanted, (byte) 0xbf);
 

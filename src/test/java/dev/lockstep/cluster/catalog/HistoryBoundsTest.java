@@ -65,7 +65,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void fixedLimitsApplyBeforeTheFirstPeriod() {
+    void fixedLimitsApplyUntilPeakFolderSizesAreTracked() {
         long moment = fillFolder();
         deleteFolder();
         assertThat(edited.catalog.<Long>read(Catalog.View::historyRecords)).isEqualTo(LIMITS.totalMax());
@@ -86,7 +86,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void savesByRenameDoNotEvictTheHistoryOfAnOverwrittenFolder() {
+    void frequentAtomicSavesDoNotEvictOtherOverwrittenFiles() {
         edited.beginPeriod();
         long moment = fillFolder();
         IntStream.range(0, FILES).forEach(i -> edited.write("d/f" + i, "encrypted", 2));
@@ -100,7 +100,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void historyShrinksOnlyAfterThePeakSizeExpires() {
+    void historyShrinksOnlyAfterThePeakFolderSizeExpires() {
         edited.beginPeriod();
         long moment = fillFolder();
         deleteFolder();
@@ -117,7 +117,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void duplicateCommandDoesNotBeginAnotherPeriod() {
+    void duplicateCommandDoesNotResetPeakSizeTracking() {
         edited.beginPeriod();
         edited.apply(new HistoryCommand.BeginPeriod(1, 5, new FolderSize(9, 9)));
         assertThat(edited.catalog.<FolderSize>read(Catalog.View::largestSize)).isEqualTo(FolderSize.EMPTY);

@@ -67,7 +67,7 @@ final class HistoryTest {
     }
 
     @Test
-    void revisionsAreListedNewestFirstWithTheirContents() {
+    void revisionsAreListedNewestFirst() {
         scene.file("a", "one");
         edit(scene, "a", "two");
         edit(scene, "a", "three");
@@ -79,7 +79,7 @@ final class HistoryTest {
     }
 
     @Test
-    void supersededRevisionKeepsItsLatestAttributes() {
+    void supersededRevisionKeepsTheLatestAttributes() {
         Entry file = scene.file("a", "one");
         scene.outcome(NODE1, Scene.mode(file, 0600));
         edit(scene, "a", "two");
@@ -90,7 +90,7 @@ final class HistoryTest {
     }
 
     @Test
-    void aDeletedFileIsFoundByItsLastPath() {
+    void deletedFileIsFoundUnderTheMostRecentPath() {
         scene.file("d/a", "one");
         scene.outcome(NODE2, scene.delete(scene.at("d/a")));
         scene.outcome(NODE2, scene.delete(scene.at("d")));
@@ -105,7 +105,7 @@ final class HistoryTest {
     }
 
     @Test
-    void recreatedFileShowsTheWholeHistoryOfItsPath() {
+    void historyOfARecreatedFileIncludesTheDeletedFile() {
         scene.file("a", "one");
         scene.outcome(NODE1, scene.delete(scene.at("a")));
         scene.file("a", "two");
@@ -157,7 +157,7 @@ final class HistoryTest {
     }
 
     @Test
-    void severalEditsInOneProposalAreSeveralRevisions() {
+    void eachEditInAProposalCreatesARevision() {
         Entry file = scene.file("a", "one");
         Change.Put first = scene.edit(file, "two");
         Change.Put second = new Change.Put(
@@ -183,7 +183,7 @@ final class HistoryTest {
     // --- limits ---
 
     @Test
-    void oldestRecordsAreRemovedAtTheLimitPerEntry() {
+    void perFileLimitEvictsTheOldestHistoryRecords() {
         Scene bounded = bounded(new HistoryLimits(3, 100, 1_000));
         bounded.file("a", "0");
         for (int i = 1; i <= 20; i++) {
@@ -196,7 +196,7 @@ final class HistoryTest {
     }
 
     @Test
-    void earliestDeletionsAreRemovedAtTheLimitPerPath() {
+    void perPathLimitEvictsTheEarliestDeletions() {
         Scene bounded = bounded(new HistoryLimits(100, 2, 1_000));
         Entry old = bounded.file("elsewhere", "old");
         for (int i = 0; i < 5; i++) {
@@ -213,7 +213,7 @@ final class HistoryTest {
     }
 
     @Test
-    void earliestSupersededRecordsAreRemovedAtTheTotalLimit() {
+    void totalLimitEvictsTheVersionsThatWereReplacedFirst() {
         Scene bounded = bounded(new HistoryLimits(100, 100, 4));
         bounded.file("old", "one");
         bounded.file("gone", "one");
@@ -254,7 +254,7 @@ final class HistoryTest {
     }
 
     @Test
-    void releasedFlagExpiresWithItsHistoryRecord() {
+    void fileCountsAsForgottenOnlyWhileTheHistoryRecordExists() {
         Scene bounded = bounded(new HistoryLimits(100, 1, 100));
         bounded.file(".lockstepignore", "a");
         Entry first = bounded.file("a", "one");
@@ -309,7 +309,7 @@ final class HistoryTest {
     }
 
     @Test
-    void recordsAreListedInTheOrderInWhichTheyWereSuperseded() {
+    void oldVersionsAreListedInOrderOfReplacement() {
         scene.file("a", "one");
         scene.file("b", "one");
         edit(scene, "b", "two");

@@ -68,7 +68,7 @@ final class JournalTest {
     }
 
     @Test
-    void journalRecordsShowNodeKindOfChangeAndPaths() {
+    void journalShowsWhoChangedWhichPathAndHow() {
         Scene scene = new Scene();
         scene.file("d/a", "one");
         scene.propose(Scene.NODE1, scene.edit(scene.at("d/a"), "two"));
@@ -146,7 +146,7 @@ final class JournalTest {
     }
 
     @Test
-    void journalRestartsAfterCommitsByAVersionWithoutAJournal() throws IOException {
+    void journalRestartsIfAnOlderReleaseSkippedJournalRecords() throws IOException {
         MemoryStore store = new MemoryStore();
         Scene scene = new Scene(new Catalog(store));
         scene.file("a", "one");

@@ -52,7 +52,7 @@ final class MarksTest {
     }
 
     @Test
-    void appendedFileContinuesOnlyRevisionsSinceItsLastFullSave() {
+    void appendedFileExtendsOnlyRevisionsSinceTheLastRewrite() {
         Revision first = scene.file("d/f", "a").revision();
         Revision saved = edit("ab").revision();
         Revision grown = edit("abc", Change.Mark.GROWN).revision();
@@ -62,7 +62,7 @@ final class MarksTest {
     }
 
     @Test
-    void restoreSkipsUnfinishedVersionsUnlessThereIsNoOther() {
+    void restorePrefersCompleteVersionsToUnfinishedVersions() {
         scene.propose(Scene.NODE1, marked(scene.create("d/f", "mon"), Change.Mark.UNFINISHED));
         Entry monday = edit("monday", Change.Mark.UNFINISHED);
         assertThat(restored()).isEqualTo(Scene.content("mon"));
@@ -77,7 +77,7 @@ final class MarksTest {
     }
 
     @Test
-    void lateFinishDoesNotMarkANewerVersionAsComplete() {
+    void finishingAnOlderVersionLeavesTheNewerVersionUnfinished() {
         scene.file("d/f", "one");
         Entry first = edit("t", Change.Mark.UNFINISHED);
         edit("th", Change.Mark.UNFINISHED);
@@ -86,7 +86,7 @@ final class MarksTest {
     }
 
     @Test
-    void partialVersionsOfALongDumpDoNotEvictTheCompleteVersion() {
+    void manyUnfinishedVersionsDoNotEvictTheCompleteVersion() {
         scene.file("d/f", "last night");
         for (int part = 0; part < 20; part++) {
             edit("part " + part, Change.Mark.UNFINISHED);

@@ -46,7 +46,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void movingADirectoryMovesItsChildren() {
+    void childrenMoveWithTheParentDirectory() {
         scene.file("d/x/f", "one");
         scene.directory("e");
 
@@ -102,7 +102,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void moveIntoItsOwnSubtreeIsOverruledAsAWhole() {
+    void moveOfSeveralEntriesIsOverruledIfOneCreatesACycle() {
         Entry seen = scene.file("other", "one");
         scene.directory("d/e");
         Entry d = scene.at("d");
@@ -115,14 +115,14 @@ final class MoveRulesTest {
     }
 
     @Test
-    void moveIntoItselfIsOverruled() {
+    void directoryCannotBeMovedIntoItself() {
         Entry d = scene.directory("d");
 
         assertThat(scene.outcome(NODE1, scene.move(d, "d/d"))).isEqualTo(CYCLE);
     }
 
     @Test
-    void concurrentMovesOfTwoDirectoriesIntoEachOtherCreateNoCycle() {
+    void movingTwoDirectoriesIntoEachOtherCreatesNoCycle() {
         Entry a = scene.directory("a");
         Entry b = scene.directory("b");
         Change first = scene.move(a, "b/a");
@@ -146,7 +146,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void moveOntoAnotherFileKeepsBoth() {
+    void movingAFileOntoAnotherFileKeepsBothFiles() {
         Entry resident = scene.file("b", "resident");
         Entry moved = scene.file("a", "moved");
 
@@ -160,7 +160,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void moveOntoAFileOfEqualContentKeepsBothEntries() {
+    void movingAFileOntoAnIdenticalFileKeepsBothFiles() {
         scene.file("b", "same");
         Entry moved = scene.file("a", "same");
 
@@ -181,7 +181,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void directoryMovedOntoAFileTakesTheName() {
+    void fileGetsAConflictNameWhenADirectoryMovesOntoTheFile() {
         Entry file = scene.file("b", "file");
         scene.file("a/1", "one");
 
@@ -204,7 +204,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void moveToTheCurrentPathChangesNothing() {
+    void movingAnEntryToTheSamePathChangesNothing() {
         Entry seen = scene.file("a", "one");
 
         Applied applied = scene.propose(NODE1, scene.move(seen, "a"));
@@ -264,7 +264,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void nameFreedByAMoveCanBeReusedInTheSameProposal() {
+    void proposalCanReuseTheOldNameOfAMovedFile() {
         Entry seen = scene.file("a", "one");
 
         scene.propose(NODE1, scene.move(seen, "a.old"), scene.create("a", "two"));

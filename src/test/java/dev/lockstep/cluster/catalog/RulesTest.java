@@ -25,7 +25,7 @@ final class RulesTest {
     private final Scene scene = new Scene();
 
     @Test
-    void newEntryGetsTheRevisionOfItsCommit() {
+    void newEntryGetsTheRevisionOfTheCreatingCommit() {
         Applied applied = scene.propose(NODE1, scene.create("a.txt", "one"));
 
         Entry made = scene.at("a.txt");
@@ -57,7 +57,7 @@ final class RulesTest {
     }
 
     @Test
-    void filesAreCreatedInADirectoryFromTheSameProposal() {
+    void oneProposalCanCreateADirectoryWithFiles() {
         Applied applied = scene.propose(
                 NODE1, scene.createDirectory("d"), scene.create("d/one", "1"), scene.create("d/two", "2"));
 
@@ -91,7 +91,7 @@ final class RulesTest {
     }
 
     @Test
-    void fileThatBlocksAParentDirectoryGetsAConflictName() {
+    void fileInPlaceOfANeededDirectoryGetsAConflictName() {
         Change create = scene.create("x/f", "one");
         Entry leaf = scene.file("x", "leaf");
 
@@ -178,7 +178,7 @@ final class RulesTest {
     }
 
     @Test
-    void editSurvivesTheDeletionOfItsEntry() {
+    void editSurvivesAConcurrentDeletion() {
         Entry seen = scene.file("d/a", "one");
         Change edit = scene.edit(seen, "two");
         scene.propose(NODE2, scene.delete(seen), scene.delete(scene.at("d")));
@@ -231,7 +231,7 @@ final class RulesTest {
     }
 
     @Test
-    void releaseIsAcceptedOnlyIfTheIgnoreFileIsUnchanged() {
+    void forgettingAFileRequiresUnchangedIgnoreRules() {
         Entry rules = scene.file(".lockstepignore", "a");
         Entry seen = scene.file("a", "one");
 
@@ -244,7 +244,7 @@ final class RulesTest {
     }
 
     @Test
-    void releaseIsOverruledIfTheIgnoreFileIsMissing() {
+    void forgettingAFileIsOverruledWithoutAnIgnoreFile() {
         Entry seen = scene.file("a", "one");
         Entry rules = scene.file(".lockstepignore", "a");
         scene.outcome(NODE1, scene.move(rules, "rules"));
@@ -255,7 +255,7 @@ final class RulesTest {
     }
 
     @Test
-    void releaseOfAnEditedFileIsOverruled() {
+    void forgettingAConcurrentlyEditedFileIsOverruled() {
         scene.file(".lockstepignore", "a");
         Entry seen = scene.file("a", "one");
         scene.outcome(NODE2, scene.edit(seen, "two"));
@@ -264,7 +264,7 @@ final class RulesTest {
     }
 
     @Test
-    void deletionRemovesTheEntryAndReportsItsContentAsSuperseded() {
+    void deletionReportsTheFileContentAsSuperseded() {
         Entry seen = scene.file("a", "one");
 
         Applied applied = scene.propose(NODE2, scene.delete(seen));
@@ -311,7 +311,7 @@ final class RulesTest {
     }
 
     @Test
-    void directoryCreatedTwiceIsOneDirectory() {
+    void creatingADirectoryTwiceYieldsOneDirectory() {
         Entry first = scene.directory("d");
 
         Outcome outcome = scene.outcome(NODE2, scene.createDirectory("d"));
@@ -321,7 +321,7 @@ final class RulesTest {
     }
 
     @Test
-    void twoNewFilesWithTheSameNameAndContentShareOneEntry() {
+    void creatingAnIdenticalFileTwiceYieldsOneEntry() {
         Entry first = scene.file("a", "one");
 
         Outcome outcome = scene.outcome(NODE2, scene.create("a", "one"));
@@ -368,7 +368,7 @@ final class RulesTest {
     }
 
     @Test
-    void newFileWithTheNameOfADirectoryBecomesConflictCopy() {
+    void newFileAtADirectoryPathBecomesAConflictCopy() {
         scene.directory("d");
 
         scene.propose(NODE2, scene.create("d", "file"));
@@ -377,7 +377,7 @@ final class RulesTest {
     }
 
     @Test
-    void newDirectoryTakesTheNameFromAnExistingFile() {
+    void existingFileGetsAConflictNameIfANewDirectoryCollides() {
         Entry file = scene.file("d", "file");
 
         Applied applied = scene.propose(NODE2, scene.createDirectory("d"));
@@ -405,7 +405,7 @@ final class RulesTest {
     }
 
     @Test
-    void fileMayBecomeASymlinkAndKeepsItsIdentity() {
+    void fileThatBecomesASymlinkKeepsTheSameEntryId() {
         Entry file = scene.file("a", "one");
         Change.Put put = new Change.Put(
                 scene.entryPath("a"),
@@ -464,7 +464,7 @@ final class RulesTest {
     }
 
     @Test
-    void ownerChangesNeverConflictAndTheLaterChangeWins() {
+    void laterOwnerChangeWinsWithoutAConflict() {
         Entry seen = scene.file("a", "one");
         Attributes before = seen.attributes();
         scene.propose(NODE1, scene.edit(seen, "two"));
@@ -504,7 +504,7 @@ final class RulesTest {
     }
 
     @Test
-    void entryCreatedAndDeletedInOneCommitIsReportedAsTouched() {
+    void commitReportsAnEntryThatWasCreatedAndImmediatelyDeleted() {
         EntryPath entryPath = scene.entryPath("a");
         EntryId first = new EntryId(1);
 

@@ -107,7 +107,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void copyThatEqualsItsOriginalIsDeletedAndRemainsInTheHistory() {
+    void identicalConflictCopyIsDeletedButKeptInTheHistory() {
         edit("f.txt", "one");
         String copy = conflict("f.txt", "two");
         work();
@@ -126,7 +126,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void olderCopyIsDeletedOnlyAfterBeingEqualForADay() {
+    void oldConflictCopyIsDeletedAfterADayOfBeingIdentical() {
         edit("f", "one");
         String copy = conflict("f", "two");
         now = now.plus(Duration.ofDays(3));
@@ -146,7 +146,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void copyIsDeletedWhenEditedToMatchItsOriginal() {
+    void conflictCopyIsDeletedWhenEditedToMatchTheOriginal() {
         edit("f", "one");
         String copy = conflict("f", "two");
         work();
@@ -156,7 +156,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void copyIsDeletedWhenAnEqualFileIsRenamedOverItsOriginal() {
+    void conflictCopyIsDeletedWhenAnIdenticalFileReplacesTheOriginal() {
         edit("f", "one");
         String copy = conflict("f", "two");
         edit("new", "two");
@@ -168,7 +168,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void copyThatAUserRenamedIsKept() {
+    void renamedConflictCopyIsKept() {
         edit("f", "one");
         String copy = conflict("f", "two");
         String other = conflict("f", "three");
@@ -206,7 +206,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void onlyTheLeaderProposesAndANewLeaderComparesAllCopies() {
+    void onlyTheCurrentLeaderDeletesIdenticalConflictCopies() {
         List<String> equal = new ArrayList<>();
         edit("other", "one");
         String other = conflict("other", "two");
@@ -229,7 +229,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void equalCopiesFromBeforeARestartAreDeleted() {
+    void identicalConflictCopiesAreDeletedAfterARestart() {
         edit("f", "one");
         String copy = conflict("f", "two");
         edit("f", "two");
@@ -243,7 +243,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void deletionThatCannotBeProposedIsRetriedAfterTheNextCommit() {
+    void failedDeletionIsRetriedAfterTheNextCommit() {
         isBusy = true;
         edit("f", "one");
         String copy = conflict("f", "two");

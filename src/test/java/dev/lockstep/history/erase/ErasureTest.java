@@ -114,7 +114,7 @@ final class ErasureTest {
     }
 
     @Test
-    void erasingADeletedDirectoryRemovesItsNamesAndContents() throws IOException {
+    void erasingADeletedDirectoryRemovesFileNamesAndContents() throws IOException {
         save("secrets/db.env", "one", "two");
         save("secrets2", "old", "new");
         edited.delete("secrets/db.env", 2);
@@ -182,7 +182,7 @@ final class ErasureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"old/sub/secret", "new/sub/secret", "new"})
-    void deletedFileIsErasedUnderTheOldOrNewNameOfItsDirectory(String path) {
+    void deletedFileIsErasedByEitherNameOfARenamedDirectory(String path) {
         save("old/sub/secret", "password");
         edited.delete("old/sub/secret", 2);
         edited.delete("old/sub", 2);
@@ -192,7 +192,7 @@ final class ErasureTest {
     }
 
     @Test
-    void changesAfterThePlanAreNotErased() {
+    void changesMadeAfterPlanningAnErasureAreKept() {
         save("d/file", "one", "two");
         save("outside", "old", "new");
         ErasurePlan plan = plan("d", Long.MAX_VALUE);
@@ -218,7 +218,7 @@ final class ErasureTest {
     }
 
     @Test
-    void unknownPathIsRefusedButAnErasureMayBeRepeated() {
+    void erasureAcceptsAnAlreadyErasedPathButNotAnUnknownPath() {
         save("file", "one");
         edited.delete("file", 2);
         erase("file");
@@ -227,7 +227,7 @@ final class ErasureTest {
     }
 
     @Test
-    void confirmationCountsOnlyForTheLatestErasure() {
+    void confirmationOfAnEarlierErasureIsIgnored() {
         save("file", "one", "two");
         erase("file");
         HistoryCommand early = progress().confirmationBy(MEMBER);

@@ -184,7 +184,7 @@ final class PrunerTest {
     /// After a restart, it is unknown whether recent versions were ever placed, so they are kept even if the disk
     /// is full.
     @Test
-    void recentVersionsFromBeforeARestartDoNotEvictADeletedFile() throws IOException {
+    void deletedFileOutlastsFrequentSavesEvenAfterARestart() throws IOException {
         change("contract", 0);
         delete("contract", 0);
         change("log", 50);
@@ -254,7 +254,7 @@ final class PrunerTest {
     }
 
     @Test
-    void contentThatStillHasToBePlacedIsKept() throws IOException {
+    void contentNotYetWrittenToTheFolderIsKept() throws IOException {
         change("file", 3);
         edited.write("copy", text("file", 1), nextMillis());
         pruner(new Retention(Duration.ofDays(1), 0, 0)).reclaimSpace(0);
@@ -263,7 +263,7 @@ final class PrunerTest {
 
     /// The oldest content would be pruned first, but an entry on the last page of the catalog still needs it.
     @Test
-    void largeHistoryIsPrunedWithoutLoadingItsWholeListing() throws IOException {
+    void largeHistoryIsPrunedWithoutLoadingAllFileNames() throws IOException {
         int unranked = Pruner.PART_CONTENTS + 500;
         for (int i = 0; i < unranked; i++) {
             Files.createFile(directory.resolve("state/history/" + Edited.digest("unranked " + i)));
@@ -342,7 +342,7 @@ final class PrunerTest {
     }
 
     @Test
-    void deletedFolderIsKeptAlthoughItFilledMostOfTheDisk() throws IOException {
+    void deletedFolderThatFilledMostOfTheDiskIsKept() throws IOException {
         deleteWholeFolder(80);
         disk.sizeBytes = 100 * BLOCK;
         Pruner pruner = pruner(LOW_FLOOR);
@@ -363,7 +363,7 @@ final class PrunerTest {
     }
 
     @Test
-    void earlyPruningIsReportedAcrossRestartsUntilTheVersionsWouldHaveExpired() throws IOException {
+    void warningAboutEarlyPruningSurvivesRestartsAndThenExpires() throws IOException {
         deleteWholeFolder(10);
         Retention limited = new Retention(Duration.ofDays(1), 4 * BLOCK, 2, false, true);
         Pruner pruner = pruner(limited);
@@ -375,7 +375,7 @@ final class PrunerTest {
     }
 
     @Test
-    void pruningIntermediateVersionsShortensOnlyTheCompleteHistory() throws IOException {
+    void pruningIntermediateVersionsDoesNotShortenTheHistoryOfDeletions() throws IOException {
         edited.write("first", "first", startMillis - 3_600_000);
         change("log", 20);
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 1L << 40, 5));
@@ -412,7 +412,7 @@ final class PrunerTest {
     }
 
     @Test
-    void lastCopyOfTheLastVersionIsNotPrunedForANewFile() throws IOException {
+    void onlyCopyOfALastVersionIsNotPrunedToFreeSpace() throws IOException {
         isOnlyHolder = true;
         change("file", 20);
         disk.sizeBytes = 23 * BLOCK;
@@ -435,7 +435,7 @@ final class PrunerTest {
     }
 
     @Test
-    void contentThatAProposalMayNeedIsKeptOnAFullDisk() throws IOException {
+    void fullDiskDoesNotEvictContentForAPendingProposal() throws IOException {
         Bytes counted = Bytes.utf8("c".repeat(4 * BLOCK));
         receive(counted);
         store.staged().moveToHistory(Digest.of(counted));

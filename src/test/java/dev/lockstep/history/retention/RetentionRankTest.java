@@ -44,7 +44,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void lastVersionOfADeletedFileOutranksVersionsOfABusyFile() {
+    void deletedFileOutranksVersionsOfAFrequentlySavedFile() {
         edited.write("contract", "signed", START);
         edited.delete("contract", START + minutes(1));
         changeOften("log", 200);
@@ -84,7 +84,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void attributeChangeDoesNotAffectWhichVersionCountsAsLast() {
+    void newestOldVersionStillRanksHigherAfterAChmod() {
         edited.write("file", "one", START);
         edited.write("file", "two", START + minutes(1));
         edited.write("file", "three", START + minutes(2));
@@ -95,7 +95,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void repeatedlyRecreatedFileRanksHighOnlyWithItsLastVersion() {
+    void onlyTheLastVersionOfARepeatedlyRecreatedFileRanksHigh() {
         edited.write("file", "one", START - minutes(2));
         edited.delete("file", START - minutes(1));
         for (int i = 0; i < 5; i++) {
@@ -121,7 +121,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void appendedFileInheritsTheRankOfItsShorterVersion() {
+    void appendedVersionInheritsTheRankOfTheShorterVersion() {
         edited.write("log", "one", START);
         edited.write("log", "one, two", START + minutes(1));
 
@@ -129,7 +129,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void unfinishedVersionsRankLowestUnlessTheyContainACompleteVersion() {
+    void unfinishedVersionRanksLowUnlessAppendedToACompleteVersion() {
         edited.write("dump", "monday", START);
         edited.write("dump", "tue", START + minutes(1), Change.Mark.UNFINISHED);
         edited.write("dump", "tuesday", START + minutes(2), Change.Mark.GROWN);
@@ -165,7 +165,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void contentsThatSpillToDiskKeepTheirHighestRank() {
+    void rankTableKeepsTheHighestRankAfterSpillingToDisk() {
         WorthTable table = new WorthTable(MemoryIndexStore.scope());
         int count = WorthTable.HEAP_CONTENTS_MAX + 100;
         IntStream.rangeClosed(1, count).forEach(i -> table.add(Edited.digest("v" + i), i));

@@ -63,7 +63,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void serverThatPrunedAContentCountsAndCopiesItOutOfTurn() {
+    void anyServerImmediatelyCopiesAnUnderReplicatedContentAfterPruning() {
         for (NodeId self : List.of(ONE, TWO)) {
             Shortfall shortfall = new Shortfall(self, new Keepers(ALL, Optional.empty()));
             shortfall.addUnnoticed(CONTENT, LINE, 0);
@@ -86,7 +86,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void lookupsBackOffAndStopUnlessTheContentIsUnderReplicated() {
+    void lookupsContinueOnlyWhileTheContentIsUnderReplicated() {
         assertThat(questions(held(List.of(), List.of())))
                 .as("no node has the content")
                 .isEqualTo(2);
@@ -99,7 +99,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void onlyOneOfTwoServersCopiesAndCountsAMissingContent() {
+    void onlyOneOfTwoServersCopiesAMissingContent() {
         List<Shortfall> lacking = List.of(answered(ONE, Optional.empty(), TWO), answered(THREE, Optional.empty(), TWO));
         assertThat(lacking).map(one -> one.mine(10).size()).containsExactlyInAnyOrder(0, 1);
         assertThat(lacking).map(Shortfall::few).containsExactlyInAnyOrder(0L, 1L);
@@ -122,7 +122,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void copyOnALeavingServerDoesNotCount() {
+    void copyOnALeavingServerDoesNotCountAsRedundancy() {
         assertThat(answered(ONE, Optional.of(TWO), TWO, THREE).mine(10)).hasSize(1);
         assertThat(answered(ONE, Optional.of(TWO), TWO, THREE).leaving()).isEmpty();
         assertThat(answered(ONE, Optional.of(TWO), TWO).leaving()).containsExactly(LINE);

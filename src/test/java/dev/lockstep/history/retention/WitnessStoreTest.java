@@ -67,7 +67,7 @@ final class WitnessStoreTest implements WitnessStore.Servers {
     }
 
     @Test
-    void contentIsKeptUntilAllServersReportItTwiceInARow() throws Exception {
+    void witnessKeepsContentUntilAllServersConfirmACopyTwice() throws Exception {
         assertThat(isKeptAfter(2 * WitnessStore.ROUNDS_MAX)).isTrue();
         haveIt = true;
         assertThat(isKeptAfter(1)).isTrue();
@@ -84,7 +84,7 @@ final class WitnessStoreTest implements WitnessStore.Servers {
     }
 
     @Test
-    void contentThatAMemberClaimsIsKept() throws Exception {
+    void witnessKeepsContentThatAMemberStillNeeds() throws Exception {
         lackNothing = true;
         isClaimed = true;
 

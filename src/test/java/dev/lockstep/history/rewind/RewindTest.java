@@ -152,7 +152,7 @@ final class RewindTest {
     }
 
     @Test
-    void rewindRestoresTheEarlierTreeAndASecondRewindUndoesIt() {
+    void rewindRestoresTheEarlierTreeAndCanBeUndone() {
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
             Cluster cluster = new Cluster(seed);
             long to = cluster.random.nextLong(60);

@@ -46,7 +46,7 @@ final class CatalogComparisonTest {
     }
 
     @Test
-    void noDigestIsKeptForALogIndexThatIsReplayed() throws IOException {
+    void replayingTheLogRecordsNoDigests() throws IOException {
         catalog.advance(EVERY + 5);
         comparison.applied(EVERY);
         assertThat(same()).isEmpty();
@@ -82,7 +82,7 @@ final class CatalogComparisonTest {
 
     /// If only two nodes answer and they disagree, it is impossible to tell which catalog is correct.
     @Test
-    void nodeStopsOnADifferenceUnlessAMajorityAgreesWithIt() {
+    void nodeStopsOnACatalogMismatchWithoutAMajority() {
         advance(EVERY);
         assertThat(comparison.judge(Map.of(NODE2, other(EVERY)), 3)).isPresent();
         assertThat(comparison.judge(Map.of(NODE2, other(EVERY)), 2)).isPresent();

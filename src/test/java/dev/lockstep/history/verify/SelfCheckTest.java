@@ -165,7 +165,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void checkResumesAfterTheLastFileFollowingARestart() throws Exception {
+    void restartedCheckSkipsFilesAlreadyChecked() throws Exception {
         runningTime = Duration.ofHours(2);
         check.step();
         for (int i = 0; i < 3; i++) {
@@ -180,7 +180,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void filesAndOldContentsAreEachReadOnceAcrossSeveralPages() throws Exception {
+    void checkReadsEachFileAndOldVersionExactlyOnce() throws Exception {
         for (int i = 5; i < 2 * FileCursor.PAGE_RECORDS + 1; i++) {
             write("f" + i, "content x", "content x");
         }
@@ -201,7 +201,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void checkResumesAfterTheLastOldContentFollowingARestart() throws Exception {
+    void restartedCheckSkipsOldVersionsAlreadyChecked() throws Exception {
         history.add(Digest.of(Bytes.utf8("older")));
         runningTime = Duration.ofHours(2);
         while (oldRead.isEmpty()) {
@@ -261,7 +261,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void throttleLimitsReadingToATwentiethOfTheTime() {
+    void throttleLimitsReadingToFivePercentOfTheTime() {
         long[] nowNanos = {0};
         Duration[] waited = {Duration.ZERO};
         ReadThrottle pace = new ReadThrottle(() -> nowNanos[0], time -> waited[0] = waited[0].plus(time));

@@ -410,7 +410,8 @@ public final class CommandCodec {
             return new Change.Release(
                     new EntryId(release.getEntry()), read(release.getBase()), read(release.getPlace()), rules);
         }
-        throw new IllegalArgumentException("the ignore rules of a release are not a regular file");
+        throw new IllegalArgumentException(
+                "a change that stops replicating a path has ignore rules that are not a regular file");
     }
 
     private static void requireMode(int mode, int format) {

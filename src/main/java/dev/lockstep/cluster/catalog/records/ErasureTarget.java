@@ -14,7 +14,7 @@ public record ErasureTarget(RelativePath path, long plannedIndex, long untilInde
     public ErasureTarget {
         if (untilIndex < 0 || untilIndex > plannedIndex) {
             throw new IllegalArgumentException(
-                    "an erasure up to log index " + untilIndex + " cannot be planned at log index " + plannedIndex);
+                    "the last log index to erase must be between 0 and " + plannedIndex + ", but is " + untilIndex);
         }
     }
 

@@ -68,7 +68,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void fileWithoutInlineContentKeepsItsDigestAndSize() {
+    void fileWithoutInlineContentIsEncodedWithDigestAndSize() {
         Command command = put(new Content.File(Digest.of(Bytes.utf8("large")), 1L << 40), List.of());
 
         assertThat(CommandCodec.decode(CommandCodec.encode(command))).contains(command);

@@ -52,7 +52,7 @@ final class CommandFormatTest {
     }
 
     @Test
-    void format2IsUsedOnlyWhenACommandNeedsIt() {
+    void format2IsUsedOnlyWhenNecessary() {
         Change.Conditional edit = edit(scene.file("a", "one"), "two");
         assertThat(CommandCodec.formatOf(encoded(edit))).isEqualTo(2);
         assertThat(CommandCodec.decode(encoded(edit)).orElseThrow())

@@ -21,7 +21,7 @@ final class OperationsTest {
     }
 
     @Test
-    void duplicateProposalTakesEffectOnceAndGetsTheSameOutcomes() {
+    void duplicateProposalTakesEffectOnlyOnce() {
         Proposal proposal = proposal(1, 1);
         Applied first = scene.propose(proposal);
 
@@ -49,7 +49,7 @@ final class OperationsTest {
     }
 
     @Test
-    void proposalIsRefusedUntilItsPredecessorIsApplied() {
+    void proposalIsRefusedUntilThePreviousProposalIsApplied() {
         scene.propose(proposal(1, 1));
 
         assertThat(scene.propose(proposal(1, 3)).result()).isEqualTo(Result.GAP);

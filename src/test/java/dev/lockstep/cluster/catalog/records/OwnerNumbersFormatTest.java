@@ -28,7 +28,7 @@ final class OwnerNumbersFormatTest {
     private final Scene scene = new Scene();
 
     @Test
-    void switchToNumericOwnersSurvivesRestartsAndSnapshots(@TempDir Path directory) throws IOException {
+    void numericOwnerModeSurvivesRestartsAndSnapshots(@TempDir Path directory) throws IOException {
         MemoryStore store = new MemoryStore();
         Catalog catalog = new Catalog(store);
         assertThat(catalog.hasOwnerNumbers()).isFalse();
@@ -65,7 +65,7 @@ final class OwnerNumbersFormatTest {
     }
 
     @Test
-    void onlyDirectoriesKeepSetgidAndStickyBitsAndSetuidIsRejected() {
+    void onlyDirectoriesKeepSetgidAndStickyBits() {
         Entry file = scene.file("f", "content");
         scene.propose(Scene.NODE1, Scene.mode(file, 03755));
         scene.propose(Scene.NODE1, put("d", new Content.Directory(), 03775));

@@ -141,7 +141,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void storeWithoutItsCurrentFileIsNotMistakenForAnEmptyStore() throws IOException {
+    void storeWithAMissingPointerFileCannotBeOpened() throws IOException {
         RocksStore.open(directory).close();
         Files.delete(directory.resolve("current"));
 
@@ -175,7 +175,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void previousRecordsAreReadableWhileTheirReplacementIsPrepared() throws IOException {
+    void oldRecordsStayReadableWhileAReplacementIsPrepared() throws IOException {
         Bytes key = Bytes.utf8("key");
         try (RocksStore store = RocksStore.open(directory)) {
             store.commit(new OrderedStore.Batch().put(key, Bytes.utf8("old")));
