@@ -11,8 +11,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which stores may join the cluster. An invitation admits the first store, in log order, that presents
-/// its secret. The admission is recorded in the catalog, so it remains valid after a restart.
+/// Decides which nodes may join the cluster. A joining node is identified by the id of its state directory (its
+/// *store*). If several nodes present the secret of one invitation, only the first in the log is admitted. The
+/// catalog records the admission, so the admission survives a restart.
 final class Admissions {
     /// The maximum number of unused invitations. At this limit, a new invitation replaces the one that expires
     /// first.
@@ -47,8 +48,8 @@ final class Admissions {
         }
     }
 
-    /// Admits a store and consumes its invitation. Returns an empty batch if the invitation is unknown or already
-    /// used.
+    /// Admits a new node, and marks the invitation as used. Returns an empty batch if the invitation is unknown
+    /// or already used.
     static OrderedStore.Batch admit(OrderedStore.Records records, Command.Admit admit) {
         OrderedStore.Batch batch = new OrderedStore.Batch();
         if (invitedUntil(records, admit.secret()).isPresent()) {

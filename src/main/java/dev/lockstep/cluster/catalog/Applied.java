@@ -30,8 +30,8 @@ import java.util.Set;
 ///     new parent directories, entries that were renamed because of a conflict, and entries that the commit both
 ///     created and removed
 /// @param entries the touched entries that still exist after the commit
-/// @param emptied the directories that the proposer has deleted, but that still exist because this commit deleted
-///     only some of their entries
+/// @param emptied the directories whose recursive deletion is still in progress, because this commit deleted only
+///     some of their entries
 /// @param contents the file contents that the command carries, regardless of the result
 /// @param superseded the file contents that were replaced or deleted, in order, including contents that the same
 ///     commit had added

@@ -6,8 +6,8 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 import dev.lockstep.disk.index.LruCache;
 import org.jspecify.annotations.Nullable;
 
-/// Caches recently read entries of an immutable set of records. Code that reads many files needs the parent
-/// directories of each file, and would otherwise read them from the store again every time. Thread-safe.
+/// Caches recently read entries of an immutable set of catalog records. Without the cache, code that reads many
+/// files would read the same parent directories from the database again for each file. Thread-safe.
 final class CachedEntries implements OrderedStore.Records {
     private final OrderedStore.Records records;
     private final LruCache<Bytes, Bytes> entries;

@@ -56,23 +56,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The replicated tree of entries. Applies commits and returns their outcomes, which are the same on every node.
+/// The replicated tree of entries. The catalog applies commits and returns the outcome of each change. The
+/// outcomes are the same on every node.
 ///
 /// Only one thread at a time (the *applying thread*) may apply commits, pin the state or install a snapshot. Any
-/// thread may read. The effect of a commit is computed outside the lock, and the lock is held only to write it.
+/// thread may read. The effect of a commit is computed outside the lock, and the lock is held only to write the
+/// result.
 ///
-/// All methods throw [java.io.UncheckedIOException] or [IllegalStateException] if the store fails or is damaged.
-/// The node must then stop.
+/// All methods throw [java.io.UncheckedIOException] or [IllegalStateException] if the underlying key-value store
+/// fails or is damaged. The node must then stop.
 public final class Catalog implements AutoCloseable {
     private final OrderedStore store;
     private final HistoryLimits limits;
     private final SentContents sent = new SentContents();
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
-    /// Makes [#close] wait while a snapshot is being loaded. It must be acquired before `lock`.
+    /// Makes [#close] wait while a snapshot is being loaded. Acquire this lock before `lock`.
     private final Lock installing = new ReentrantLock();
 
-    /// Only the applying thread writes this field, while it holds the write lock.
+    /// Only the thread that applies commits writes this field, and only while holding the write lock.
     private volatile Summary summary;
 
     private volatile boolean hasOwnerNumbers;
@@ -80,7 +82,8 @@ public final class Catalog implements AutoCloseable {
     private HistoryBounds bounds;
     private Journal journal;
 
-    /// Opens the catalog in a store. An empty store represents an empty tree. [#close] also closes the store.
+    /// Opens the catalog that is saved in a key-value store. An empty store represents an empty tree. [#close]
+    /// also closes the store.
     public Catalog(OrderedStore store) {
         this(store, HistoryLimits.DEFAULT);
     }
@@ -95,11 +98,12 @@ public final class Catalog implements AutoCloseable {
         readOwnerNumbers();
     }
 
-    /// A consistent state of the catalog. A view is valid only until the function that received it returns.
+    /// A consistent state of the catalog. A view is passed to a callback, and is valid only until the callback
+    /// returns.
     public interface View {
         long appliedIndex();
 
-        /// Returns the highest log format among the applied commands, or 1 if no command was applied.
+        /// Returns the newest log format that any applied command has used, or 1 if no command was applied.
         int format();
 
         @Nullable
@@ -130,15 +134,16 @@ public final class Catalog implements AutoCloseable {
 
         /// Returns the next page of all entries, sorted by id.
         ///
-        /// @param after the last id of the previous page, even if that entry has been deleted, or the id
-        ///     of the root for the first page
+        /// @param after the last id of the previous page, which may belong to an entry that has since been
+        ///     deleted. Pass the id of the root for the first page
         List<Entry> entriesAfter(EntryId after, int limit);
 
         /// @return null if the entry does not exist
         @Nullable
         RelativePath path(EntryId id);
 
-        /// Returns the path of a name in a directory, in the form that changes use.
+        /// Returns the path of a name in a directory as an [EntryPath], which is the form of a path in a proposed
+        /// change.
         ///
         /// @param parent an existing directory, or the root
         default EntryPath entryPath(EntryId parent, Name name) {
@@ -149,7 +154,7 @@ public final class Catalog implements AutoCloseable {
             return new EntryPath(steps.reversed(), name);
         }
 
-        /// @return empty if the path does not exist, or if it is the root, which has no entry
+        /// @return empty if the path does not exist or is the root. The root has no entry
         Optional<Entry> find(RelativePath path);
 
         /// Returns the number of entries.
@@ -171,8 +176,8 @@ public final class Catalog implements AutoCloseable {
         /// @param after the last id of the previous page, even if that entry has been deleted
         List<Entry> conflictCopies(EntryId after, int limit);
 
-        /// Visits the conflict copies of a file or symlink. This also visits the conflict copies of other files
-        /// in the same directory whose names differ only in the extension.
+        /// Visits the conflict copies of a file or symlink. The result can include extra copies: for `a.txt`,
+        /// this also visits the conflict copies of `a.pdf` in the same directory.
         void forEachConflictCopy(Entry original, Consumer<Entry> action);
 
         long conflictCopyCount();
@@ -185,8 +190,8 @@ public final class Catalog implements AutoCloseable {
 
         Session session(NodeId node);
 
-        /// Returns whether a file or symlink was removed from the catalog because it was ignored. The result is
-        /// false once the history record of that removal has expired.
+        /// Returns whether a file or symlink was *released*, which means removed from the catalog because an
+        /// ignore rule matches. Returns false once the history record of the release has expired.
         boolean isReleased(EntryId id);
 
         /// Returns the entries along a path, starting below the root and ending before the first name that does
@@ -204,22 +209,22 @@ public final class Catalog implements AutoCloseable {
             return entries;
         }
 
-        /// Returns the history records of a path, newest first. They cover the file or symlink that is at the
-        /// path, the files and symlinks that were deleted there, and the dropped and reverted versions of the
-        /// path.
+        /// Returns the history records of a path, newest first. The result includes the current file or symlink
+        /// at the path, and earlier files and symlinks that were deleted at the path. It also includes versions
+        /// that never entered the tree (`DROPPED` and `UNDONE`).
         ///
         /// @param limit the maximum number of records. The records of the earliest deleted entries are omitted
         ///     first
         List<HistoryRecord> history(RelativePath path, int limit);
 
-        /// Like [#history], but also includes files that were renamed away from the path. This is slow, so call
-        /// it from [Catalog#walk].
+        /// Like [#history], but also includes files that were renamed away from the path. This method is slow, so
+        /// call it inside [Catalog#walk], which does not block commits.
         NameHistory versions(RelativePath path);
 
         /// Returns the newest history record of an existing file or symlink.
         Optional<HistoryRecord> latest(Entry live);
 
-        /// Returns how the current content of a file was written.
+        /// Returns how the current content of a file was written, for example by appending.
         default Provenance provenance(Entry live) {
             return latest(live)
                     .flatMap(HistoryRecord::state)
@@ -227,16 +232,16 @@ public final class Catalog implements AutoCloseable {
                     .orElse(Provenance.NONE);
         }
 
-        /// Returns the history record of the deletion or release of a file or symlink, unless that record has
-        /// expired.
+        /// Returns the history record of the removal of a file or symlink from the catalog, or empty if there is
+        /// no such record or the record has expired.
         Optional<HistoryRecord> end(EntryId id);
 
-        /// Returns the history record of one revision among the [#versions] of a path, unless that record has
-        /// expired.
+        /// Searches the [#versions] of a path for a revision. Returns the history record of the revision, or
+        /// empty if there is none.
         Optional<HistoryRecord> history(RelativePath path, Revision revision);
 
-        /// Returns the next page of the superseded history records of all entries, in the order in which they
-        /// were superseded.
+        /// Returns the next page of the history records of all old versions, sorted by when each version was
+        /// superseded.
         ///
         /// @param after the last record of the previous page, even if it has expired; null for the first page
         List<HistoryRecord> superseded(@Nullable HistoryRecord after, int limit);
@@ -244,8 +249,8 @@ public final class Catalog implements AutoCloseable {
         /// Returns the first page of the history records that were superseded after a log index.
         List<HistoryRecord> supersededSince(long logIndex, int limit);
 
-        /// Calls the action once for each file or symlink that has superseded history records. The action
-        /// receives these records, oldest first.
+        /// Calls the action once for each file or symlink that has old versions. The action receives the history
+        /// records of these versions, oldest first.
         void forEachHistory(Consumer<List<HistoryRecord>> action);
 
         /// Returns the history records of the entry that was most recently deleted at a path, oldest first. The
@@ -255,8 +260,8 @@ public final class Catalog implements AutoCloseable {
         /// Returns whether a deletion is the most recent deletion at its path.
         boolean isLastDeleted(HistoryRecord end);
 
-        /// Returns the paths below a directory at which a file or symlink was deleted and no entry currently
-        /// exists. The paths are sorted by their bytes.
+        /// Returns the paths of the deleted files and symlinks below a directory, sorted by their bytes. Paths
+        /// that are in use again are omitted.
         ///
         /// @param limit the maximum number of deleted paths to read. Fewer are read if the paths are very long
         List<RelativePath> deletedBelow(RelativePath directory, int limit);
@@ -278,45 +283,47 @@ public final class Catalog implements AutoCloseable {
         /// Returns the number of records in the journal.
         long journalLines();
 
-        /// Returns the log index after which the journal is complete, except for erased records.
+        /// Returns the log index after which the journal has a record of every change, unless a user has erased
+        /// the record.
         long journalSince();
 
         /// Returns the oldest log index for which the tree can be reconstructed. Between this index and
         /// [#journalSince], the intermediate versions of frequently saved files are missing.
         long oldestMoment();
 
-        /// Returns the time of the newest deletion whose record was removed because the history had too many
-        /// records in total, or 0 if that has never happened.
+        /// Returns the time of the newest deletion that the history no longer knows because of its limit on the
+        /// total number of records. Returns 0 if the limit has not removed any deletion.
         long forgottenDeletionMillis();
 
         PeakSizes peaks();
 
-        /// Returns the largest size that the folder has had within the periods of [#peaks].
+        /// Returns the largest size that the folder has had recently, according to [#peaks].
         default FolderSize largestSize() {
             return peaks().largest(new FolderSize(entries(), fileBytes()));
         }
 
         ErasureProgress erasureProgress();
 
-        /// Returns the recorded erasures, keyed by the log index at which each was ordered.
+        /// Returns the recorded erasures, keyed by the log index of the command that started each erasure.
         NavigableMap<Long, Erasure> erasures();
 
         /// Returns the tree as it would be without the changes after a log index.
         ///
         /// @param since a log index of at least [#oldestMoment], or at least [#journalSince] if `node` is given
-        /// @param node if not null, only the changes of this node are left out, and only for entries that no
-        ///     other node has changed later
+        /// @param node if not null, only the changes of this node are undone. An entry that another node changed
+        ///     later keeps its current state
         /// @param scope temporary storage for the differences from the current tree
         CatalogAsOf before(long since, @Nullable NodeId node, Workspace.Scope scope);
 
-        /// Returns all stores of a node that have been replaced. None of these stores may rejoin the cluster.
+        /// Returns the ids of a node's former state directories that have been replaced. The node may not rejoin
+        /// the cluster with any of these state directories.
         Set<StoreId> lostStores(NodeId node);
 
         /// Returns when an invitation expires, in milliseconds since 1970, or empty if it is unknown or already
         /// used.
         Optional<Long> invitedUntil(Digest secret);
 
-        /// Returns the store that was most recently admitted for a node.
+        /// Returns the id of the state directory with which a node was most recently admitted to the cluster.
         Optional<StoreId> admitted(NodeId node);
 
         /// Returns the voter removal that is in progress, or the most recent removal if none is in progress.
@@ -394,7 +401,8 @@ public final class Catalog implements AutoCloseable {
                 yield Decided.nothing(Result.APPLIED);
             }
             case Command.UseOwnerNumbers() -> {
-                // Set the flag first, so that a thread that waits for the applied index is sure to see it.
+                // Set the flag before the applied index advances, so that a thread that waits for that index sees
+                // the flag.
                 hasOwnerNumbers = true;
                 commit(new OrderedStore.Batch().put(Keys.OWNER_NUMBERS, Bytes.EMPTY), summary.at(logIndex));
                 yield Decided.nothing(Result.APPLIED);
@@ -463,8 +471,8 @@ public final class Catalog implements AutoCloseable {
         return new Decided(result, answer, touched, draft.changed(), emptied(proposal, draft), draft.superseded());
     }
 
-    /// Computes [Applied#emptied]. The expectations of a conditional deletion list the directories that the
-    /// proposer deleted together with the entry, starting with the outermost directory.
+    /// Computes [Applied#emptied]. When a node deletes a directory recursively, it proposes a conditional
+    /// deletion for each entry. The first precondition of such a deletion names the outermost deleted directory.
     private static Set<EntryId> emptied(Proposal proposal, Tree after) {
         return proposal.changes().stream()
                 .flatMap(change ->
@@ -504,7 +512,7 @@ public final class Catalog implements AutoCloseable {
         return summary.appliedIndex();
     }
 
-    /// Returns whether [Command.UseOwnerNumbers] was applied. Any thread may call this, and it takes no lock.
+    /// Returns whether [Command.UseOwnerNumbers] was applied. This method is thread-safe and takes no lock.
     public boolean hasOwnerNumbers() {
         return hasOwnerNumbers;
     }
@@ -525,8 +533,8 @@ public final class Catalog implements AutoCloseable {
         }
     }
 
-    /// Like [#read], but for slow functions. Commits continue while the function runs, and its view does not show
-    /// them.
+    /// Like [#read], but for slow functions. Commits continue while the function runs, but the function does not
+    /// see these commits.
     public <T extends @Nullable Object> T walk(Function<View, T> reader) {
         Summary now;
         OrderedStore.Pin pin;
@@ -543,13 +551,14 @@ public final class Catalog implements AutoCloseable {
         }
     }
 
-    /// Estimates the size of the file that [Pinned#writeTo] would write. Any thread may call this, and it takes
-    /// no lock.
+    /// Estimates the size of the file that [Pinned#writeTo] would write. This method is thread-safe and takes no
+    /// lock.
     public long estimatedSnapshotBytes() {
         return SnapshotFile.estimatedBytes(summary);
     }
 
-    /// Pins the current state without copying it. Only the applying thread may call this.
+    /// Returns a frozen view of the current state, without copying the data. Only the thread that applies commits
+    /// may call this.
     public Pinned pin() {
         return new Pinned(summary.appliedIndex(), store.pin());
     }
@@ -580,8 +589,8 @@ public final class Catalog implements AutoCloseable {
         }
     }
 
-    /// Durably replaces the catalog with the state in a file that [Pinned#writeTo] has written. Only the applying
-    /// thread may call this. Readers see the previous state while the file is being loaded.
+    /// Durably replaces the catalog with the state in a file that [Pinned#writeTo] has written. Only the thread
+    /// that applies commits may call this. Readers see the previous state while the file is being loaded.
     ///
     /// @param logIndex the log index of the snapshot, which must be at least the applied index in the file
     /// @throws IOException if the file is damaged, has an unknown format or is newer than `logIndex`. The catalog

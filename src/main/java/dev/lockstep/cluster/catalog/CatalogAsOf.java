@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// The tree as it was at an earlier log index, or as it would be without the later changes of one node.
 ///
 /// The earlier entries are read from the journal, and heap usage does not depend on their number. An instance is
-/// valid only as long as the view and the scope from which it was created.
+/// valid only as long as the view and the temporary storage (`scope`) that were passed to the constructor.
 public final class CatalogAsOf {
     /// The maximum number of former children of a directory that a listing holds in memory at a time.
     private static final int CHILDREN_PART = 1_000;
@@ -34,7 +34,7 @@ public final class CatalogAsOf {
     private final long since;
     private final boolean isThinned;
 
-    /// For each entry with changes to undo, the position of the journal record of the first such change.
+    /// Maps each entry that changed after the earlier log index to the journal position of its first change.
     private final SpillingMap<EntryId, Revision> undone;
 
     /// The former names of the entries in `undone`, encoded as [Keys#CHILD] keys.
@@ -57,31 +57,32 @@ public final class CatalogAsOf {
         }
     }
 
-    /// Returns a view of the earlier tree. The totals and the history in this view are still the current ones.
+    /// Returns a view of the earlier tree. Only the entries are reconstructed: the view still reports the current
+    /// totals and the current history.
     public Catalog.View view() {
         return new StoreView(new CachedEntries(new Undone()), now.summary());
     }
 
-    /// Returns the entries that have changes to undo, sorted by id. Each entry comes with the journal position of
-    /// its first such change.
+    /// Returns the entries that changed after the earlier log index, sorted by id. Each entry is paired with the
+    /// journal position of its first change to undo.
     public Cursor<Map.Entry<EntryId, Revision>> changed() {
         return undone.cursor(null);
     }
 
-    /// Returns the entries for which the changes of the selected node are not undone, because another node
-    /// changed these entries later.
+    /// Returns the entries that the selected node changed, and that another node changed afterwards. These
+    /// entries keep their current state.
     public Cursor<EntryId> disputed() {
         return disputed.cursor();
     }
 
-    /// Returns whether this tree shows a version of the file that is too new, because the journal record of the
-    /// correct version was removed as one of many frequent saves.
+    /// Returns whether the reconstructed tree shows a too recent version of the file. This happens if the file
+    /// was saved so often that the journal has discarded the record of the correct version.
     public boolean hasLaterVersion(Entry earlier) {
         return isThinned && earlier.revision().logIndex() > since;
     }
 
-    /// Returns whether this tree may be missing a file at the path, because the journal records of the file were
-    /// removed as frequent saves.
+    /// Returns whether the reconstructed tree may be missing a file at the path. This happens if the file was
+    /// replaced so often that the journal has discarded its records.
     public boolean mayLackFileAt(RelativePath path) {
         return isThinned && new FrequentSaves(now.records()).isOftenReplaced(path);
     }
@@ -106,7 +107,7 @@ public final class CatalogAsOf {
         }
     }
 
-    /// Returns whether the journal record of the creation of a short-lived file was removed. Without this check,
+    /// Returns whether the journal has discarded the record that created a short-lived file. Without this check,
     /// the file would appear to have existed at every earlier point in time.
     private boolean hasLostItsCreation(Entry earlier) {
         return hasLaterVersion(earlier)
@@ -132,9 +133,8 @@ public final class CatalogAsOf {
         changed().forEachRemaining(one -> addWithParents(one.getValue(), deletedDirectories));
     }
 
-    /// Registers the former name of an entry, and restores its deleted parent directories. Another node may have
-    /// deleted a directory after the selected node had deleted a file in it, and the restored file needs that
-    /// directory.
+    /// Registers the former name of an entry, and restores the entry's deleted parent directories. For example,
+    /// the selected node deletes `d/f`, and another node then deletes `d`. Restoring `d/f` then requires `d`.
     private void addWithParents(Revision line, SpillingMap<EntryId, Revision> deletedDirectories) {
         Bytes stored = before(line);
         while (stored != null) {
@@ -155,7 +155,8 @@ public final class CatalogAsOf {
 
     // --- reading ---
 
-    /// Returns the encoded entry as it was before a journal record, or null if that record created the entry.
+    /// Returns the encoded entry as it was before the change that a journal record describes. Returns null if
+    /// that change created the entry.
     private @Nullable Bytes before(Revision line) {
         Bytes stored = now.records().get(Keys.journal(line.logIndex(), line.position()));
         if (stored == null) {
@@ -164,7 +165,7 @@ public final class CatalogAsOf {
         return Journal.before(stored).orElse(null);
     }
 
-    /// A view of the stored records in which the undone entries have their former state and names.
+    /// A view of the catalog's records in which each changed entry has its earlier state and name.
     private final class Undone implements OrderedStore.Records {
         @Override
         public @Nullable Bytes get(Bytes key) {
@@ -174,7 +175,8 @@ public final class CatalogAsOf {
                     yield line == null ? now.records().get(key) : before(line);
                 }
                 case Keys.CHILD -> child(key);
-                // This record describes the current revision, so it does not apply to an undone entry.
+                // A `LATEST` record describes the current revision, so it is hidden for an entry that is shown in
+                // an earlier state.
                 case Keys.LATEST ->
                     undone.get(Keys.id(key)) == null ? now.records().get(key) : null;
                 default -> now.records().get(key);
@@ -219,7 +221,7 @@ public final class CatalogAsOf {
         }
     }
 
-    /// A view of the directory listings whose scans skip the entries that have changes to undo.
+    /// A view of the directory listings that contains only the entries that have no changes to undo.
     private final class Unchanged implements OrderedStore.Records {
         @Override
         public @Nullable Bytes get(Bytes key) {

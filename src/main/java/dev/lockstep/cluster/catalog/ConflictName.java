@@ -8,9 +8,9 @@ import dev.lockstep.base.model.naming.ConflictMark;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Computes the name of a conflict copy, such as `stem (conflict node1 1a2b3c4d).ext`, from the wanted name, the
-/// proposer and the content. If the wanted name already contains a conflict mark, the new mark replaces it, so
-/// that names do not keep growing.
+/// Computes the name of a conflict copy, such as `stem (conflict node1 1a2b3c4d).ext`. The inputs are the
+/// original name, the proposing node and the content. If the original name already has a `(conflict ...)` suffix,
+/// that suffix is replaced, so that names do not keep growing.
 ///
 /// @param wanted the name that is already in use
 /// @param node the node that proposed the conflicting change

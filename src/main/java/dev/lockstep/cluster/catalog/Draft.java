@@ -31,8 +31,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The tree while a commit is being applied. It overlays the stored records with the changes that the commit has
-/// made so far. Only the thread that applies commits may use this class.
+/// The working copy of the tree while a commit is being applied. It shows the stored entries together with the
+/// changes that the commit has made so far. Only the thread that applies commits may use this class.
 final class Draft implements Tree {
     private static final Name FIRST_NAME = new Name(Bytes.wrap(new byte[] {1}));
 
@@ -58,7 +58,8 @@ final class Draft implements Tree {
         nextId = before.nextId();
     }
 
-    /// Starts the next change. The following modifications are recorded with this revision, signature and marks.
+    /// Starts the next change of the commit. Until the next call, all modifications of the tree are recorded with
+    /// this revision, author and set of marks.
     void begin(Revision revision, HistoryRecord.Signature signature, Set<Change.Mark> itsMarks) {
         marks = itsMarks;
         now = revision;
@@ -119,7 +120,8 @@ final class Draft implements Tree {
     public void detach(Entry entry) {
         CatalogName catalogName = CatalogName.of(entry);
         Entry resident = child(catalogName);
-        // During a move, another entry may already have taken the name of this detached entry.
+        // A move of several entries may already have given this entry's old name to another entry. Do not free
+        // the name then.
         if (resident != null && resident.id().equals(entry.id())) {
             links.put(catalogName, Optional.empty());
         }
@@ -176,8 +178,8 @@ final class Draft implements Tree {
         return changed;
     }
 
-    /// Returns the ids of the entries that differ from their stored records, and of the entries that the commit
-    /// has both created and removed.
+    /// Returns the ids of the entries that the commit has created, changed or removed. This includes entries that
+    /// the commit created and then removed again.
     NavigableSet<EntryId> touched() {
         NavigableMap<EntryId, Optional<Entry>> touched = new TreeMap<>(entries);
         touched.entrySet().removeIf(each -> {
@@ -248,8 +250,8 @@ final class Draft implements Tree {
                             .getOrDefault(Keys.entry(id), Optional.empty())
                             .orElse(null)));
         }
-        // Dropped and reverted versions come last, because release 1.0.0 numbers the journal records of a commit
-        // without them.
+        // Put the versions that exist only in the history last. Release 1.0.0 does not record these versions, and
+        // the other journal records must have the same numbers in every release.
         steps.stream().filter(step -> step.what().isLoser()).map(Draft::loss).forEach(differences::add);
         return differences;
     }

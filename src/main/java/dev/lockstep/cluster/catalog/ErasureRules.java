@@ -27,8 +27,8 @@ final class ErasureRules {
 
     private static final int PATH_DIGESTS_MAX = 1_000;
 
-    /// The maximum number of stored confirmations, which is far more than a cluster has members. A member whose
-    /// confirmation was discarded confirms again.
+    /// The maximum number of stored confirmations, in which members report that they have finished an erasure.
+    /// The limit is far above the size of any cluster. If a confirmation is discarded, the member sends it again.
     private static final int CONFIRMED_MAX = 256;
 
     private final OrderedStore.Records records;
@@ -76,8 +76,9 @@ final class ErasureRules {
         return summary.withHistory(history).with(journal.erase(part.lines(), records, batch, summary.journal()));
     }
 
-    /// Adds the former paths of reverted versions to the record of the erasure. The saved copy of a reverted file
-    /// is stored under the path that the file had at the time, even if its directory was renamed later.
+    /// Adds further paths to the permanent record of the erasure. When a node reverts a local change, it saves a
+    /// copy under the file's path at that time. If a parent directory was renamed later, the node needs the old
+    /// path to find and erase the copy.
     private void addFormerPaths(List<HistoryRecord> erased, RelativePath target) {
         Stream<Digest> former = erased.stream()
                 .filter(record -> record.what() == HistoryRecord.What.UNDONE)
@@ -105,11 +106,12 @@ final class ErasureRules {
         }
     }
 
-    /// Handles a proposal that is in the log but does not take effect, such as a duplicate.
+    /// Restarts the erasure on all members if an ineffective proposal, such as a duplicate, may have brought
+    /// erased bytes back into the log.
     ///
-    /// A node that was disconnected before it saw the commit of its proposal sends the proposal again when it
-    /// reconnects. The duplicate changes no entry, but it may bring erased bytes back into the log of every
-    /// member. All members therefore have to repeat the erasure.
+    /// A node may lose its connection before it learns that its proposal was committed. After reconnecting, the
+    /// node sends the proposal again. The duplicate changes no entry, but every member stores the duplicate's
+    /// file contents in its log.
     void repeated(Proposal proposal) {
         NodeId node = proposal.operation().node();
         if (before.orderIndex() > 0

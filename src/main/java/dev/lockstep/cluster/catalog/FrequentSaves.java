@@ -13,9 +13,9 @@ import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.records.RecordCodec;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 
-/// Recognizes the intermediate versions of frequently saved files. A version is intermediate if several newer
-/// versions have followed it, either in the same entry or at the same path. The last version of a deleted or
-/// overwritten file is never intermediate.
+/// Recognizes the intermediate versions of frequently saved files. A version is intermediate if there are several
+/// newer versions of the same entry or at the same path. The last version of a deleted or overwritten file is
+/// never intermediate.
 record FrequentSaves(OrderedStore.Records records) {
     /// The number of newer versions that make a version intermediate. A single save can create three versions,
     /// because an application may truncate the file, write it and rename it.
@@ -31,9 +31,9 @@ record FrequentSaves(OrderedStore.Records records) {
                         || isOftenReplaced(record.entry());
     }
 
-    /// Returns whether a journal record belongs to an intermediate version. Records that create, move or delete
-    /// an entry are kept as long as any version of the entry is kept, because they are needed to reconstruct an
-    /// earlier tree.
+    /// Returns whether a journal record belongs to an intermediate version. The creation, moves and deletion of
+    /// an entry are needed to reconstruct an earlier tree. They therefore count as intermediate only if all
+    /// versions of the entry do.
     boolean includes(JournalLine line) {
         Entry entry = line.entry();
         if (line.what().isLoser()) {
@@ -56,8 +56,9 @@ record FrequentSaves(OrderedStore.Records records) {
         return stored == null || HistoryCodec.history(key, stored).isUnfinished();
     }
 
-    /// @param countsUnfinished whether unfinished versions count as newer versions. Pass false for a complete
-    ///     version, so that the partial versions from a slow writer cannot displace it
+    /// @param countsUnfinished whether partly written versions count as newer versions. Pass false when checking
+    ///     a complete version, so that partly written versions from a slow application cannot evict the complete
+    ///     version
     private boolean isOftenChanged(EntryId id, Revision since, boolean countsUnfinished) {
         int[] newer = {records.get(Keys.latest(id)) == null ? 0 : 1};
         records.scan(Keys.history(id, since), Keys.afterHistory(id), (key, stored) -> {
@@ -68,8 +69,8 @@ record FrequentSaves(OrderedStore.Records records) {
         return newer[0] >= NEWER_MIN;
     }
 
-    /// Returns whether a file was deleted, and several later files were then deleted at the same path. In that
-    /// case, the limit per path may already have removed the history records of the file.
+    /// Returns whether a file was deleted, and several newer files at the same path were deleted too. Also
+    /// returns true if the limit per path has already removed the history records of the deleted file.
     boolean isOftenReplaced(EntryId id) {
         return records.get(Keys.entry(id)) == null
                 && records.get(Keys.latest(id)) == null
@@ -84,8 +85,8 @@ record FrequentSaves(OrderedStore.Records records) {
         return countAt(Keys.DELETED, path, Revision.NONE) >= NEWER_MIN;
     }
 
-    /// Counts the entries that are listed under a path from a revision onward. Stops once the count exceeds
-    /// [#NEWER_MIN].
+    /// Counts the deletions or history-only versions (depending on `kind`) at a path, starting at the revision
+    /// `since`. Stops once the count exceeds [#NEWER_MIN].
     private int countAt(byte kind, RelativePath path, Revision since) {
         int[] count = {0};
         records.scan(

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// Adds the changes of one commit to the history, and removes the records that exceed the limits. Only the thread
 /// that applies commits may use this class.
 ///
-/// A record enters the history when a later change supersedes it. Until then the record is stored with its entry,
-/// so current revisions do not count towards the limits.
+/// The record of a revision enters the history only when a later change supersedes the revision. Current
+/// revisions therefore do not count towards the limits.
 final class History {
     private final Overlay records;
     private final Summary before;
@@ -40,15 +40,16 @@ final class History {
         this.count = before.history();
     }
 
-    /// Remembers the key at which the search for the oldest superseded records starts. A search from the first
-    /// possible key would have to skip all deleted records that the store has not compacted yet.
+    /// Remembers where to start the next search for the oldest history records. A search from the first key would
+    /// be slow, because RocksDB has to skip every deleted record that it has not compacted yet.
     static final class Oldest {
         private Bytes key = Keys.first(Keys.SUPERSEDED);
     }
 
-    /// Adds the steps of one commit to the history, in order.
+    /// Adds the file changes of one commit to the history, in order.
     ///
-    /// @param finished the entries whose content from before this commit is to be marked as complete
+    /// @param finished the entries whose previous content was flagged as partly written, and has turned out to be
+    ///     complete
     /// @return the new number of superseded records
     long write(List<EntryId> finished, List<HistoryStep> steps, OrderedStore.Batch batch) {
         for (EntryId id : finished) {
@@ -83,7 +84,9 @@ final class History {
                 records.put(key, HistoryCodec.withoutPath(required(records.get(key))));
             }
             if (record.what() == HistoryRecord.What.RELEASED) {
-                // Keep this key. Without it, a node that has not seen the release yet would delete its file.
+                // Keep the key that says that the file was only removed from replication. Without the key, a
+                // lagging node would mistake the removal for a deletion, and would delete the file from its
+                // folder.
                 records.put(Keys.released(id), Bytes.EMPTY);
             }
         }
@@ -128,8 +131,8 @@ final class History {
         add(latest.record(entry, Optional.of(end)));
     }
 
-    /// Records a deletion or release under the last path of the entry. If the path is too long to be stored, this
-    /// removes the whole history of the entry instead.
+    /// Records that an entry was removed from the catalog, and indexes the record by the last path of the entry.
+    /// If that path is too long to be stored, the whole history of the entry is removed instead.
     private void remember(HistoryStep step) {
         if (step.path().isEmpty()) {
             forgetEntry(step.entry());
@@ -158,8 +161,8 @@ final class History {
         }
     }
 
-    /// Adds an entry to the index of a path. If the path then exceeds its limit, this removes the history of the
-    /// oldest entries in that index.
+    /// Adds an entry to the list of former entries at a path. If the list then exceeds the limit per path, the
+    /// oldest entries in the list lose their history.
     private void list(byte kind, RelativePath path, HistoryStep step) {
         records.put(Keys.atPath(kind, path, step.now(), step.entry()), Bytes.EMPTY);
         List<Bytes> listed = new ArrayList<>();
@@ -232,8 +235,9 @@ final class History {
         keys.forEach(key -> forget(key, required(records.get(key))));
     }
 
-    /// Removes one history record of an entry, normally the oldest. The partial versions from a slow writer
-    /// displace each other rather than the complete versions.
+    /// Removes one history record of an entry, normally the oldest. If the version that was just superseded is
+    /// only partly written, the oldest partly written version is removed instead, so that complete versions
+    /// survive.
     ///
     /// @param isUnfinished whether the most recently superseded version is unfinished
     private void forgetOne(EntryId id, boolean isUnfinished) {

@@ -10,17 +10,19 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 /// may use this class.
 ///
 /// The history and the journal each consist of two parts with at most [#partMax] records. The newer part is
-/// complete. A record that drops out of the newer part moves to the older part, unless [FrequentSaves] recognizes
-/// it as an intermediate version. A frequently saved file therefore cannot push a deletion out of the older part.
+/// complete. When the newer part is full, its oldest record moves to the older part. The record is discarded
+/// instead if [FrequentSaves] recognizes it as an intermediate version. A frequently saved file therefore cannot
+/// push a deletion out of the older part.
 ///
 /// Until the first [HistoryCommand.BeginPeriod] is applied, the limits of release 1.0.0 apply, and there is no
 /// older part.
 final class HistoryBounds {
-    /// The approximate maximum number of records that one commit moves or removes. This spreads the work over
-    /// many commits when a peak size expires and the limit drops suddenly.
+    /// The approximate maximum number of history records that one commit moves or removes. The size limit of the
+    /// history can drop suddenly, and this constant then spreads the cleanup over many commits.
     static final int SURPLUS_MAX = 4096;
 
-    /// Replacing a file by way of a temporary file creates up to four history records.
+    /// The number of history records that are allowed per file in the folder. A save through a temporary file
+    /// creates up to four records.
     private static final int RECORDS_PER_ENTRY = 4;
 
     private final HistoryLimits limits;
@@ -56,14 +58,16 @@ final class HistoryBounds {
                 RECORDS_PER_ENTRY * peaks.largest(summary.size()).entries());
     }
 
-    /// Records the previous size of the folder as a peak if a commit has made the folder smaller.
+    /// If a commit has made the folder smaller, records the size before the commit as a candidate for the peak
+    /// size.
     void resized(Summary before, Summary after, OrderedStore.Batch batch) {
         if (after.entries() < before.entries() || after.fileBytes() < before.fileBytes()) {
             setPeaks(peaks.with(before.size()), batch);
         }
     }
 
-    /// Begins the next period. A duplicate command, or an outdated command from a former leader, is ignored.
+    /// Begins the next period for which a peak folder size is tracked. A duplicate command is ignored, and so is
+    /// an outdated command from a former leader.
     void beginPeriod(HistoryCommand.BeginPeriod command, StoreView view, OrderedStore.Batch batch) {
         if (command.number() != peaks.period() + 1) {
             return;

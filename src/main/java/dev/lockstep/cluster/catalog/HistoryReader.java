@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads history records from the store of the catalog.
+/// Reads history records from the catalog's key-value store.
 record HistoryReader(OrderedStore.Records records) {
     private static final Comparator<HistoryRecord> NEWEST_FIRST =
             Comparator.comparing(HistoryRecord::revision).reversed();
@@ -71,8 +71,9 @@ record HistoryReader(OrderedStore.Records records) {
         return lines.stream().filter(line -> line.what().isEnd()).findFirst();
     }
 
-    /// Returns the ids that are indexed under a path, oldest first. Depending on `kind`, these are the deleted
-    /// and released entries, or the dropped and reverted versions.
+    /// Returns the ids of the former entries at a path, oldest first. With [Keys#DELETED], these are the entries
+    /// that were removed from the catalog. With [Keys#LOSER], these are the versions that exist only in the
+    /// history.
     private List<EntryId> listed(byte kind, RelativePath path) {
         List<EntryId> listed = new ArrayList<>();
         records.scan(Keys.firstAtPath(kind, path), Keys.afterAtPath(kind, path), (key, _) -> listed.add(Keys.id(key)));

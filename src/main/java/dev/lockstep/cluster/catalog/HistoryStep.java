@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The effect of one change on one file or symlink.
 ///
-/// @param before the entry before the change, or null if the change created the entry. For a dropped or reverted
-///     version, that version
+/// @param before the entry before the change, or null if the change created the entry. For a version that exists
+///     only in the history (`DROPPED` or `UNDONE`), this is the version itself
 /// @param path the path before the change; empty for creations and edits
-/// @param marks the marks of the new content; empty if the content did not change
+/// @param marks flags that describe how the new content was written; empty if the content did not change
 record HistoryStep(
         EntryId entry,
         HistoryRecord.What what,
@@ -29,7 +29,7 @@ record HistoryStep(
     ///
     /// @param after the entry after the change, or null if the change removed the entry
     /// @param end the kind to return if `after` is null
-    /// @return empty if the history does not record the change, because it affects a directory or only attributes
+    /// @return empty for a change of a directory or of attributes only, which the history does not record
     static Optional<HistoryRecord.What> what(@Nullable Entry before, @Nullable Entry after, HistoryRecord.What end) {
         Entry any = after == null ? before : after;
         if (any == null || any.content().isDirectory()) {

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Stores a [JournalLine] for each entry that a commit has changed, and removes the oldest journal records. Only
 /// the thread that applies commits may use this class.
 final class Journal {
-    /// The minimum number of journal records that are removed together. Each removal needs a scan of the store.
+    /// The minimum number of journal records that are removed together. Removals are batched because each needs a
+    /// database scan.
     private static final int REMOVED_MIN = 256;
 
     /// The key at which the search for the oldest journal records starts. A search from the first key would be
@@ -39,16 +40,17 @@ final class Journal {
         this.bounds = bounds;
     }
 
-    /// The range that the journal covers. It is part of the catalog's summary, which every commit writes. An
-    /// older version of Lockstep without a journal omits the range from the summary, and the journal restarts
-    /// after such a commit.
+    /// The range of log indexes that the journal covers. The range is saved in the catalog's [Summary] with every
+    /// commit. Old releases of Lockstep write neither the journal nor the range, so a missing range reveals a gap
+    /// in the journal.
     ///
     /// @param since the journal is complete for all commits after this log index
     /// @param lines the number of journal records, including the records up to `since`
     record Extent(long since, long lines) {
         static final Extent NONE = new Extent(0, 0);
 
-        /// Returns the range for a store that has no journal, or whose journal has a gap before `logIndex`.
+        /// Returns a range that starts at `logIndex`. Use this if the catalog has no journal yet, or if the
+        /// journal has a gap before `logIndex`.
         static Extent from(long logIndex, OrderedStore.Records records) {
             return new Extent(logIndex, countUpTo(records, Long.MAX_VALUE - 1));
         }
@@ -92,11 +94,11 @@ final class Journal {
         return isUndone ? JournalLine.What.UNDONE : JournalLine.What.DROPPED;
     }
 
-    /// Adds the journal records of one commit. If a path is too long to be stored, the journal has a gap, and it
-    /// counts as complete only after this commit.
+    /// Adds the journal records of one commit. A record whose path is too long is omitted. Because of that gap,
+    /// the complete range of the journal then starts after this commit.
     ///
-    /// @param summary a summary with the totals of the tree after the commit, but the range of the journal before
-    ///     the commit
+    /// @param summary a summary in which the totals of the tree already include this commit, but the range of the
+    ///     journal does not
     Extent write(Lines lines, OrderedStore.Records stored, OrderedStore.Batch batch, Summary summary) {
         Extent before = summary.journal();
         long since = before.since();
@@ -245,8 +247,8 @@ final class Journal {
         return lines;
     }
 
-    /// Visits every move and removal in the journal. The action receives the entry as it was before the commit,
-    /// and the log index of the commit.
+    /// Calls the action for every journal record that moves or removes an entry. The action receives the entry as
+    /// it was before the commit, and the log index of the commit.
     static void forEachDeparture(OrderedStore.Records records, ObjLongConsumer<Entry> action) {
         records.scan(Keys.first(Keys.JOURNAL), Keys.after(Keys.JOURNAL), (key, stored) -> {
             Wire.JournalLine line =
@@ -275,8 +277,8 @@ final class Journal {
                         present(line.getAfter()).map(RecordCodec::entry)));
     }
 
-    /// Extracts the encoded previous entry from a journal record. The result is empty if the change created the
-    /// entry.
+    /// Returns the encoded entry as it was before the change that a journal record describes, or empty if the
+    /// change created the entry.
     static Optional<Bytes> before(Bytes stored) {
         return RecordCodec.stored(
                 "journal record", Wire.JournalLine.parser(), stored, line -> present(line.getBefore()));

@@ -19,16 +19,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Finds every version that has been at a path. Many applications save a document by renaming the old file and
-/// giving its name to a new file, so the versions of one document belong to many entries. This class reads the
-/// whole [Journal] to find these entries.
+/// Finds every version that has been at a path. Many applications save a document by writing a new file and
+/// renaming it to the name of the document. The versions of one document then belong to many catalog entries.
+/// This class reads the whole [Journal] to find these entries.
 public final class NameHistory {
     public static final int RECORDS_MAX = 1_000;
 
-    /// The maximum number of renames of a document that are traced back. Each rename needs another pass over the
-    /// journal.
+    /// The maximum number of renames of a document that are traced back. For each rename, the whole journal has
+    /// to be read again.
     private static final int RENAMES_MAX = 8;
-    /// The maximum time between two steps of the same save.
+    /// The maximum time between two file operations, such as a rename and a deletion, that count as one save.
     private static final long SAVE_MILLIS = 60_000;
 
     private final StoreView view;
@@ -39,7 +39,7 @@ public final class NameHistory {
     private final Set<Revision> drafts = new HashSet<>();
     private final Optional<Entry> live;
 
-    /// An entry that held a name until the commit with the log index `until`.
+    /// An entry that had a given name until the commit at log index `until`.
     private record Tenure(EntryId entry, long until) {}
 
     NameHistory(StoreView view, RelativePath path) {
@@ -62,8 +62,9 @@ public final class NameHistory {
         return found.descendingMap().values().stream().limit(RECORDS_MAX).toList();
     }
 
-    /// Returns the version before the current version, or the last version if the path does not exist. A dropped,
-    /// reverted or unfinished version is returned only if there is no other version.
+    /// Returns the version before the current version, or the last version if the path does not exist. Partly
+    /// written versions, and versions that exist only in the history, are returned only if there is no other
+    /// version.
     public Optional<HistoryRecord> previous() {
         Optional<Revision> current = live.map(Entry::revision);
         return found.descendingMap().values().stream()
@@ -83,8 +84,8 @@ public final class NameHistory {
         drafts.remove(line.revision());
     }
 
-    /// Adds the versions that an entry had since it was moved to the path. Its earlier versions are skipped,
-    /// because they belong to a temporary file that may have been incomplete.
+    /// Adds the versions that an entry has had since it was moved to the path. Versions from before the move are
+    /// skipped, because the entry was then a temporary file that may have been incomplete.
     private void addSinceArrival(Tenure tenure) {
         List<HistoryRecord> lines = during(tenure);
         int arrival = Math.max(0, lastMove(lines));
@@ -92,8 +93,8 @@ public final class NameHistory {
         lines.subList(arrival, lines.size()).forEach(this::add);
     }
 
-    /// Adds the versions of the oldest file at the path, and follows its renames backwards. The file may be a
-    /// document that was saved many times under an earlier name.
+    /// Adds the versions of the oldest file at the path, including the versions under earlier names. A document
+    /// may have been saved many times before it was renamed to this path.
     private void addWithEarlierNames(Tenure first) {
         Tenure oldest = first;
         for (int renames = 0; renames < RENAMES_MAX && found.size() < RECORDS_MAX; renames++) {
@@ -118,9 +119,9 @@ public final class NameHistory {
         during(oldest).forEach(this::add);
     }
 
-    /// Returns whether the `old` file was deleted, or renamed to a backup, as part of the save that gave its name
-    /// to the `next` file. Otherwise, the two files are unrelated documents that happened to use the same name,
-    /// such as a temporary name.
+    /// Returns whether an application replaced the file `old` with the file `next` in a single save. In such a
+    /// save, `old` is deleted or renamed to a backup name. Otherwise, the two files are unrelated and merely had
+    /// the same name, such as a temporary name.
     private boolean wasSavedOver(Tenure old, Tenure next, Name name) {
         List<HistoryRecord> after = all(old.entry()).stream()
                 .filter(line -> line.revision().logIndex() >= old.until())
@@ -152,8 +153,8 @@ public final class NameHistory {
         return at;
     }
 
-    /// Returns the history records of an entry up to the end of its tenure, oldest first. If a deletion ended the
-    /// tenure, its record is included.
+    /// Returns the history records of an entry up to the time when the entry lost its name, oldest first. If the
+    /// entry lost its name by being deleted, the record of the deletion is included.
     private List<HistoryRecord> during(Tenure tenure) {
         return all(tenure.entry()).stream()
                 .filter(line -> line.revision().logIndex() < tenure.until()
@@ -171,8 +172,8 @@ public final class NameHistory {
 
     // --- the journal ---
 
-    /// Returns the entries that have been at a path, most recent first. This covers every directory that has been
-    /// at the parent path.
+    /// Returns the entries that have been at a path, most recent first. If the parent directory was ever
+    /// replaced, the former parent directories are searched too.
     private List<Tenure> tenures(RelativePath path) {
         Map<CatalogName, List<Tenure>> ended = ended(path.names());
         List<Tenure> tenures = List.of(new Tenure(EntryId.ROOT, Long.MAX_VALUE));
@@ -194,7 +195,8 @@ public final class NameHistory {
         return tenures;
     }
 
-    /// Returns the entries, in any directory, that had one of these names and were then moved or removed.
+    /// Searches the journal for entries that were moved or removed while they had one of the given names. The
+    /// search covers all directories.
     private Map<CatalogName, List<Tenure>> ended(List<Name> names) {
         Map<CatalogName, List<Tenure>> ended = new HashMap<>();
         Journal.forEachDeparture(view.records(), (before, logIndex) -> {

@@ -35,8 +35,9 @@ record NameRules(Tree tree, NodeId node, Revision now) {
 
     /// Resolves a path to a parent directory and a name, and creates the parent directories that are missing.
     ///
-    /// Other nodes may have changed the directories since the proposer saw them. Resolution starts at the deepest
-    /// parent directory that still exists under its id, so a new file follows a directory that was renamed.
+    /// Other nodes may have renamed or deleted the parent directories since the change was proposed. Resolution
+    /// starts at the deepest parent directory that can still be found by id. A new file therefore ends up in its
+    /// directory even if that directory was renamed.
     ///
     /// The remaining directories are looked up by name. Either the proposer did not know their ids yet, or
     /// another node has deleted them. A missing directory is created with default attributes, so that a
@@ -123,7 +124,8 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         return made;
     }
 
-    /// Saves a file or symlink that has lost a conflict as a new conflict copy, next to the name that it wanted.
+    /// Creates a conflict copy for a file or symlink that has lost a conflict. The copy is put in the same
+    /// directory as the contested name.
     ///
     /// If the conflict name is in use by an entry with the same content, the same conflict has happened before.
     /// That entry already preserves the content, so no second copy is created. If the entry has different
@@ -173,18 +175,19 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         return new RelativePath(names.reversed());
     }
 
-    /// Renames an entry to a conflict name in its current directory, so that a directory can take its name.
+    /// Renames an entry to a conflict name in the same directory, to free the entry's name for a directory.
     void stepAside(Entry resident) {
         putBeside(resident, CatalogName.of(resident));
     }
 
-    /// Moves an entry to a conflict name that is derived from `catalogName`, and flags it as a conflict copy.
+    /// Moves an entry to a conflict name that is derived from `catalogName`, and flags the entry as a conflict
+    /// copy.
     void putBeside(Entry entry, CatalogName catalogName) {
         put(entry, freeBeside(catalogName, entry), true);
     }
 
-    /// Moves an entry to a free name. Its revision does not change, so concurrent edits of the entry do not
-    /// conflict.
+    /// Moves an entry to an unused name. The entry keeps its revision, so concurrent edits of the entry do not
+    /// conflict with the move.
     void put(Entry entry, CatalogName catalogName, boolean isConflictCopy) {
         tree.put(new Entry(
                 entry.id(),
@@ -199,7 +202,7 @@ record NameRules(Tree tree, NodeId node, Revision now) {
 
     /// Returns the first unused conflict name for an existing entry. Unlike [#copy], this never reuses an entry
     /// with the same content, because the moved entry has to keep its own id and history. A directory has no
-    /// content digest, so its name is derived from its id.
+    /// content digest, so the conflict name of a directory is derived from the entry id.
     private CatalogName freeBeside(CatalogName catalogName, Entry entry) {
         Digest fingerprint =
                 entry.content().isDirectory() ? Digest.of(Keys.value(entry.id())) : fingerprint(entry.content());
@@ -221,8 +224,8 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         };
     }
 
-    /// Reduces the attributes to those that are replicated for this type of entry. A file has no setgid or sticky
-    /// bit, a directory has no mtime, and a symlink always has mode 0777.
+    /// Removes the attributes that are not replicated for this type of entry. A file has no setgid or sticky bit,
+    /// a directory has no mtime, and a symlink always has mode 0777.
     static Attributes fitting(Content content, Attributes attributes) {
         return switch (content) {
             case Content.File _ -> attributes.withDirectoryBits(0);

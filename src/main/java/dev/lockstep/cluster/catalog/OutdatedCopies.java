@@ -11,15 +11,15 @@ import java.util.Optional;
 
 /// Finds conflict copies that are redundant because their content is already in the history of the original file.
 ///
-/// This happens if, after the base revision of the conflicting change, another node saved the same content and
-/// then a newer content. An edit that merely returns to a content from before its base revision is a real
-/// conflict.
+/// For example, node 1 changes a file from A to B and then to C. Node 2 concurrently changes the file from A to
+/// B, and gets a conflict copy with the content B. That copy is redundant. In contrast, if node 2 goes back to a
+/// content that is older than A, the conflict is real.
 public final class OutdatedCopies {
     private static final int REVISIONS_MAX = 100;
 
     private OutdatedCopies() {}
 
-    /// Returns the original file and the base revision of a conflict.
+    /// Returns the file on which a conflict occurred, and the revision on which the losing change was based.
     ///
     /// @param put the change that lost the conflict
     /// @param made the conflict copy that was created for the change
@@ -53,8 +53,8 @@ public final class OutdatedCopies {
                 : Optional.empty();
     }
 
-    /// Returns whether the entry is flagged as a conflict copy or is named like a copy of the file. A copy that
-    /// was deleted and then recreated by an edit has the name, but not the flag.
+    /// Returns whether the entry is flagged as a conflict copy, or has the name of a conflict copy of `file`. The
+    /// name is checked because a copy loses its flag if a concurrent edit recreates the copy after a deletion.
     private static boolean isCopy(Entry copy, RelativePath file) {
         Bytes name = copy.name().bytes();
         Bytes beginning = ConflictMark.beginning(file.name());

@@ -30,21 +30,21 @@ import java.util.Set;
 /// winner.
 ///
 /// No conflict discards file content. When a change loses, its content is kept in a conflict copy (an ordinary
-/// entry with a [ConflictName]) or in the history, where the normal retention limits apply. The only changes that
-/// are overruled outright are those that carry no content, and conditional changes, whose sender is told that
-/// nothing happened. In summary:
+/// entry with a [ConflictName]) or in the history, where the normal retention limits apply. A change is overruled
+/// (has no effect) only if it carries no content or is conditional. The sender of a conditional change is told
+/// that nothing happened. In summary:
 ///
-/// - Of two edits of one file, or two new files with the same name, the first in the log keeps the name. The
-///   second becomes a conflict copy, unless it has the same content or is a generated file.
-/// - An edit wins over a deletion, whichever is first in the log.
+/// - If two nodes edit the same file or create the same name, the first change in the log wins. The second
+///   version becomes a conflict copy, unless it has the same content or is a generated file.
+/// - An edit wins over a deletion, regardless of their order in the log.
 /// - The deletion of an entry that was moved, or of a directory that is not empty, is overruled.
-/// - Of two moves of one entry, or two values for one attribute, the later one in the log wins.
-/// - An entry that is moved to a name in use gets a conflict name. As an exception, a directory takes the name
-///   from a file or symlink, which gets the conflict name instead.
+/// - If two nodes move the same entry or set the same attribute, the later change in the log wins.
+/// - An entry that is moved to a name in use gets a conflict name. There is one exception: if a directory is
+///   moved onto a file or symlink, the file or symlink gets the conflict name.
 ///
 /// `Conflicts` lists and resolves conflict copies, and `EqualCopies` deletes the redundant ones.
 final class Rules {
-    // The catalog stores these reasons with the outcomes, so their wording must be the same in every release.
+    // Do not reword these reasons. The catalog stores them, so every release must produce the same text.
     private static final Outcome DELETED = new Outcome.Overruled("deleted");
     private static final Outcome MOVED = new Outcome.Overruled("moved");
     private static final Outcome EDITED = new Outcome.Overruled("edited");
@@ -89,7 +89,7 @@ final class Rules {
     ///
     /// The sender of a conditional change, such as an API request or a rewind, wants exactly the planned result,
     /// and can plan again if another change came first. Therefore, if an expectation fails or any of the changes
-    /// is not accepted, the whole group is rolled back, including any conflict copy that it has created.
+    /// is not accepted, the whole group is rolled back, including any conflict copy that the group has created.
     ///
     /// @return the outcome of the first change if all changes are accepted; otherwise an overruled outcome
     private Outcome conditional(Change.Conditional conditional) {
@@ -97,7 +97,8 @@ final class Rules {
             return NOT_AS_EXPECTED;
         }
         if (conditional.changes().size() == 1 && conditional.changes().getFirst() instanceof Change.Delete delete) {
-            // A deletion that is not accepted changes nothing, so the costly rollback copy is not needed.
+            // A deletion that is not accepted changes nothing. It therefore needs no rollback, and the costly
+            // copy of the state can be skipped.
             Outcome outcome = decide(delete);
             return outcome instanceof Outcome.Accepted ? outcome : NOT_AS_EXPECTED;
         }
@@ -109,8 +110,8 @@ final class Rules {
         return isDone ? outcomes.getFirst() : NOT_AS_EXPECTED;
     }
 
-    /// Returns whether one expectation of a conditional change is met: either the path is free, or the expected
-    /// entry is still at that path and still has the expected revision.
+    /// Returns whether one precondition of a conditional change is met. A precondition requires either an unused
+    /// path, or a specific entry with a specific revision at the path.
     private boolean holds(Change.Expected expected) {
         if (expected.entry().isEmpty()) {
             return names.isFree(expected.entryPath());
@@ -127,8 +128,7 @@ final class Rules {
     /// The entry is looked up by id, not by path, so an edit follows a file that another node has renamed.
     ///
     /// If another node has deleted the entry, the edit is treated as a creation at the path where the proposer
-    /// saw the file. The deleting node did not know the new content, so its deletion must not remove that
-    /// content.
+    /// saw the file. The deleting node had not seen the new content, so the new content must survive.
     ///
     /// A file can become a symlink and keep its entry, and vice versa. An entry never changes into or from a
     /// directory, because a directory can have children. Such a change is also treated as a creation.
@@ -143,9 +143,9 @@ final class Rules {
     /// If the entry already has the proposed content, for example because two nodes saved the same bytes, there
     /// is nothing to preserve. This is not a conflict, even if the base revision is out of date.
     ///
-    /// If the contents differ and the base revision is out of date, another edit was committed first, and the
-    /// proposer has not seen it. Overwriting that edit would lose it, so the entry is left unchanged and the
-    /// later edit loses.
+    /// If the contents differ and the base revision is out of date, the proposer has missed an edit that was
+    /// committed first. That earlier edit must not be overwritten, so the entry is left unchanged and the later
+    /// edit loses the conflict.
     ///
     /// Otherwise the proposer has edited the current revision, and the edit is accepted. The replaced revision is
     /// recorded in the history. Moves and attribute changes do not advance the revision of an entry, so they
@@ -175,12 +175,12 @@ final class Rules {
     /// entry. All directories have the same content, so two directories with the same name merge, and the files
     /// that either node has created in its directory end up together.
     ///
-    /// If a new directory meets a file or symlink, the directory takes the name, and the existing entry gets a
-    /// conflict name. Later changes can find a new directory only by its name until their proposer has learned
-    /// its id. A directory under a conflict name would therefore be separated from its files.
+    /// If a new directory has the name of an existing file or symlink, the file or symlink is renamed to a
+    /// conflict name. The directory must keep its name, because the proposer does not know the directory's id yet
+    /// and refers to the directory by name. Files that the proposer creates next would otherwise miss the
+    /// directory.
     ///
-    /// In all other cases the existing entry keeps the name because it is first in the log, and the new file or
-    /// symlink loses.
+    /// In all other cases the existing entry keeps the name, and the new file or symlink loses the conflict.
     private Outcome create(Change.Put put) {
         CatalogName catalogName = names.reach(put.entryPath());
         Entry resident = tree.child(catalogName);
@@ -204,11 +204,11 @@ final class Rules {
     /// The losing content normally becomes a conflict copy next to the winner's current name, so that a person
     /// can compare the two versions.
     ///
-    /// A generated file was not written by a person, so a conflict copy would only be clutter. Its content is
-    /// recorded in the history of the path instead. The outcome names the winning entry with [Revision#NONE]. The
-    /// proposer then treats its own file as an outdated version of that entry, and replaces it with the winner. A
-    /// file cannot be a version of a directory, so a generated file that loses to a directory does get a conflict
-    /// copy.
+    /// A generated file was not written by a person, so a conflict copy would only be clutter. The generated
+    /// content is recorded in the history of the path instead. The outcome names the winning entry with
+    /// [Revision#NONE]. The proposer then treats its own file as an outdated version of that entry, and
+    /// overwrites the file with the winning content. A file cannot be a version of a directory, so a generated
+    /// file that loses to a directory does get a conflict copy.
     private Outcome lose(Change.Put put, Entry winner) {
         if (!put.marks().contains(Change.Mark.GENERATED) || winner.content().isDirectory()) {
             return names.copy(CatalogName.of(winner), put.content(), put.attributes());
@@ -222,7 +222,8 @@ final class Rules {
         return new Outcome.Accepted(winner.id(), Revision.NONE);
     }
 
-    /// Records a local change that the proposing node has reverted, so that users can find it in the history.
+    /// Adds to the history a local change that the proposing node has reverted, so that users can still find the
+    /// reverted version.
     ///
     /// No entry changes, so this cannot conflict with anything. If the parent directory exists, the version is
     /// recorded under the directory's current path. Otherwise it is recorded under the path that the proposer
@@ -239,8 +240,8 @@ final class Rules {
         return new Outcome.Accepted(EntryId.ROOT, now);
     }
 
-    /// Marks a revision as complete. The revision was read while an application had the file open for writing,
-    /// and the application has since closed the file without writing more.
+    /// Marks a revision as complete. The revision was flagged as unfinished because an application had the file
+    /// open for writing. The application has since closed the file without writing more.
     ///
     /// The mark applies to that revision only. If the entry was edited or deleted in the meantime, the change is
     /// overruled, because a newer revision may itself be incomplete.
@@ -253,11 +254,12 @@ final class Rules {
         return new Outcome.Accepted(id, revision);
     }
 
-    /// Removes an ignored entry from the catalog, while every node keeps the file in its folder.
+    /// Applies a *release*: removes an ignored entry from the catalog, while every node keeps the file in its
+    /// folder.
     ///
-    /// The proposer decided that the entry is ignored by reading one version of the ignore file. If the ignore
-    /// file has changed since, the entry may have to remain replicated, so the release is overruled. A wrong
-    /// release would not correct itself: the folders keep their files, so no node would propose the entry again.
+    /// The proposer based the release on one version of the ignore file. If the ignore file has changed since,
+    /// the entry may have to remain replicated, so the release is overruled. A wrong release would not correct
+    /// itself: the folders keep their files, so no node would propose the entry again.
     ///
     /// With an unchanged ignore file, a release follows the same rules as a deletion.
     private Outcome release(Change.Release release) {
@@ -267,13 +269,14 @@ final class Rules {
                 : takeAway(release.entry(), release.base(), release.entryPath(), HistoryRecord.What.RELEASED);
     }
 
-    /// Deletes or releases an entry, but only if the proposer has seen its current name and content.
+    /// Removes an entry from the catalog, either as a deletion or because the entry is ignored. The entry is
+    /// removed only if the proposer has seen the entry's current name and content.
     ///
     /// If the entry does not exist, another node has removed it first. The tree is already in the requested
     /// state, so the change is accepted and has no effect.
     ///
-    /// If another node has moved the entry, that node wanted to keep it under the new name, so the removal is
-    /// overruled. The rename of a parent directory does not count as a move, because parent directories are
+    /// If another node has moved the entry, that node wanted to keep the entry under the new name, so the removal
+    /// is overruled. The rename of a parent directory does not count as a move, because parent directories are
     /// looked up by id.
     ///
     /// If a directory still has children, another node has added entries to it, or the removal of a child was
@@ -306,15 +309,15 @@ final class Rules {
     ///
     /// The change lists only the attributes that differ, and applies to whatever content the entry has.
     /// Concurrent changes of different attributes therefore all take effect. For the same attribute, the later
-    /// change in the log wins. If the entry was deleted, the change is overruled, because it has no content that
-    /// has to be preserved.
+    /// change in the log wins. If the entry was deleted, the change is overruled, because an attribute change
+    /// carries no content to preserve.
     private Outcome setAttributes(Change.SetAttributes set) {
         Entry entry = tree.entry(set.entry());
         return entry == null ? DELETED : merge(entry, set.on(entry.attributes()));
     }
 
-    /// Accepts a change that leaves the content as it is, and applies its attributes. The revision is not
-    /// advanced, so edits that other nodes have based on this revision can still be accepted.
+    /// Accepts a change whose content equals the current content, and applies only the attributes. The revision
+    /// is not advanced, so concurrent edits from other nodes do not conflict with this change.
     private Outcome merge(Entry entry, Attributes attributes) {
         Attributes fitting = NameRules.fitting(entry.content(), attributes);
         if (!fitting.equals(entry.attributes())) {
@@ -334,11 +337,11 @@ final class Rules {
     /// Moves one or more entries atomically.
     ///
     /// A move identifies each entry by id, and checks neither its revision nor its current path. A move and a
-    /// concurrent edit therefore both take effect, and of two moves of the same entry, the later one in the log
+    /// concurrent edit therefore both take effect. If two nodes move the same entry, the later move in the log
     /// wins.
     ///
-    /// Entries that another node has deleted first are skipped. A move carries no content, so it cannot recreate
-    /// them.
+    /// An entry that another node has already deleted is skipped. A move carries no content, so a move cannot
+    /// recreate the entry.
     ///
     /// All entries give up their old names before any entry takes its new name. This allows entries to swap names
     /// without a conflict.
@@ -367,11 +370,12 @@ final class Rules {
 
     /// Gives a moved entry its new name, and creates any missing parent directories.
     ///
-    /// A move never overwrites an entry. If the name is in use, the moved entry gets a conflict name next to it,
-    /// so both entries survive with their ids and histories. This also applies to two directories, and to two
-    /// files with the same content.
+    /// A move never overwrites an entry. If the new name is in use, the moved entry gets a conflict name in the
+    /// target directory. Both entries thus keep their ids and histories. This also applies to two directories,
+    /// and to two files with the same content.
     ///
-    /// As in [#create], a directory takes the name from a file or symlink, which gets the conflict name instead.
+    /// There is one exception, as in [#create]. If a directory is moved onto a file or symlink, the directory
+    /// gets the requested name, and the file or symlink is renamed to a conflict name.
     private void attach(Entry entry, EntryPath to) {
         CatalogName catalogName = names.reach(to);
         Entry resident = tree.child(catalogName);
@@ -385,20 +389,21 @@ final class Rules {
         }
     }
 
-    /// Puts a moved entry under a free name. If that is the name that the entry had before, the entry is
-    /// unchanged.
+    /// Gives a moved entry an unused name. If the entry had the same name and directory before the move, nothing
+    /// changes.
     private void settle(Entry entry, CatalogName catalogName) {
         if (catalogName.equals(CatalogName.of(entry))) {
             tree.put(entry);
             return;
         }
         Name name = catalogName.name();
-        // Renaming a conflict copy makes it an ordinary entry. Moving it under the same name keeps the flag.
+        // A renamed conflict copy becomes an ordinary entry. A copy that only moves to another directory remains
+        // a conflict copy.
         names.put(entry, catalogName, entry.isConflictCopy() && name.equals(entry.name()));
     }
 
-    /// Follows the parent directories of a moved entry, and returns true if they form a cycle instead of ending
-    /// at the root.
+    /// Returns whether the chain of parent directories of a moved entry forms a cycle instead of ending at the
+    /// root.
     private boolean isInCycle(EntryId moved) {
         Set<EntryId> seen = new HashSet<>();
         for (Entry above = tree.entry(moved); above != null; above = tree.entry(above.parent())) {

@@ -22,7 +22,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot of the catalog in one file. The file contains a header, all records sorted by key, an end marker,
-/// and a digest of everything before it.
+/// and a digest of all preceding bytes.
 ///
 /// @param summary the totals, as computed from the records in the file
 record SnapshotFile(Path file, Summary summary) {
@@ -32,7 +32,7 @@ record SnapshotFile(Path file, Summary summary) {
     private static final int VALUE_BYTES_MAX = 1 << 20;
     private static final int END = 0;
 
-    /// The typical sizes in bytes of the records of one entry, and of one history or journal record.
+    /// The typical sizes in bytes that an entry, and a history or journal record, take up in a snapshot.
     private static final int ENTRY_BYTES = 250;
 
     private static final int RECORD_BYTES = 100;
@@ -118,7 +118,7 @@ record SnapshotFile(Path file, Summary summary) {
         return Bytes.wrap(bytes);
     }
 
-    /// Computes the summary from the records.
+    /// Recomputes the totals of the catalog from the records in a snapshot, to verify the snapshot.
     private static final class Check {
         private final Tally tally = new Tally(Summary.BLANK);
         private Summary claimed = Summary.BLANK;

@@ -40,7 +40,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Implements [Catalog.View] by reading the records of a store.
+/// Implements [Catalog.View] by reading from the catalog's key-value store.
 record StoreView(OrderedStore.Records records, Summary summary) implements Catalog.View {
     @Override
     public long appliedIndex() {

@@ -62,8 +62,8 @@ record Summary(
         return isWhole ? summary : summary.withFileBytes(Tally.fileBytes(records));
     }
 
-    /// Returns a copy with a recomputed total file size. The total that an older version has stored may omit
-    /// files.
+    /// Returns a copy of this summary with a corrected total file size. Older releases of Lockstep stored a total
+    /// that may omit some files.
     Summary withFileBytes(long counted) {
         return new Summary(appliedIndex, nextId, entries, conflictCopies, digest, history, counted, journal);
     }

@@ -7,7 +7,7 @@ import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.records.RecordCodec;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 
-/// Updates the number, total size and digest of the entries when entries are added or removed.
+/// Keeps the count, total size and digest of all entries up to date while entries are added or removed.
 final class Tally {
     private final TreeDigest digest;
     private long entries;
@@ -35,7 +35,7 @@ final class Tally {
         fileBytes -= bytes(entry);
     }
 
-    /// Computes the total size of all files by reading every entry in a store.
+    /// Computes the total size of all files by reading every entry of the catalog.
     static long fileBytes(OrderedStore.Records records) {
         long[] sum = {0};
         records.scan(Keys.first(Keys.ENTRY), Keys.after(Keys.ENTRY), (_, value) -> {

@@ -7,8 +7,8 @@ import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.records.RecordCodec;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 
-/// Tracks the extent of the older parts of the history and the journal (see [HistoryBounds]). These parts omit
-/// the intermediate versions that [FrequentSaves] recognizes. Not thread-safe.
+/// Tracks the size and boundaries of the older part of the history and of the journal (see [HistoryBounds]). The
+/// older parts omit the intermediate versions of frequently saved files. Not thread-safe.
 final class ThinnedHistory {
     private final Wire.ThinnedHistory.Builder stored;
     private boolean isChanged;
@@ -21,8 +21,8 @@ final class ThinnedHistory {
                         "extent of the history", Wire.ThinnedHistory.parser(), bytes, Wire.ThinnedHistory::toBuilder);
     }
 
-    /// Returns the end of the older part of the history. All [Keys#SUPERSEDED] keys before this key belong to
-    /// that part.
+    /// Returns the key that separates the older part of the history from the newer part. All smaller
+    /// [Keys#SUPERSEDED] keys belong to the older part.
     Bytes recordsEnd() {
         return stored.getLastRecord().isEmpty()
                 ? Keys.first(Keys.SUPERSEDED)

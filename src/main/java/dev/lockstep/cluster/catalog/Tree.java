@@ -21,8 +21,7 @@ interface Tree {
     /// Returns an entry id that has never been used.
     EntryId newId();
 
-    /// Creates or updates an entry, and frees its previous name. The new name must be free or belong to this
-    /// entry.
+    /// Creates or updates an entry, and frees the entry's previous name. No other entry may have the new name.
     void put(Entry entry);
 
     /// Frees the name of an entry. The entry has no name until [#put] is called for it.
@@ -37,9 +36,10 @@ interface Tree {
     /// @param what `DROPPED` or `UNDONE`
     void drop(Entry version, RelativePath path, HistoryRecord.What what);
 
-    /// Records that the current content of the entry is complete, not unfinished.
+    /// Records that the current content of the entry is complete rather than partly written.
     void finish(EntryId id);
 
-    /// Runs `attempt` and returns its result. If the result is false, all changes that it made are rolled back.
+    /// Runs `attempt` and returns its result. If the result is false, all changes that `attempt` made are rolled
+    /// back.
     boolean attempt(BooleanSupplier attempt);
 }

@@ -42,7 +42,7 @@ public final class TreeDigest {
         }
     }
 
-    /// Removes an entry. It must be equal to an entry that was passed to [#add].
+    /// Removes an entry from the digest. The entry must equal an entry that was passed to [#add].
     public void remove(Entry entry) {
         byte[] term = hash(entry);
         int borrow = 0;
@@ -84,7 +84,8 @@ public final class TreeDigest {
         return out.put(owners.unsafeArray()).flip();
     }
 
-    /// Encodes owner and group. A line feed is a safe separator, because their names cannot contain one.
+    /// Encodes the owner and the group, separated by a line feed. User and group names cannot contain a line
+    /// feed.
     private static Bytes owners(Attributes attributes) {
         boolean isKnown = !attributes.owner().isEmpty() || !attributes.group().isEmpty();
         return isKnown ? Bytes.utf8(attributes.owner() + "\n" + attributes.group()) : Bytes.EMPTY;

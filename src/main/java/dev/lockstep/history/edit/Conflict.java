@@ -3,7 +3,7 @@ package dev.lockstep.history.edit;
 import org.jspecify.annotations.Nullable;
 
 /// A conflict copy and its original file, as the API returns them. Times are in milliseconds since 1970, or 0 if
-/// unknown. If the original file does not exist, all its fields except the path are null.
+/// unknown. If the original file does not exist, all fields that describe the original are null, except its path.
 ///
 /// @param copy the path of the conflict copy, as text
 /// @param copyNode the node that proposed the content of the copy

@@ -24,7 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Makes the content of an existing or old version available for a new proposal. Thread-safe; the methods block.
+/// Makes the content of a current or old version available, so that a new proposal can reuse the content.
+/// Thread-safe; the methods block.
 public record ContentPreparation(ContentSearch search, Edits edits) {
     private static final Duration GROUP_PATIENCE = Duration.ofSeconds(2);
     /// @param path the path that users see in the progress of the transfer
@@ -47,8 +48,9 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
         return edits.replicate(file, path, deadline) ? Prepared.nothing() : new Prepared.NotInTime();
     }
 
-    /// Fetches the small contents that this node does not have, many per request. Batching matters because the
-    /// node on which a directory was deleted has none of the contents of its files.
+    /// Fetches the small file contents that this node does not have, with many contents per request. Batching
+    /// matters when a deleted directory is restored, because the node on which the files were deleted has none of
+    /// their contents.
     ///
     /// @return the contents that were received, keyed by digest. The caller has to use [#prepare] for all other
     ///     files
@@ -82,8 +84,8 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
         return answer.isPresent();
     }
 
-    /// Returns the nodes that have reverted this content at this path. A rewind calls this for every file, so it
-    /// must not read the whole journal as [NameHistory] does.
+    /// Returns the nodes that have reverted a local change with this content at this path. A rewind calls this
+    /// method for every file, so the method avoids [NameHistory], which reads the whole journal.
     private Set<NodeId> undoers(Content.File file, RelativePath path) {
         return FolderHistory.undoers(edits.read(view -> view.history(path, NameHistory.RECORDS_MAX)).stream()
                 .filter(line -> line.state().map(HistoryRecord.State::content).equals(Optional.of(file))));

@@ -14,14 +14,14 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Runs [EqualCopies] in a node, on a thread that exists only while conflict copies are being compared.
+/// Runs [EqualCopies] on a background thread. The thread exists only while conflict copies are being compared.
 public final class CopyRemoval implements AutoCloseable {
     public static final Duration REVIEW_EVERY = Duration.ofHours(1);
 
     private static final int CLOSING_SECONDS_MAX = 5;
 
-    /// After shutdown, this executor discards new tasks instead of throwing, because commits are still being
-    /// applied.
+    /// The executor for the comparisons. Commits can still arrive after shutdown, so the executor then discards
+    /// new tasks instead of throwing an exception.
     private final ThreadPoolExecutor worker = new ThreadPoolExecutor(
             0,
             1,
@@ -34,7 +34,8 @@ public final class CopyRemoval implements AutoCloseable {
     private volatile @Nullable EqualCopies copies;
 
     public void start(Catalog catalog, Consensus consensus, FolderReplica replica) {
-        // No local path has to be checked before the deletion, because a concurrent edit wins over a deletion.
+        // There is no need to check the folder for uncommitted edits of the copy, because a concurrent edit wins
+        // over a deletion.
         EqualCopies started = new EqualCopies(
                 catalog,
                 () -> consensus.status().role() == RaftRole.LEADER,

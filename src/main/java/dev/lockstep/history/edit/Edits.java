@@ -29,14 +29,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/// Makes changes that a user requests through the API, as opposed to changes that a scan finds in the folder.
+/// Makes the changes that users request through the API. Changes that a scan finds in the folder do not pass
+/// through this class.
 ///
-/// Each change is planned from the current catalog and proposed with the current revisions as its base. If
-/// another change is committed first, the change is planned again. Thread-safe; the methods block.
+/// Each request is turned into a proposal that is based on the current revisions in the catalog. If a concurrent
+/// change is committed first, the proposal is computed again. Thread-safe; the methods block.
 public final class Edits {
     private static final Duration RETRY = Duration.ofMillis(20);
-    /// The maximum depth of a new path whose parent directories are missing. These directories are created in one
-    /// commit, and the total length of their paths grows with the square of their number.
+    /// The maximum depth of a new path whose parent directories are missing. One commit creates all missing
+    /// directories, and the total length of their paths is quadratic in the depth.
     private static final int NEW_NAMES_MAX = 256;
 
     private final Catalog catalog;
@@ -110,12 +111,13 @@ public final class Edits {
         return new ContentPreparation(search, this);
     }
 
-    /// One requested change, with the steps that plan it, prepare its content and interpret its outcome.
+    /// One change that a user has requested. The methods compute the proposal, prepare the file content and
+    /// interpret the outcome.
     interface Edit {
         /// @param view the current catalog, which is valid only during this call
         Intent plan(Catalog.View view);
 
-        /// Makes the file content that the planned change needs available to the cluster.
+        /// Makes the file content of the proposal available to the cluster.
         default Prepared prepare(long deadline) throws IOException, InterruptedException {
             return Prepared.nothing();
         }
@@ -123,7 +125,7 @@ public final class Edits {
         /// @param revision the revision of the first entry that was changed
         WriteResult done(Revision revision);
 
-        /// @return the final result, or empty if the change has to be planned again
+        /// @return the final result, or empty if the proposal has to be computed and sent again
         default Optional<WriteResult> decided(Outcome outcome) {
             return switch (outcome) {
                 case Outcome.Accepted(EntryId _, Revision revision) -> Optional.of(done(revision));
@@ -137,7 +139,8 @@ public final class Edits {
         /// @param paths the paths that the change affects
         record Propose(List<RelativePath> paths, Change change) implements Intent {}
 
-        /// A preparatory change has to be committed first. The edit is then planned again.
+        /// A preparatory change, such as the creation of parent directories, has to be committed first.
+        /// [Edit#plan] is then called again.
         record First(RelativePath path, Change change) implements Intent {}
 
         /// The result is already known, and there is nothing to propose.
@@ -153,7 +156,8 @@ public final class Edits {
         return catalog.walk(reader);
     }
 
-    /// Returns the proposal that [#make] would currently send, or the result if no proposal would be sent.
+    /// Performs a dry run of [#make]. Returns the proposal that would be sent, or the result if no proposal is
+    /// needed.
     Intent planOnly(Edit edit) throws InterruptedException {
         return readPoint.linearizable().isEmpty()
                 ? new Intent.Settled(new WriteResult.NotInTime(false))
@@ -171,7 +175,7 @@ public final class Edits {
         return Polling.every(RETRY).poll(attempt, Optional::isPresent).orElseThrow();
     }
 
-    /// @return the final result, or empty if the change has to be planned again
+    /// @return the final result, or empty if the proposal has to be computed and sent again
     private Optional<WriteResult> propose(Edit edit, Intent.Propose intent, long deadline)
             throws IOException, InterruptedException {
         return switch (edit.prepare(deadline)) {
@@ -209,7 +213,8 @@ public final class Edits {
     /// Waits until a majority of the nodes, including this node, have stored the content.
     ///
     /// @param path the path that users see in the progress of the transfer
-    /// @return false if that failed or timed out. The staged copy is then moved to the history
+    /// @return false if copying failed or timed out. The content is then moved from the staging directory to the
+    ///     history
     boolean replicate(Content.File file, RelativePath path, long deadline) throws IOException, InterruptedException {
         try {
             Futures.get(transfer.fetch(file, Optional.of(path)), Polling.left(deadline));
@@ -229,7 +234,7 @@ public final class Edits {
 
     // --- paths ---
 
-    /// Returns the reason why no entry can be created at an unused path, or empty if an entry can be created.
+    /// Checks whether an entry can be created at an unused path. Returns the reason if not, and otherwise empty.
     Optional<String> obstacle(Catalog.View view, RelativePath path, boolean isDirectory) {
         int bytes = path.toBytes().size();
         if (bytes > Limits.PATH_BYTES_MAX) {

@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// Deletes conflict copies that have the same content as their original file. The deleted copies remain in the
 /// history. Thread-safe.
 ///
-/// A copy that becomes equal within its first minute is deleted immediately. This typically happens when the same
-/// release is unpacked on several nodes. If a copy becomes equal later, a person may be testing or merging it, so
-/// it is kept until it has been equal for a day.
+/// If the two files become equal within a minute after the conflict, the copy is deleted immediately. This
+/// typically happens when the same software archive is unpacked on several nodes. If the files become equal
+/// later, a person may be testing or merging them. The copy is then kept until the files have been equal for a
+/// day.
 ///
 /// Only the leader proposes these deletions. Each deletion is conditional on both entries being unchanged, so a
 /// duplicate from a former leader does no harm. A new leader compares all copies once, and afterwards compares
@@ -46,7 +47,7 @@ public final class EqualCopies {
     /// The maximum number of history records that are read for one path.
     private static final int RECORDS_MAX = 100;
 
-    /// The position before anything has been compared.
+    /// The initial position, at which no conflict copy has been compared yet.
     private static final Position START = new Position(null, -1);
 
     private final Catalog catalog;
@@ -57,7 +58,7 @@ public final class EqualCopies {
     private final AtomicBoolean isReviewDue = new AtomicBoolean();
 
     private final AtomicReference<Phase> activity = new AtomicReference<>(Phase.IDLE);
-    /// Only the tasks of the worker use this field, and they run one at a time.
+    /// The progress of the comparison. Only the worker's tasks use this field, and they never run concurrently.
     private Position position = START;
 
     private enum Phase {
@@ -69,7 +70,7 @@ public final class EqualCopies {
 
     /// The progress of the comparison.
     ///
-    /// @param copy during a pass over all conflict copies, the last copy that was compared; otherwise null
+    /// @param copy the last compared copy while all conflict copies are being compared; otherwise null
     /// @param logIndex the log index up to which the changes have been compared
     private record Position(@Nullable EntryId copy, long logIndex) {}
 
@@ -96,15 +97,16 @@ public final class EqualCopies {
         this.clock = clock;
     }
 
-    /// Call this after the catalog has applied a log entry. A new leader always begins its term with a log entry,
-    /// so this also starts the first comparison after an election.
+    /// Call this after the catalog has applied a log entry. A new leader always begins its term by committing a
+    /// log entry, so the comparison also starts after each election.
     public void passed() {
         if (catalog.read(Catalog.View::conflictCopyCount) > 0 && activity.getAndSet(Phase.BEHIND) == Phase.IDLE) {
             worker.execute(this::compare);
         }
     }
 
-    /// Compares all conflict copies again, to find copies that have meanwhile been equal for long enough.
+    /// Compares all conflict copies again. This finds the copies that have by now been equal to their originals
+    /// for long enough to be deleted.
     public void review() {
         isReviewDue.set(true);
         passed();
@@ -126,7 +128,8 @@ public final class EqualCopies {
     }
 
     private void compared(Page page, List<CompletableFuture<Optional<Outcome>>> decided) {
-        // A proposal is rejected if too many other changes are pending. Their commits trigger the next attempt.
+        // A proposal is rejected if too many other changes are pending. The comparison is retried when those
+        // changes are committed.
         boolean isProposed = decided.stream().allMatch(outcome -> outcome.join().isPresent());
         position = isProposed ? page.end() : position;
         if (isProposed && !page.isLast()) {
@@ -183,8 +186,8 @@ public final class EqualCopies {
         return new Page(view, deletions.stream().distinct().toList(), new Position(null, end));
     }
 
-    /// @return a change that deletes the copy; empty if the copy differs from its original, was moved by a user,
-    ///     or has not been equal for long enough
+    /// @return a change that deletes the conflict copy. The result is empty if the copy differs from the
+    ///     original, if a user has moved the copy, or if the two files have not been equal for long enough
     private Optional<Change> deletion(Catalog.View view, Entry copy) {
         Optional<Entry> original = Conflicts.original(view, copy)
                 .filter(file -> file.content().equals(copy.content()) || wasJustEqual(view, copy, file));
@@ -201,9 +204,9 @@ public final class EqualCopies {
                 new Change.Conditional(List.of(unchangedCopy, expected(view, original.get())), List.of(deletion)));
     }
 
-    /// Returns whether the copy is less than a minute old, and the original file has had the same content since
-    /// the copy was written. The next deployment may replace the original before the deletion of the copy is
-    /// committed.
+    /// Returns whether the conflict copy is less than a minute old, and the original file had the same content at
+    /// some time after the conflict. Checking only the current content is not enough, because the next deployment
+    /// may already have replaced the original.
     private boolean wasJustEqual(Catalog.View view, Entry copy, Entry original) {
         boolean isYoung = view.latest(copy)
                 .filter(made -> made.what() == HistoryRecord.What.CONFLICT_COPY)

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Writes and deletes files on request. The expected revision is checked when the commit is applied, so only one
-/// of several concurrent writers succeeds. Thread-safe; the methods block.
+/// Writes and deletes files for API requests. The expected revision is checked when the commit is applied, so
+/// only one of several concurrent writers succeeds. Thread-safe; the methods block.
 public final class FileWriter {
     /// The time that is added to the timeout for each mebibyte that has to be copied to a majority of the nodes.
     private static final Duration TIME_PER_MEBIBYTE = Duration.ofMillis(500);
@@ -40,10 +40,9 @@ public final class FileWriter {
     /// exist.
     @FunctionalInterface
     public interface Condition extends Predicate<Optional<Revision>> {
-        /// Called after the condition has rejected the current revision.
+        /// Gives the condition a chance to update itself after it has rejected the current revision.
         ///
-        /// @return true if the condition may now give a different answer, so that the write should be planned
-        ///     again
+        /// @return true if the condition has changed, so that the write should be attempted again
         default boolean renew() throws IOException, InterruptedException {
             return false;
         }
@@ -51,7 +50,8 @@ public final class FileWriter {
 
     /// Writes a request body as the new content of a file, and creates missing parent directories.
     ///
-    /// @param timeout how long to wait for the decision of the cluster. Large files get additional time
+    /// @param timeout how long to wait for the cluster to commit or reject the write. Large files get additional
+    ///     time
     /// @throws IOException if the upload is interrupted
     public WriteResult put(
             RelativePath path, Uploads.Body body, Condition expected, NewAttributes fresh, Duration timeout)
@@ -122,7 +122,8 @@ public final class FileWriter {
             return new Edits.Intent.Settled(why);
         }
 
-        /// Proposes the change on the condition that the path still has the entry and revision that the plan saw.
+        /// Makes the change conditional, so that it applies only if the path still has the entry and revision in
+        /// `live`.
         Edits.Intent propose(EntryPath entryPath, Optional<Entry> live, Change change) {
             Change.Expected asPlanned = new Change.Expected(
                     entryPath, live.map(Entry::id), live.map(Entry::revision).orElse(Revision.NONE));

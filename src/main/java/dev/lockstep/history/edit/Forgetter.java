@@ -18,10 +18,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
-/// Stops the replication of ignored paths. Every node keeps its files, but does not synchronize them any more.
+/// Implements `lockstep forget`, which stops the replication of ignored paths. Every node keeps its copies of the
+/// files.
 public final class Forgetter {
     private static final long RETRY_MILLIS = 50;
-    /// The maximum number of proposed changes that await their decision at the same time.
+    /// The maximum number of changes that may be pending at the same time.
     private static final int CHANGES_MAX = 512;
 
     private final Catalog catalog;
@@ -35,8 +36,8 @@ public final class Forgetter {
     }
 
     /// @return the number of entries that were removed from replication
-    /// @throws IOException if the path does not exist, if no rule ignores it, or if the cluster does not decide
-    ///     in time
+    /// @throws IOException if the path does not exist, if no ignore rule matches the path, or if the cluster does
+    ///     not respond in time
     public long forget(RelativePath path, Duration timeout) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         if (readPoint.linearizable().isEmpty()) {
@@ -62,7 +63,8 @@ public final class Forgetter {
         return forgotten;
     }
 
-    /// @return a cursor over the entries at and below the path, or empty if nothing is left to release
+    /// @return a cursor over the entries at and below the path, or empty if no entry is left to remove from
+    ///     replication
     private Optional<ReleaseCursor> open(RelativePath path) {
         return catalog.read(
                 view -> rules(view).flatMap(_ -> view.find(path)).map(top -> new ReleaseCursor(top.id(), path)));

@@ -3,8 +3,8 @@ package dev.lockstep.history.edit;
 import dev.lockstep.base.model.RelativePath;
 import java.util.Optional;
 
-/// Reports why this node could never write a change to its folder, even though the catalog would accept the
-/// change. Implementations are thread-safe and may block.
+/// Detects changes that the catalog would accept, but that this node could never write to its folder.
+/// Implementations are thread-safe and may block.
 public interface LocalObstacles {
     /// @param path a path that does not exist in the catalog
     /// @return the reason why no entry can be created at the path, or empty if there is no obstacle

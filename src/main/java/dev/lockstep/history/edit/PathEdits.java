@@ -22,8 +22,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 
-/// Renames and copies files and directories, and creates and deletes directories, on request. Thread-safe; the
-/// methods block.
+/// Carries out the API requests that rename or copy a file or directory, or that create or delete a directory.
+/// Thread-safe; the methods block.
 public final class PathEdits {
     /// The maximum number of entries whose deletions are proposed concurrently.
     private static final int DELETED_TOGETHER = 1_024;
@@ -67,8 +67,8 @@ public final class PathEdits {
 
     /// Deletes a directory with all its contents, starting with the deepest entries.
     ///
-    /// @param expected decides whether the current revision of the directory may be deleted. It is asked before
-    ///     each proposal
+    /// @param expected decides whether the current revision of the directory may be deleted. The predicate is
+    ///     tested before each proposal
     /// @param until a log index. Files that were changed after this index are not deleted
     /// @param longest the time limit for this call. The remaining entries are left for the next call
     /// @return the result, or empty if the time limit was reached before all entries were deleted

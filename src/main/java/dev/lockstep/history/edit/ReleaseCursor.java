@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Iterates over a path and all entries below it, and creates the change that releases each entry from
-/// replication. Children come before their directory. The cursor stores only its position, so the catalog may
-/// change between calls. Not thread-safe.
+/// Iterates over a path and all entries below it, and creates for each entry a change that stops replicating the
+/// entry (a *release*). Children come before their directory. The cursor stores only its position, so the catalog
+/// may change between calls. Not thread-safe.
 final class ReleaseCursor {
-    /// The number of children that are read at a time. It is small because the children that follow a
-    /// subdirectory are read again when the cursor returns from that subdirectory.
+    /// The number of children that are read at a time. The number is small, because the cursor discards the
+    /// remaining children when it enters a subdirectory, and reads them again later.
     private static final int READ_AHEAD = 16;
 
     /// The stack of entries from the starting path down to the current directory, which is the last element.
@@ -57,7 +57,8 @@ final class ReleaseCursor {
         return changes;
     }
 
-    /// Releases the children that precede the first subdirectory, and then descends into that subdirectory.
+    /// Creates the changes for the children up to the first subdirectory, and then descends into that
+    /// subdirectory.
     private void visit(Catalog.View view, List<Entry> children, Content.File rules, List<Change> changes) {
         for (Entry child : children) {
             if (child.content().isDirectory()) {

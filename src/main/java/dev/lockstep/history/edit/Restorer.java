@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Restores an old revision by proposing it as a new revision that is based on the current revision. Thread-safe;
-/// the methods block.
+/// Restores an old revision of a file. The old content is proposed as an ordinary edit, which creates a new
+/// revision. Thread-safe; the methods block.
 public final class Restorer {
     private final Catalog catalog;
     private final Edits edits;
@@ -40,7 +40,7 @@ public final class Restorer {
 
     /// @param revision the revision to restore. If empty, this restores the revision before the current revision,
     ///     or the last revision of a deleted file
-    /// @param expected decides whether the current revision is the revision that the user saw
+    /// @param expected checks that the file still has the revision that the user saw
     public WriteResult restore(
             RelativePath path,
             Optional<Revision> revision,

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Receives the request bodies of uploads. If a large upload is interrupted and the client has given it a name,
-/// the received part is kept for ten minutes so that the client can resume. Thread-safe.
+/// Receives the request bodies of uploads. A client can give a large upload a name. If a named upload is
+/// interrupted, the received part is kept for ten minutes so that the client can resume. Thread-safe.
 public final class Uploads {
     private static final int BUFFER_BYTES = 64 << 10;
     /// The disk space that uploads must leave free for the log and the catalog.
@@ -39,8 +39,8 @@ public final class Uploads {
         this.store = store;
     }
 
-    /// @param inline the content if it is small enough to be sent in the log. A larger content is staged on this
-    ///     node
+    /// @param inline the content if it is small enough to be sent in the log; empty if the content was written to
+    ///     this node's staging directory instead
     record Received(Content.File file, Optional<Bytes> inline) {}
 
     /// Returns the number of bytes that this node has received for an upload, or 0 if the upload is unknown.
@@ -57,7 +57,8 @@ public final class Uploads {
         }
     }
 
-    /// @param name the name that the client chose for the upload; empty if the client will not resume it
+    /// @param name the name that the client chose for the upload; empty if the upload does not have to be
+    ///     resumable
     /// @param offset the position in the file of the first byte of the stream
     /// @param length the length of the stream, or -1 if unknown
     /// @throws IllegalArgumentException if this node does not have all bytes before the offset
@@ -128,7 +129,8 @@ public final class Uploads {
                 long at = upload.takeOver(this);
                 upload.write(this, ByteBuffer.wrap(first));
                 isInterrupted = true;
-                // Skip the bytes that an earlier request has delivered since the client asked for the offset.
+                // An earlier request may have delivered more bytes after the client asked where to resume. Skip
+                // these bytes.
                 stream.skipNBytes(at - offset);
                 byte[] buffer = new byte[BUFFER_BYTES];
                 long checkSpaceAt = 0;
@@ -143,8 +145,8 @@ public final class Uploads {
                     upload.write(this, ByteBuffer.wrap(buffer, 0, got));
                     isInterrupted = true;
                 }
-                // A body that is read from a pipe has no length, but the first request of the upload may have had
-                // one.
+                // A client that reads from a pipe announces no length. The first request of the same upload may
+                // have announced the size, though.
                 long announced = Math.max(sizeBytes, upload.sizeBytes);
                 isInterrupted = upload.receivedBytes() < announced;
                 requireWhole(upload.receivedBytes(), announced);
@@ -169,7 +171,8 @@ public final class Uploads {
         private final long sizeBytes;
         private final Receiver receiver;
         private @Nullable Body writer;
-        /// Set while an interrupted upload is being kept. It completes with true when the upload expires.
+        /// The expiry timer of an interrupted upload, or null if the upload is not interrupted. The future
+        /// completes with true when the upload expires.
         private @Nullable CompletableFuture<Boolean> expiry;
         private boolean isClosed;
 
@@ -213,7 +216,7 @@ public final class Uploads {
             if (isClosed || !body.equals(writer)) {
                 return;
             }
-            // Drop the reference, because the body would keep its connection in memory.
+            // Drop the reference to the request body, so that its connection can be garbage-collected.
             writer = null;
             if (isToKeep && kept.tryAcquire()) {
                 expiry = new CompletableFuture<Boolean>().completeOnTimeout(true, KEPT_MINUTES, TimeUnit.MINUTES);

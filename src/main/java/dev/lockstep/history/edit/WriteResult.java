@@ -4,7 +4,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import java.util.Optional;
 
-/// The result of changing a file on request.
+/// The result of an API request that changes a file.
 public sealed interface WriteResult {
     /// @param revision the new revision of the file; empty if the file was deleted
     /// @param isNew whether the path did not exist before the request
@@ -30,7 +30,7 @@ public sealed interface WriteResult {
     /// This node's disk is full.
     record DiskFull() implements WriteResult {}
 
-    /// The cluster did not decide in time.
+    /// The cluster did not commit or reject the change before the timeout.
     ///
     /// @param mayHappen whether the change was proposed and may still take effect
     record NotInTime(boolean mayHappen) implements WriteResult {}

@@ -1,6 +1,6 @@
-/// Changes files on request: writes, copies, renames, deletes and restores them, and resolves conflicts. It
-/// receives requests from users and turns them into proposals, which are decided in the same way as the changes
-/// that a scan finds.
+/// Changes files for API requests: writes, copies, renames, deletes and restores files, and resolves conflicts.
+/// This package turns each request into proposals. The catalog applies the same rules to these proposals as to
+/// changes that are made directly in a folder.
 ///
 /// May use `catalog`, `catalog.records`, `consensus`, `content`, `content.read`, `query`, `replica` and
 /// `transfer`.

@@ -20,23 +20,24 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Erases all contents from this node that the catalog does not refer to. With this approach, no list of erased
-/// contents has to be kept for offline members, and a content that another path still uses is kept automatically.
-/// Not thread-safe.
+/// Erases from this node all file contents that the catalog does not refer to (mark and sweep). Offline members
+/// therefore need no list of erased contents. A content that another path still uses is kept automatically. Not
+/// thread-safe.
 ///
-/// The catalog does not yet refer to the content of a pending change, but its proposer may rely on this node's
-/// copy. A content is therefore erased only after these steps, in this order:
+/// The catalog does not yet refer to the content of a pending change, but the proposing node may rely on this
+/// node's copy. A content is therefore erased only after these steps, in this order:
 ///
-/// 1. All members are asked, and no member claims the content for a pending change.
+/// 1. This node asks all members, and no member reports that a pending change needs the content (a *claim*).
 /// 2. This node applies every commit that was made before these answers.
-/// 3. The sessions of the members that did not answer are revoked (fencing), which makes these members copy their
-///    contents again.
+/// 3. The sessions of the members that did not answer are revoked (fencing). These members then have to send the
+///    contents of their pending changes again.
 /// 4. This node checks that no proposer has requested the copy since step 1.
 final class ContentSweep {
     private static final int ASKED_MAX = 4096;
 
-    /// How long to wait for a claim to end. The claim on a version that was decided or replaced ends sooner, so a
-    /// longer claim belongs to a pending file, whose content is not erased.
+    /// How long to wait while a member reports that a pending change needs a content. If the change was already
+    /// committed or replaced, the member stops reporting it within this time. Otherwise, the change really is
+    /// pending, and the content is not erased.
     private static final long CLAIM_PATIENCE_NANOS = Duration.ofSeconds(45).toNanos();
 
     private final ErasingMember member;
@@ -44,11 +45,11 @@ final class ContentSweep {
     private final CopyLeases.Observer leases;
     private final RecordedContents recorded;
 
-    /// The unreferenced contents that the first listing found. Contents that arrive later belong to newer
-    /// changes.
+    /// The unreferenced contents that were stored when this node first listed its contents. Contents that arrive
+    /// later belong to newer changes, and are not erased.
     private final SpillingSet<Digest> candidates;
 
-    /// The candidates from the most recent listing that the members have not been asked about yet.
+    /// The candidates for erasure about which this node has not asked the other members yet.
     private final SpillingSet<Digest> unasked;
 
     private OptionalLong listedNanos = OptionalLong.empty();
@@ -85,8 +86,8 @@ final class ContentSweep {
         return false;
     }
 
-    /// Returns whether more than one batch of contents is left, so that the next step can make progress without
-    /// waiting.
+    /// Returns whether more than one batch of contents is left. If so, the caller can call [#step] again without
+    /// a pause.
     boolean hasFurtherParts() {
         return unasked.size() > ASKED_MAX;
     }
@@ -106,7 +107,8 @@ final class ContentSweep {
     }
 
     private void eraseUnclaimed(Inquiry answered) throws IOException {
-        // The copies on a reader do not count towards a majority, so a reader needs no fencing.
+        // A proposal relies only on the copies on voters. A reader can therefore erase its copy without revoking
+        // any session.
         List<Proposal> revocations = member.search().isVoter(member.self().node())
                 ? revocations(answered.claimants().unreached())
                 : List.of();

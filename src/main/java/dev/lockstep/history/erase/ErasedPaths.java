@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/// Selects the saved copies of reverted files that a set of erasures covers. Not thread-safe.
+/// Selects which saved copies of reverted local changes have to be erased, given a set of erasures. Not
+/// thread-safe.
 final class ErasedPaths implements ErasableCopies.Choice {
     private final RecordedContents recorded;
     private final Map<Digest, Long> untilMillis = new HashMap<>();

@@ -25,9 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Plans erasures and submits them to the log. Thread-safe; the methods block.
+/// Computes what an erasure would remove, and starts erasures by writing a command to the log. Thread-safe; the
+/// methods block.
 public final class Eraser {
-    /// How long to wait for a majority, and for an earlier erasure to finish removing its records.
+    /// How long to wait for a quorum, and for an earlier erasure to finish removing records from the catalog.
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final Duration RETRY = Duration.ofMillis(200);
@@ -74,8 +75,8 @@ public final class Eraser {
                         "no history was found for " + path + "; use `lockstep search` to find deleted files");
     }
 
-    /// Converts a time to a log index, for times that are older than the journal. Returns the last log index up
-    /// to which all versions were superseded before that time.
+    /// Converts a time to a log index, if the journal does not reach back to that time. Every version that was
+    /// superseded up to the returned index was superseded before the given time.
     public long supersededBefore(Instant time) {
         return catalog.walk(view -> {
             Cursor<HistoryRecord> records = new Cursor<>(view::superseded);
@@ -89,10 +90,11 @@ public final class Eraser {
         });
     }
 
-    /// Writes the order for an erasure to the log. Each member then carries out the erasure in the background.
+    /// Starts an erasure by writing a command to the log. Each member then carries out the erasure in the
+    /// background.
     ///
     /// @param person the user who requested the erasure, for the journal
-    /// @return the log index of the order
+    /// @return the log index of the command
     public ReadResult<Long> order(ErasureTarget target, String person) throws InterruptedException {
         if (readPoint.linearizable().isEmpty()) {
             return new ReadResult.NoQuorum<>();
@@ -119,9 +121,9 @@ public final class Eraser {
                 : new ReadResult.NoQuorum<>();
     }
 
-    /// Builds the permanent record of an erasure. Its time limit for saved copies of reverted files is the time
-    /// of the last erased record. That limit covers these copies, because each copy is saved before its record is
-    /// committed.
+    /// Builds the permanent record of an erasure. The record includes a cutoff time for the saved copies of
+    /// reverted local changes. The cutoff is the time of the last erased history record. No affected copy is
+    /// newer, because a node saves each copy before it proposes the history record.
     public static Erasure record(Catalog.View view, ErasureTarget target, HistoryRecord.Signature by, String person) {
         long untilMillis = target.untilIndex() == target.plannedIndex() ? Long.MAX_VALUE : 0;
         Cursor<HistoryRecord> records = new Cursor<>(view::superseded);
@@ -135,8 +137,8 @@ public final class Eraser {
         return new Erasure(by, person, List.of(Erasure.digest(target.path())), untilMillis);
     }
 
-    /// Proposes the order, and returns its log index if it was applied. The response to a proposal may be lost,
-    /// so this checks the catalog instead.
+    /// Proposes the command that starts the erasure, and returns the log index at which the command was applied.
+    /// The response to a proposal may be lost, so this method reads the result from the catalog.
     private Optional<Long> attempt(ErasureTarget target, Erasure erasure) throws InterruptedException {
         ErasureProgress before = catalog.read(Catalog.View::erasureProgress);
         if (find(erasure).isEmpty() && before.target().isEmpty()) {

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 
 /// The components of a node that an erasure needs.
 ///
-/// @param stores the stores of the node. They must include the real catalog, even on a witness
+/// @param stores the node's persistent state. It must include the real catalog, even on a witness
 /// @param clock a monotonic clock, in nanoseconds
 public record ErasingMember(
         Member self,

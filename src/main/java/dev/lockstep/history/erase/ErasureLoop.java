@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out this member's part of each erasure that the catalog records. Only one thread may run the rounds.
+/// Removes erased versions from this member, for each erasure that the catalog records. Only one thread may call
+/// [#round] and [#work].
 ///
-/// This node records on its own disk that it has finished. The confirmation in the catalog only informs the other
-/// members. If the disk is restored from an image, the erased bytes reappear but the local record does not, so
-/// the node repeats the erasure.
+/// A marker on this node's disk records that the node has finished. The confirmation in the catalog only informs
+/// the other members. If the disk is restored from an older image, the erased bytes reappear and the marker is
+/// lost, so the node repeats the erasure.
 public final class ErasureLoop {
 
     private static final Duration IDLE = Duration.ofSeconds(1);
@@ -38,8 +39,8 @@ public final class ErasureLoop {
     private @Nullable LocalErasure local;
     private Duration pause = PAUSE_MIN;
 
-    /// @param hasStoppedCopying reports whether this node has stopped copying the contents that were erased up to
-    ///     a given log index
+    /// @param hasStoppedCopying receives the log index of an erasure, and reports whether this node has stopped
+    ///     copying the erased contents from other nodes
     public ErasureLoop(ErasingMember member, LongPredicate hasStoppedCopying) {
         this.member = member;
         this.hasStoppedCopying = hasStoppedCopying;

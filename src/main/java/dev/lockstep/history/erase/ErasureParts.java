@@ -19,9 +19,10 @@ import java.util.TreeSet;
 
 /// Splits an [ErasureSelection] into commands of limited size. Not thread-safe.
 ///
-/// A new leader repeats the selection on the remaining records. The records that link an entry to the erased path
-/// must therefore be erased last. The history of an entry is erased together with its last journal records, and
-/// deleted directories are erased after all files.
+/// After a change of leader, the new leader computes the selection again from the remaining records. The records
+/// that show that an entry was at the erased path must therefore be erased last. For this reason, an entry's
+/// history is erased in the same command as the entry's last journal records, and deleted directories are erased
+/// after all files.
 final class ErasureParts {
     /// The target number of history and journal records in one command. A command can be larger, because the
     /// history of one entry is never split.
@@ -31,7 +32,7 @@ final class ErasureParts {
     private final SpillingMap<EntryId, Long> erasedUntil;
     private final Cursor<Map.Entry<Piece, Long>> pieces;
 
-    /// Either one journal record, or all history records of one entry that are to be erased.
+    /// One unit to erase: either one journal record, or all selected history records of one entry.
     ///
     /// @param line the position of the journal record, or [#RECORDS] for the history records
     private record Piece(boolean isDirectory, EntryId entry, Revision line) implements Comparable<Piece> {
@@ -56,8 +57,7 @@ final class ErasureParts {
         }
     }
 
-    /// The new instance is valid as long as `scope` is open. It does not use `view` after the constructor
-    /// returns.
+    /// The new instance is valid as long as `scope` is open. Only the constructor reads `view`.
     ErasureParts(Catalog.View view, long orderIndex, ErasureTarget target, Workspace.Scope scope) {
         ErasureSelection selection = ErasureSelection.of(view, target, scope);
         SpillingMap<Piece, Long> sizes = scope.map(Piece.CODEC, Codec.NUMBER);

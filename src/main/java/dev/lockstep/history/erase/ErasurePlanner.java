@@ -26,12 +26,12 @@ final class ErasurePlanner {
 
     private final Catalog.View view;
     private final ErasureSelection selection;
-    /// The checksums of the counted paths. Files are counted by path, because a file that is saved by renaming
-    /// has several entries.
+    /// The checksums of the paths that have been counted. Files are counted by path and not by entry, because
+    /// each save through a temporary file creates a new entry.
     private final SpillingSet<Long> files;
 
-    /// The checksums of the counted pairs of entry and content. They prevent double counting, because most
-    /// versions appear both in the history and in the journal.
+    /// The checksums of the versions (entry and content) that have been counted. This set prevents double
+    /// counting, because most versions appear both in the history and in the journal.
     private final SpillingSet<Long> versions;
 
     private final SpillingSet<Long> contents;
@@ -72,8 +72,9 @@ final class ErasurePlanner {
                 shared.size() > SHARED_MAX);
     }
 
-    /// Visits the old versions that are erased, or those that are kept. This reads both the history and the
-    /// journal, because each can contain versions that have expired from the other.
+    /// Visits the old versions that are erased, or the old versions that are kept, depending on `isErased`. This
+    /// method reads both the history and the journal, because a version may have expired from only one of the
+    /// two.
     private void forEachOldVersion(boolean isErased, VersionVisitor visitor) {
         view.forEachHistory(records -> {
             for (HistoryRecord record : records) {

@@ -24,19 +24,20 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the records that an [ErasureTarget] covers. The result is one log index for each entry. The versions of
-/// the entry that were superseded up to that index are erased, together with its journal records up to that
-/// index.
+/// Finds the records that an [ErasureTarget] selects. The result is a cutoff log index for each entry. All
+/// versions of the entry that were superseded up to the cutoff are erased, and so are the entry's journal records
+/// up to the cutoff.
 ///
 /// - A file that is at the path, or was deleted there, loses all its old versions, including versions under
 ///   former names.
-/// - A file that was moved away loses the versions from before the move. The version that was current during the
-///   move belongs to the new path and is kept, unless the file was only the backup file of an editor.
+/// - A file that was moved away loses the versions from before the move. The version that was moved belongs to
+///   the new path and is kept. That version is erased too if an editor only moved the file to a short-lived
+///   backup name.
 /// - A deleted directory loses its journal records.
 ///
 /// Commits after the erasure was planned do not change the result. Not thread-safe.
 final class ErasureSelection {
-    /// A file that is deleted within this time after being moved is treated as the backup file of an editor.
+    /// If a file is moved and then deleted within this time, the file is treated as an editor's temporary backup.
     private static final long BACKUP_MILLIS = 60_000;
 
     /// The cache of directory paths is cleared when it reaches this size.
@@ -77,13 +78,14 @@ final class ErasureSelection {
         return selection;
     }
 
-    /// Returns the log index up to which each entry is erased. The map is valid as long as the scope is open.
+    /// Returns, for each entry, the log index up to which the entry's versions are erased. The map is valid until
+    /// the `Workspace.Scope` of this selection is closed.
     SpillingMap<EntryId, Long> erasedUntil() {
         return erasedUntil;
     }
 
-    /// Returns whether the erasure covers what a commit recorded for an entry: the journal record of the commit,
-    /// and the history record that the commit superseded.
+    /// Returns whether the erasure includes the change of an entry at a log index. If so, both the journal record
+    /// of the change and the version that the change superseded are erased.
     boolean covers(EntryId entry, long logIndex) {
         return logIndex <= Objects.requireNonNullElse(erasedUntil.get(entry), -1L);
     }
@@ -117,8 +119,9 @@ final class ErasureSelection {
         }
     }
 
-    /// Notes the entry of a journal record if it belongs to the erased path. The record contains the path at the
-    /// time of the commit, so the entry is also checked by id in case a parent directory was renamed later.
+    /// Remembers the entry of a journal record if the entry belongs to the erased path. The record has the path
+    /// at the time of the commit, and a parent directory may have been renamed since. The entry is therefore also
+    /// looked up by id.
     private void noteIfAtPath(JournalLine line) {
         Entry before = line.before().orElseThrow();
         boolean hasParent = !before.parent().equals(EntryId.ROOT);
@@ -165,8 +168,8 @@ final class ErasureSelection {
         }
     }
 
-    /// Returns whether the entry was at or below the erased path, based on where its parent directory was when
-    /// the erasure was planned.
+    /// Returns whether the entry was at or below the erased path. The check uses the path that the entry's parent
+    /// directory had when the erasure was planned.
     boolean isAtPath(@Nullable Entry entry) {
         if (entry == null) {
             return false;
@@ -184,8 +187,8 @@ final class ErasureSelection {
         return path.startsWith(target.path());
     }
 
-    /// Returns the path of a directory at the time of the plan. For a deleted directory, this is its last name
-    /// appended to the path of its parent.
+    /// Returns the path that a directory had when the erasure was planned. For a deleted directory, the path is
+    /// built from the directory's last parent and last name.
     private Optional<RelativePath> directory(EntryId id) {
         Deque<Name> names = new ArrayDeque<>();
         EntryId above = id;

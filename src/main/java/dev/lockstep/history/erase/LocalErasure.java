@@ -21,22 +21,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/// Removes the erased bytes from this node's disk, after their records have been erased from the catalog. Every
-/// stage is idempotent, so if the process is killed, a new instance starts again with the first stage. Not
-/// thread-safe.
+/// Removes erased file contents from this node's disk, after the catalog has removed their records. Every stage
+/// is idempotent, so a restarted node simply begins again with the first stage. Not thread-safe.
 final class LocalErasure implements AutoCloseable {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
     /// The stages, in order. Each stage removes one source from which the erased bytes could reappear.
     private enum Stage {
-        /// Discards the log. A restart would replay the small contents in the log, and a new member would receive
-        /// them.
+        /// Discards the Raft log, which contains the contents of small files. Otherwise, a restart would replay
+        /// these contents, and a new member would receive them.
         LOG,
-        /// Waits until the folder is up to date. An erased version in the folder would return to the history when
-        /// the file is replaced.
+        /// Waits until the folder is up to date. If the folder still had an erased version, updating the file
+        /// would move that version into the history again.
         FOLDER,
-        /// Erases the saved copies of reverted files. If a remaining copy begins with a stored content, that
-        /// content is kept.
+        /// Erases the saved copies of reverted local changes. A copy that is not erased may depend on a stored
+        /// content for its first bytes, and such a content is kept.
         UNDONE_COPIES,
         CONTENTS,
         /// Syncs the disk, because a power loss could otherwise undo the removals.
@@ -52,7 +51,7 @@ final class LocalErasure implements AutoCloseable {
     private final Deque<Stage> left = new ArrayDeque<>(List.of(Stage.values()));
     private @Nullable CompletableFuture<Void> synced;
 
-    /// @param erasedIndex this node has already finished the erasures that were ordered up to this log index
+    /// @param erasedIndex the log index of the last erasure that this node has already finished
     /// @param dueIndex see [dev.lockstep.cluster.catalog.records.ErasureProgress]
     LocalErasure(ErasingMember member, CopyLeases.Observer leases, long erasedIndex, long dueIndex) {
         this.member = member;
@@ -92,8 +91,8 @@ final class LocalErasure implements AutoCloseable {
         };
     }
 
-    /// Returns whether the folder is free of erased versions. A file that cannot be updated delays the erasure
-    /// only if the version in the folder is an erased version.
+    /// Returns whether no file in the folder has an erased version. Files that are merely out of date do not
+    /// delay the erasure.
     private boolean isFolderUpToDate() throws InterruptedException {
         ReplicaStatus status = Futures.awaitOrCancel(member.replica().compared(), ANSWER_MAX)
                         .isPresent()
@@ -130,8 +129,8 @@ final class LocalErasure implements AutoCloseable {
 
     private boolean isSynced() {
         if (synced == null || synced.isCompletedExceptionally()) {
-            // Sync twice. A sync that is already in progress would satisfy the first request, even though it
-            // began before the last removal.
+            // Request two disk syncs. The first request may be answered by a sync that was already running, and
+            // that began before the last content was removed.
             synced = member.replica()
                     .syncPoint(dueIndex)
                     .thenCompose(_ -> member.replica().syncPoint(dueIndex));

@@ -10,8 +10,8 @@ import dev.lockstep.disk.index.Workspace;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Erases the records of the current erasure from the catalog, one batch at a time, while this node is the
-/// leader. Not thread-safe.
+/// Removes the history and journal records of the current erasure from the catalog, one batch at a time. Only the
+/// leader does this work. Not thread-safe.
 final class RecordErasure {
     private final Catalog catalog;
     private final Consensus consensus;

@@ -24,8 +24,8 @@ final class RecordedContents {
         this.keys = scope.set(Codec.NUMBER);
     }
 
-    /// Returns whether the catalog refers to the content, or has referred to it at any time since the first
-    /// lookup.
+    /// Returns whether the catalog refers to the content. A content remains in this set even if the catalog drops
+    /// its last reference after the first call.
     boolean contains(Digest content) {
         if (readIndex < catalog.appliedIndex() && !keys.contains(content.shortKey())) {
             readIndex = catalog.walk(this::read);
@@ -44,7 +44,8 @@ final class RecordedContents {
             view.forEachEntry(entry -> add(entry.content()));
         }
         long after = Math.max(0, readIndex);
-        // Read the history too. A version that one commit both created and replaced has no journal record.
+        // Read the history too. If one commit creates a version and replaces it again, the version is in the
+        // history but not in the journal.
         new Cursor<HistoryRecord>((last, limit) ->
                         last == null ? view.supersededSince(after, limit) : view.superseded(last, limit))
                 .forEachRemaining(record -> record.state().ifPresent(state -> add(state.content())));

@@ -65,7 +65,7 @@ public final class Archives {
             Predicate<RelativePath> mayList,
             BiPredicate<RelativePath, Entry> mayRead) {}
 
-    /// Opens the output stream of the response. It is called only if the archive can be written.
+    /// Opens the output stream of the response. The stream is opened only if the archive can be written.
     @FunctionalInterface
     public interface Output {
         /// @return the stream, or empty if the caller only wants to know whether the archive can be written
@@ -129,15 +129,16 @@ public final class Archives {
         }
     }
 
-    /// Writes one archive. A large central directory spills into a temporary file in the staging directory.
+    /// Writes one archive. If the ZIP central directory is large, it is buffered in a temporary file in the
+    /// staging directory.
     private final class Packing implements ZipWriter.Overflow, AutoCloseable {
         private final Catalog.View view;
         private final Selection selection;
         private final ZipWriter zip;
         private final Instant now = Instant.now();
         private final List<String> leftOut = new ArrayList<>();
-        /// The names in the current directory that contain a percent sign. Only such names can collide after
-        /// escaping.
+        /// The names in the current directory that contain a percent sign. Escaping produces `%NN`, so only these
+        /// names can collide with another name in the archive.
         private final Set<String> ambiguous = new HashSet<>();
         private EntryId current = EntryId.ROOT;
         private @Nullable Receiver overflow;

@@ -24,16 +24,16 @@ import java.util.stream.Collectors;
 /// Serves the committed changes in log order to clients that poll for them. Nodes keep no state for a client, so
 /// the client can continue after its last log index at any node. Thread-safe; the methods block.
 public final class Changes {
-    /// The maximum time that a change is held back until it has been written to this node's folder. An
-    /// application that keeps the file open can delay that write.
+    /// The maximum time for which a change is withheld from clients because it is not in this node's folder yet.
+    /// Writing a change to the folder can be delayed by an application that keeps the file open.
     private static final Duration PLACING_MAX = Duration.ofSeconds(10);
 
-    /// The maximum pause between two deleted files that count as one bulk deletion.
+    /// Two file deletions count as one bulk deletion if they are at most this far apart.
     static final long DELETION_PAUSE_MILLIS = 60_000;
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
     private static final Polling BACKOFF = Polling.backingOff(Duration.ofMillis(1), Duration.ofMillis(100));
-    /// The number of log indexes that a search for the newest changes reads in its first step.
+    /// A search for the newest changes begins by reading this many log indexes at the end of the journal.
     private static final long SEARCHED_MIN = 64;
     /// The minimum time between two wake-ups of a waiting client while the log is busy.
     private static final long WAKE_MILLIS = 2;
@@ -65,7 +65,8 @@ public final class Changes {
             Duration patience) {}
 
     public sealed interface Answer {
-        /// @param index with this answer, the client has received all selected changes up to this log index
+        /// @param index the log index up to which the client has all selected changes, once it has processed this
+        ///     answer
         record ChangeBatch(long index, List<AgreedChange> changes) implements Answer {}
 
         /// The requested changes are not in the journal.
@@ -80,7 +81,7 @@ public final class Changes {
     ///     [Question#isAgreed]
     public record AgreedChange(JournalLine line, boolean isPlaced) {}
 
-    /// The range of log indexes that a client can follow.
+    /// The range of log indexes for which clients can request changes.
     ///
     /// @param last the last log index that the catalog has applied
     /// @param first the first log index whose changes are known
@@ -90,8 +91,8 @@ public final class Changes {
         return catalog.read(view -> new Known(view.appliedIndex(), firstWithoutGap(view)));
     }
 
-    /// Returns the first log index from which a client can follow the journal without gaps. A client that would
-    /// miss an erased record, such as the deletion of a file that it has, must start over.
+    /// Returns the first log index from which the journal has no gaps. An erased record also counts as a gap,
+    /// because a client could miss the deletion of one of its files. Such a client must start over.
     private static long firstWithoutGap(Catalog.View view) {
         return Math.max(view.journalSince(), view.erasureProgress().lastErasedLine()) + 1;
     }
@@ -102,12 +103,12 @@ public final class Changes {
         return catalog.read(view -> view.oldestMoment() + 1);
     }
 
-    /// Returns the erasures that were ordered between two log indexes (both exclusive), keyed by log index.
+    /// Returns the erasures that were started between two log indexes (both exclusive), keyed by log index.
     public SortedMap<Long, Erasure> erasures(long after, long before) {
         return catalog.walk(Catalog.View::erasures).subMap(after, false, Math.max(after, before), false);
     }
 
-    /// Returns the error message for a point in time that is older than the journal.
+    /// Returns the error message for a requested time to which the journal does not reach back.
     public static String unknown(long oldestMoment) {
         return "the journal does not reach back that far; the oldest available point in time is log index "
                 + oldestMoment;
@@ -144,11 +145,11 @@ public final class Changes {
         });
     }
 
-    /// Returns the log index of the last change that was proposed before a time, according to the clocks of the
-    /// proposing nodes. To tolerate one wrong clock among several, this chooses the index that puts the fewest
-    /// commits on the wrong side of that time.
+    /// Returns the log index of the last change that was proposed before a time. Each commit has a timestamp from
+    /// the proposing node, and one node's clock may be wrong. This method therefore chooses the index that agrees
+    /// with the most timestamps.
     ///
-    /// @return empty if the time may be older than the journal
+    /// @return empty if the journal may not reach back to that time
     public OptionalLong before(Instant time) {
         return catalog.walk(view -> before(view, time));
     }
@@ -179,8 +180,8 @@ public final class Changes {
         return catalog.walk(view -> Timeline.of(view, from, to, parts, filter));
     }
 
-    /// Returns the log index just before the most recent recursive deletion of a directory. The recursive
-    /// deletion begins with the first of the deletions that one node made in the directory in quick succession.
+    /// Returns the log index just before the most recent recursive deletion of a directory. A recursive deletion
+    /// is recognized as a series of deletions that one node made in the directory in quick succession.
     ///
     /// @return empty if the journal has no deletion of this directory
     public OptionalLong beforeDeletion(RelativePath directory) {
@@ -207,8 +208,8 @@ public final class Changes {
         });
     }
 
-    /// Returns whether two deletions by the same node belong to one bulk deletion. A clock that was set back
-    /// separates deletions in the same way as a pause.
+    /// Returns whether two deletions by the same node are close enough in time to belong to one bulk deletion. A
+    /// large backward jump of the clock also ends a bulk deletion.
     static boolean isSameDeletion(long beforeMillis, long millis) {
         return Math.abs(millis - beforeMillis) <= DELETION_PAUSE_MILLIS;
     }
@@ -221,8 +222,8 @@ public final class Changes {
                 return new Answer.NoQuorum();
             }
             if (question.since() > agreed.getAsLong()) {
-                // The index comes from another cluster, or from this cluster before it lost a majority of its
-                // nodes.
+                // The client's log index is ahead of this log. The index must come from another cluster, or from
+                // before this cluster lost a majority of its nodes.
                 return new Answer.Unknown(known().first());
             }
         }
@@ -266,7 +267,8 @@ public final class Changes {
         });
     }
 
-    /// Waits until the first changes of the page have been written to the folder, and returns these changes.
+    /// Waits until at least the first commit of the page has been written to the folder, and returns the changes
+    /// that clients may see so far.
     private Answer placed(Page page, long deadline) throws InterruptedException {
         Set<EntryId> entries =
                 page.lines().stream().map(line -> line.entry().id()).collect(Collectors.toSet());
@@ -276,8 +278,8 @@ public final class Changes {
                         told -> !told.changes().isEmpty());
     }
 
-    /// Returns the changes of the page that precede the first commit that is not in the folder yet. A commit that
-    /// is older than [#PLACING_MAX] is returned even if it is not in the folder.
+    /// Returns the changes of the page, but stops at the first commit that has not been written to the folder
+    /// yet. A commit that is older than [#PLACING_MAX] is returned even if it has not been written.
     private Answer.ChangeBatch told(Page page, Set<EntryId> lacking, boolean isPlaced) {
         List<AgreedChange> changes = new ArrayList<>();
         for (JournalLine line : page.lines()) {

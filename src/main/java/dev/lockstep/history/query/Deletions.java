@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 /// together are grouped into one deletion. A group contains either the files of a deleted directory, or several
 /// files from the same existing directory. Each instance computes one listing and is not thread-safe.
 public final class Deletions {
-    /// The maximum time between two deleted files of the same group.
+    /// Two file deletions belong to the same group only if they are at most this far apart.
     private static final long TOGETHER_MILLIS = 10_000;
     /// The maximum number of file names that are listed for one deletion.
     private static final int NAMES_MAX = 1_000;
@@ -34,7 +34,8 @@ public final class Deletions {
     private final Map<RelativePath, Boolean> existing = new HashMap<>();
     private final Map<Cause, Group> latest = new HashMap<>();
     private final List<Group> groups = new ArrayList<>();
-    /// For each node, the time of the deletion that the scan has seen last.
+    /// For each node, the time of the node's most recently read deletion. Deletions are read from newest to
+    /// oldest.
     private final Map<NodeId, Long> reached = new HashMap<>();
 
     /// A group of files that were deleted together.
@@ -43,8 +44,8 @@ public final class Deletions {
     /// @param time when the last file was deleted, in milliseconds since 1970; 0 if unknown
     /// @param path the path of a single file, or the path of a directory with a trailing slash
     /// @param bytes the total size of the files when they were deleted
-    /// @param names up to 1000 names of the files if there are several and their directory still exists;
-    ///     otherwise empty
+    /// @param names the names of up to 1000 deleted files. The list is empty for a single file, and if the whole
+    ///     directory was deleted
     public record Deletion(
             long index, long time, String node, String path, long files, long bytes, List<String> names) {
         public Deletion {
@@ -54,8 +55,8 @@ public final class Deletions {
 
     /// The key by which deleted files are grouped.
     ///
-    /// @param top the topmost deleted directory within the listing if `isGone` is true; otherwise the parent
-    ///     directory
+    /// @param top if `isGone` is true, the topmost deleted directory below the listed directory; otherwise the
+    ///     parent directory of the deleted file
     private record Cause(RelativePath top, boolean isGone, NodeId node) {}
 
     private static final class Group {
@@ -153,8 +154,8 @@ public final class Deletions {
                 .orElse(0);
     }
 
-    /// Returns whether the first `limit` groups are complete, so that the scan can stop. Each group is checked
-    /// against the clock of its own node, because the clocks of different nodes may disagree.
+    /// Returns whether the first `limit` groups cannot grow any more, so that no older deletions have to be read.
+    /// Clocks may disagree, so each group is compared only with timestamps from the node that deleted the files.
     private boolean isComplete(int limit) {
         return groups.size() > limit
                 && groups.stream()
@@ -162,8 +163,8 @@ public final class Deletions {
                         .noneMatch(group -> isTogether(group, Objects.requireNonNull(reached.get(group.cause.node()))));
     }
 
-    /// Returns whether a deletion at this time belongs to the group. A clock that was set back separates
-    /// deletions in the same way as a pause.
+    /// Returns whether a deletion at this time is close enough to belong to the group. A large backward jump of
+    /// the clock also ends a group.
     private static boolean isTogether(Group group, long millis) {
         return Math.abs(group.startMillis - millis) <= TOGETHER_MILLIS;
     }

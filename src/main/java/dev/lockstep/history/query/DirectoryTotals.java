@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the files below the directories of one listing, and gives up after reading [#COUNTED_MAX] entries in
-/// total. Not thread-safe.
+/// Computes the number and size of the files below each directory in a listing. Gives up after reading
+/// [#COUNTED_MAX] entries for the whole listing. Not thread-safe.
 final class DirectoryTotals {
     static final int COUNTED_MAX = 20_000;
 

@@ -13,8 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// One revision of a file or symlink. Its content is read only to the extent that the caller needs. Not
-/// thread-safe.
+/// One revision of a file or symlink. Only as much of the content is read as the caller needs. Not thread-safe.
 public final class FileRevision implements AutoCloseable {
     private final RelativePath path;
     private final Revision revision;
@@ -25,11 +24,11 @@ public final class FileRevision implements AutoCloseable {
     /// Specifies how much of the content the caller needs.
     public enum Extent {
         NONE,
-        /// A byte range. It is sent without reading the rest of the file, unless the file changes in the
-        /// meantime.
+        /// A byte range. Normally only that range is read. The rest of the file is read only if the file changes
+        /// in the meantime.
         PART,
-        /// The whole content. It is verified before the first byte is sent, so that a peer can replace a damaged
-        /// copy.
+        /// The whole content. The content is verified before the first byte is sent, so that a damaged local copy
+        /// can be replaced by a copy from a peer.
         WHOLE
     }
 

@@ -42,8 +42,8 @@ public final class FolderHistory {
     /// The maximum number of entries in one response.
     public static final int ENTRIES_MAX = 10_000;
 
-    /// The maximum number of earlier trees that are reconstructed concurrently. Each tree needs a few megabytes
-    /// of heap. Further requests wait.
+    /// The maximum number of requests that may reconstruct an earlier tree at the same time. Each such request
+    /// needs a few megabytes of heap. Further requests wait.
     private static final int PAST_TREES_MAX = 3;
 
     private final Catalog catalog;
@@ -65,8 +65,8 @@ public final class FolderHistory {
     ///
     /// @param isLocal whether to read this node's catalog without asking the leader for the commit index
     /// @param limit the maximum number of revisions, up to [#LINES_MAX]
-    /// @param isShown decides whether the result may reveal the old path of a file that was moved at a given log
-    ///     index
+    /// @param isShown decides whether the caller may see the old path of a moved file. It receives that path and
+    ///     the log index of the move
     public ReadResult<PathHistory> log(
             RelativePath path, boolean isLocal, int limit, BiPredicate<RelativePath, Long> isShown)
             throws IOException, InterruptedException {
@@ -105,8 +105,8 @@ public final class FolderHistory {
         return line.what() == HistoryRecord.What.UNDONE;
     }
 
-    /// Returns the nodes that reverted any of these versions. Such a node may be the only node that has the
-    /// content.
+    /// Returns the nodes on which any of these versions was a local change that the node reverted. No other node
+    /// may have the content of such a version.
     public static Set<NodeId> undoers(Stream<HistoryRecord> lines) {
         return lines.filter(FolderHistory::isUndone)
                 .map(line -> line.by().node())
@@ -300,7 +300,8 @@ public final class FolderHistory {
 
     /// Lists the entries of a directory, or a single file.
     ///
-    /// @param withDeleted whether to include the deleted paths below the directory that can be restored
+    /// @param withDeleted whether to also list the deleted files below the directory, if they can still be
+    ///     restored
     public ReadResult<Listing> list(RelativePath path, Excerpt excerpt, boolean withDeleted, boolean isLocal)
             throws InterruptedException {
         OptionalLong index = readPoint.index(isLocal);
@@ -370,7 +371,7 @@ public final class FolderHistory {
         }
     }
 
-    /// Returns one page of entries, plus one extra entry if the listing continues after this page.
+    /// Returns one page of entries. If more entries follow, the result has one extra entry to signal that.
     private static List<Listing.ListedEntry> items(
             Catalog.View view, RelativePath path, Excerpt excerpt, Optional<Entry> found) {
         boolean isDirectory = found.map(entry -> entry.content().isDirectory()).orElse(path.isRoot());

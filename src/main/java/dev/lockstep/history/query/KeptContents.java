@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Determines which old contents are still stored on this node or on a reachable server. Calls block.
+/// Determines which old file contents are still stored on this node or on a reachable server. Each call blocks
+/// until the servers have answered.
 public record KeptContents(ContentStore store, ContentSearch search) implements Function<List<Digest>, Set<Digest>> {
     @Override
     public Set<Digest> apply(List<Digest> contents) {

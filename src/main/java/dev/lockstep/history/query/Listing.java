@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// @param path the listed path, as text
 /// @param index the log index at which the listing was read
 /// @param entries the entries, sorted by name
-/// @param deleted the deleted paths below the directory that can be restored, if they were requested
+/// @param deleted the paths of the restorable deleted files below the directory, if the caller asked for them
 /// @param deletedFiles the same paths as in `deleted`, with details
 /// @param isWhole false if entries were omitted because there are too many
 public record Listing(
@@ -30,7 +30,7 @@ public record Listing(
     public record DeletedFile(
             String path, long size, @Nullable String time, String node) {}
 
-    /// One entry of a listing. The totals of a directory are null if it has too many entries to count.
+    /// One entry of a listing. If a directory has too many entries to count, its totals are null.
     ///
     /// @param type `file`, `symlink` or `directory`
     /// @param size the size in bytes. For a directory, the total size of all files below it

@@ -92,8 +92,8 @@ public final class NameSearch {
 
     /// Searches for paths, and returns the best results first.
     ///
-    /// @param text literal words, not a pattern. A path matches if it contains every word and its last name
-    ///     contains at least one word
+    /// @param text the words to search for, which are not a pattern. Every word must occur in the path, and at
+    ///     least one word must occur in the last component of the path
     /// @param isShown decides whether a path may appear in the result. Its second argument is true for a deleted
     ///     file
     public static List<Found> of(
@@ -209,15 +209,15 @@ public final class NameSearch {
         byPath.put(path, kept);
     }
 
-    /// Returns whether the caller may see a match. A deleted directory is visible to users who may see a file
-    /// that it contained.
+    /// Returns whether the caller may see a match. A user may see a deleted directory if the user may see one of
+    /// the directory's former files.
     private boolean isShown(Match match, RelativePath path) {
         return match instanceof Match.Deleted deleted
                 ? isShown.test(deleted.end().path().orElseThrow(), true)
                 : isShown.test(path, false);
     }
 
-    /// @return the path of the match, or null if the match is a deleted path that another entry has taken
+    /// @return the path of the match, or null if the match was deleted and its path is in use again
     private @Nullable RelativePath path(Match match) {
         return switch (match) {
             case Match.Existing existing -> view.path(existing.entry());

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/// Receives journal records in log order and keeps only the newest. It keeps the smallest number of whole commits
-/// that fill a page (see [JournalLine#isFull]). Not thread-safe.
+/// Receives journal records in log order, and keeps just enough of the newest records to fill a page (see
+/// [JournalLine#isFull]). The records of one commit are never split. Not thread-safe.
 final class NewestLines {
     private final int count;
     private final Deque<OneCommit> commits = new ArrayDeque<>();

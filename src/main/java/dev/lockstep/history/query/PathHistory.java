@@ -27,7 +27,8 @@ public record PathHistory(
     /// @param from the old path of a moved entry
     /// @param heldBy the nodes that store the content of this revision
     /// @param gone whether no node stores the content; false while any node is unreachable
-    /// @param unfinished whether an application had the file open for writing when it was read
+    /// @param unfinished whether this revision may be incomplete, because an application had the file open for
+    ///     writing
     public record Line(
             String revision,
             String what,

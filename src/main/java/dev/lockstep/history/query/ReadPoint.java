@@ -11,9 +11,9 @@ import java.util.OptionalLong;
 /// Determines the log index at which the API reads the catalog.
 ///
 /// Reads are made linearizable with Raft's ReadIndex protocol. The leader reports its commit index once a
-/// majority has confirmed its leadership (`LeadershipProof`), and this node waits until it has applied that
-/// index. During an election, the request is retried for 2 s. The read fails after 5 s. With `consistency=local`,
-/// no other node is asked, so the read needs no quorum and may be stale.
+/// majority has confirmed that it is still the leader (`LeadershipProof`). This node then waits until it has
+/// applied that index. During an election, the request is retried for 2 s. The read fails after 5 s. With
+/// `consistency=local`, no other node is asked, so the read needs no quorum and may be stale.
 ///
 /// A saved file becomes visible to reads only once it is committed. The folder may lag behind the catalog;
 /// `Gathering` waits for the folder.

@@ -9,8 +9,8 @@ public sealed interface ReadResult<T> {
 
     record Missing<T>(String reason) implements ReadResult<T> {}
 
-    /// No reachable node has the content of the revision, or the requested point in time is older than the
-    /// journal.
+    /// The data is not available any more. Either no reachable node has the content of the revision, or the
+    /// journal does not reach back to the requested time.
     record Gone<T>(String reason) implements ReadResult<T> {}
 
     /// The request cannot be carried out, for example because it does not apply to this type of entry.
@@ -24,7 +24,7 @@ public sealed interface ReadResult<T> {
         ReadResult<R> of(T value) throws IOException;
     }
 
-    /// Applies the step to the value if this result is [Found]. A failure is passed on unchanged.
+    /// Applies the function `step` to the value if this result is [Found]. A failure is returned unchanged.
     default <R> ReadResult<R> then(Continuation<T, R> step) throws IOException {
         return switch (this) {
             case Found<T>(long _, T value) -> step.of(value);

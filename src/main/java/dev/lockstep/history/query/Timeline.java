@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
-/// The numbers of created, edited and deleted entries in equal intervals of a time range. Times come from the
-/// clocks of the proposing nodes.
+/// A histogram of the created, edited and deleted entries over a time range. Times come from the clocks of the
+/// proposing nodes.
 ///
 /// @param deletions the largest bulk deletions, sorted by their number of files in descending order
 public record Timeline(List<Bucket> parts, List<Deletion> deletions) {
@@ -44,7 +44,8 @@ public record Timeline(List<Bucket> parts, List<Deletion> deletions) {
     /// @param path the deepest directory that contained all of the files
     public record Deletion(long index, Instant at, NodeId node, RelativePath path, int files) {}
 
-    /// A bulk deletion that is being collected, with the time at which its latest file was deleted.
+    /// A bulk deletion to which more files may still be added. `endMillis` is the time of the latest deletion so
+    /// far.
     private record Run(Deletion deletion, long endMillis) {
         private static Run of(JournalLine line) {
             Instant at = Instant.ofEpochMilli(line.by().clockMillis());

@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Computes one [UsageReport]. Old versions are counted under the current path of their file, or under its last
-/// path if the file was deleted. Not thread-safe.
+/// Computes one [UsageReport]. The old versions of a file are counted under the file's current path, or under the
+/// last path if the file was deleted. Not thread-safe.
 final class UsageCount {
     private static final int ASKED_MAX = 2048;
 
@@ -38,7 +38,8 @@ final class UsageCount {
     private final Function<List<Digest>, Set<Digest>> kept;
     private final SpillingMap<Name, Sizes> entries;
 
-    /// The checksums of the counted pairs of name and content, so that equal versions are counted once per row.
+    /// The checksums of the versions (report row and content) that have been counted. Identical versions are
+    /// counted only once in each row of the report.
     private final SpillingSet<Long> counted;
 
     private final List<OldVersion> unasked = new ArrayList<>();
@@ -119,8 +120,8 @@ final class UsageCount {
             if (state.content() instanceof Content.File file
                     && (live == null || !live.content().equals(file))
                     && counted.add(new Checksum().add(name).add(file).value())) {
-                // The large versions of a file that was only appended to share the disk space of the longest
-                // version.
+                // If a file was only appended to, its versions share one file on disk. Count only the longest
+                // version, and any versions that are small enough to be stored inline.
                 unasked.add(new OldVersion(path, file.digest(), isContinued ? file.inlineBytes() : file.sizeBytes()));
                 isContinued = state.provenance().grownSince().isPresent();
             }

@@ -45,7 +45,7 @@ final class ZipWriter implements AutoCloseable {
     private final ZoneId zone;
     private final Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
     private final ByteBuffer deflated = ByteBuffer.allocate(BUFFER_BYTES);
-    /// The most recent headers of the central directory. Earlier headers have been passed to `overflow`.
+    /// The most recent headers of the ZIP central directory. Earlier headers have been moved to `overflow`.
     private final ByteBuffer directory = ByteBuffer.allocate(NAME_BYTES_MAX + HEADER_BYTES_MAX);
     private long written;
     private long entries;
@@ -54,7 +54,7 @@ final class ZipWriter implements AutoCloseable {
     interface Overflow {
         void add(ByteBuffer bytes) throws IOException;
 
-        /// Writes all bytes that were added to the sink.
+        /// Writes to `sink` all bytes that have been stored so far.
         void readBack(OpenContent.Sink sink) throws IOException;
     }
 

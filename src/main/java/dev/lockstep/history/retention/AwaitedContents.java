@@ -17,10 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the contents that this node still has to write to its folder, by comparing the catalog with the folder
-/// index. Neither has to fit into memory, and none of the work runs on the control loop. Thread-safe.
+/// Finds the file contents that this node still has to write to its folder, by comparing the catalog with the
+/// folder index. The comparison uses bounded memory, and does not run on the control loop. Thread-safe.
 ///
-/// @param compared supplies a future that completes once the catalog has all commits from before the node started
+/// @param compared supplies a future that completes once the catalog has caught up with the cluster after a start
 record AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<CompletableFuture<Boolean>> compared) {
     private static final int PAGE_ENTRIES = 512;
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -29,16 +29,16 @@ record AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<Comple
         return new AwaitedContents(parts.catalog(), parts.store().inFolder(), parts.replica()::compared);
     }
 
-    /// Waits until the other methods may be called. Just after the node has started, the catalog can be missing
-    /// commits.
+    /// Waits until the catalog has caught up after a start of the node. Call this before any other method,
+    /// because their results are wrong while commits are missing.
     ///
     /// @return false if the wait timed out
     boolean awaitCatalog() throws InterruptedException {
         return Futures.awaitOrCancel(compared.get(), PATIENCE).isPresent();
     }
 
-    /// Returns the given contents that some entry has in the catalog but not yet in the folder. Each content is
-    /// mapped to one such entry. This reads all entries, unless every content is found earlier.
+    /// Selects those of the given contents that still have to be written to the folder. Each selected content is
+    /// mapped to one entry that needs the content. In the worst case, this reads all entries of the catalog.
     Map<Digest, EntryId> among(Set<Digest> contents) {
         Map<Digest, EntryId> awaited = new HashMap<>();
         EntryId after = EntryId.ROOT;
@@ -69,10 +69,11 @@ record AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<Comple
                 && !inFolder.holds(entry);
     }
 
-    /// Returns the next files whose content is not recorded in the folder index, sorted by id.
+    /// Returns the next files that still have to be written to the folder according to the folder index, sorted
+    /// by id.
     ///
-    /// @param count the number of files to return. The result can exceed it by up to one page, and is shorter
-    ///     only at the end of the catalog
+    /// @param count the number of files to return. The result can have up to one page of entries more. It has
+    ///     fewer only at the end of the catalog
     List<Entry> filesAfter(EntryId after, int count) {
         List<Entry> files = new ArrayList<>();
         List<Entry> page = page(after);

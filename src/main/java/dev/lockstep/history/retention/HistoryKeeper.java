@@ -15,16 +15,16 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Maintains old contents in the background, by alternately running the [Pruner] and the anti-entropy of
-/// [Redundancy]. Only one thread may run the rounds.
+/// Maintains old file contents in the background. It alternates between the [Pruner], which removes contents, and
+/// [Redundancy], which copies under-replicated contents. Only one thread may call [#round] and [#work].
 public final class HistoryKeeper {
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    /// The pause between rounds while there is a backlog, for example after a start. It is short so that checking
-    /// a long history does not take minutes.
+    /// The pause between two calls of [#work] while more work is waiting, for example after a start. The pause is
+    /// short so that checking a long history does not take minutes.
     private static final Duration BEHIND_PAUSE = Duration.ofMillis(50);
-    /// The pause between rounds while a caller is waiting for the [HolderCount].
+    /// The pause between two calls of [#work] while another thread is waiting for an up-to-date [HolderCount].
     private static final Duration AWAITED_PAUSE = Duration.ofMillis(250);
-    /// The maximum wait for the next commit. Rounds are needed even without commits, because other programs may
+    /// The maximum wait for the next commit. Pruning has to run even without commits, because other programs may
     /// fill the disk.
     private static final Duration REST_MAX = Duration.ofSeconds(10);
 
@@ -40,8 +40,8 @@ public final class HistoryKeeper {
     private final LongFunction<Duration> age;
     private long pruneAtNanos;
 
-    /// @param age returns how long ago a timestamp (in nanoseconds since 1970) was, unaffected by jumps of the
-    ///     wall clock
+    /// @param age converts a timestamp (in nanoseconds since 1970) to the time that has elapsed since. The result
+    ///     must be unaffected by jumps of the wall clock
     public HistoryKeeper(
             Redundancy.Sources parts,
             FolderIndex index,

@@ -18,16 +18,16 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Advances the periods of the catalog's [PeakSizes] while this node is the leader. The length of a period is
-/// derived from the leader's own `history-age`, and is measured in its running time. Only one thread may run the
-/// rounds.
+/// Begins each new period for which the catalog tracks the peak size of the folder ([PeakSizes]). Only the leader
+/// does this. The length of a period is a fraction of the leader's `history-age` setting, and downtime does not
+/// count. Only one thread may call [#round].
 ///
-/// The first period needs log format 6, which release 1.0.0 cannot read. It is therefore begun only once the
-/// folder approaches the history limits of that release. Later periods are begun only while an old peak still has
-/// to expire, so that an idle folder adds nothing to the log.
+/// The first period needs log format 6, which release 1.0.0 cannot read. The first period therefore begins only
+/// once the folder approaches the fixed history limits of that release. Later periods begin only while the folder
+/// is smaller than its recorded peak size, so that an idle folder adds nothing to the log.
 public final class HistoryPeriods {
 
-    /// The first period begins when the folder exceeds a limit divided by this number.
+    /// Tracking of peak sizes begins when the folder exceeds one fifth of a fixed history limit.
     private static final int APPROACH_PART = 5;
 
     private static final Logger log = LoggerFactory.getLogger(HistoryPeriods.class);
@@ -57,8 +57,8 @@ public final class HistoryPeriods {
         this.age = age;
     }
 
-    /// Proposes the next period if it is due. Call this soon after commits, and periodically when there are no
-    /// commits. If the proposal fails, a later round repeats it.
+    /// Proposes to begin the next period of [PeakSizes], if the period is due. Call this soon after commits, and
+    /// periodically when there are no commits. A failed proposal is repeated by a later call.
     public void round() {
         if (proposed.isDone()) {
             catalog.read(this::next)

@@ -4,9 +4,9 @@ import java.util.Optional;
 
 /// Describes how far back the history of one node reaches. Times are in milliseconds since 1970.
 ///
-/// @param completeSince no version that was current after this time has been pruned
-/// @param deletedSince for files that were deleted or changed after this time, the last version before that event
-///     has not been pruned. Files that are saved constantly are excluded
-/// @param prunedEarlyBy the limit that caused such a last version to be pruned before it reached `history-age`,
-///     if any
+/// @param completeSince the time since which this node has pruned none of the versions that the files have had
+/// @param deletedSince the time since which deletions and overwrites can be undone, because the replaced versions
+///     have not been pruned. This does not hold for files that are saved constantly
+/// @param prunedEarlyBy the limit, if any, that forced this node to prune such a replaced version before
+///     `history-age`
 public record HistoryReach(long completeSince, long deletedSince, Optional<HistoryLimit> prunedEarlyBy) {}

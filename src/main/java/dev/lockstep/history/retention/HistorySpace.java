@@ -5,8 +5,9 @@ import dev.lockstep.cluster.catalog.records.FolderSize;
 import dev.lockstep.disk.content.OldContent;
 import dev.lockstep.disk.content.space.AvailableSpace;
 
-/// Computes the size limits of a node's history. By default, the history is large enough to undo the deletion or
-/// overwriting of the whole folder at its peak size, provided that the disk has enough free space.
+/// Computes the size limits of a node's history. By default, the history can hold a copy of the whole folder at
+/// the folder's peak size, if the disk has enough free space. Users can then undo the deletion or overwriting of
+/// all files.
 ///
 /// @param folder the largest size that the folder has had within `history-age`
 record HistorySpace(Retention configured, FolderSize folder) {
@@ -22,11 +23,11 @@ record HistorySpace(Retention configured, FolderSize folder) {
     }
 
     /// Returns the limits that result from the free disk space. The history may use half of the space that would
-    /// be free without it, and more if that is needed for a full copy of the folder. A new content that could
-    /// never fit is ignored, because pruning for it would be useless.
+    /// be free if the history were empty. The history may use more if a full copy of the folder needs more.
     ///
     /// @param withoutHistory the space that would be free if the history were empty
-    /// @param wantedBytes the space that is needed for a new content
+    /// @param wantedBytes the space that is needed for a new file. The value is ignored if the file would not fit
+    ///     even with an empty history
     Retention fitting(AvailableSpace withoutHistory, long wantedBytes) {
         long bytes = withoutHistory.bytes() - (wantedBytes > withoutHistory.bytes() ? 0 : wantedBytes);
         long files = withoutHistory.files();

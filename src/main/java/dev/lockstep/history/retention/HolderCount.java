@@ -2,15 +2,15 @@ package dev.lockstep.history.retention;
 
 import java.util.List;
 
-/// Counts the contents that this server does not have and that too few other servers have. Each content is
-/// counted on only one server, so the sum over all servers is the total for the cluster.
+/// Counts the under-replicated file contents that this server does not have. Only one server counts each content,
+/// so the sum over all servers is the total for the cluster.
 ///
-/// @param logIndex the log index up to which commits have been counted; -1 until the count covers all commits
-///     before the last membership change
+/// @param logIndex the log index up to which the numbers are complete. After a membership change, it is -1 until
+///     all earlier commits have been examined again
 /// @param few the number of current and old contents that at least one server has, but fewer than a majority
 /// @param isLasting whether `few` has not decreased for a minute
 /// @param nowhere the number of files whose content no voter has
-/// @param leaving the files and old versions that only the leaving voter has
+/// @param leaving the files and old versions that are stored only on the voter that is being removed
 public record HolderCount(long logIndex, long few, boolean isLasting, long nowhere, Files leaving) {
     static final HolderCount UNKNOWN = new HolderCount(-1, 0, false, 0, Files.NONE);
 

@@ -10,11 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The set of servers that are responsible for storing contents. A majority of them must have each content.
+/// The set of servers that are responsible for storing file contents. Each content must be on a majority of these
+/// servers.
 ///
 /// @param servers the servers, excluding the leaving voter
-/// @param leaving a voter that is about to be removed. Contents can be copied from it, but its copies do not
-///     count
+/// @param leaving a voter that is about to be removed. Other servers can still copy contents from this voter, but
+///     the voter does not count towards the majority
 record Keepers(List<NodeId> servers, Optional<NodeId> leaving) {
 
     Keepers {
@@ -45,7 +46,7 @@ record Keepers(List<NodeId> servers, Optional<NodeId> leaving) {
                 .toList();
     }
 
-    /// Returns whether the leaving voter is the only holder of a content.
+    /// Returns whether the voter that is being removed is the only node that has a content.
     boolean isLeavingWith(Set<NodeId> holders) {
         return leaving.isPresent() && holders.equals(Set.of(leaving.get()));
     }

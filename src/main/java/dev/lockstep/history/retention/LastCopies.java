@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Finds the old contents that this server should not prune to gain free space. Among the servers that have a
-/// content, the first server in the order of [Keepers] keeps it. One copy therefore survives even if all servers
-/// prune simultaneously. Calls block.
+/// Finds the old contents that this server must keep because it may have the last copy. For each content, the
+/// first of the servers that have the content, in the order of [Keepers], keeps its copy. One copy therefore
+/// survives even if all servers prune simultaneously. Each call blocks until the servers have answered.
 record LastCopies(NodeId self, Supplier<List<NodeId>> servers, ContentSearch search) implements Pruner.OtherHolders {
     @Override
     public Set<Digest> keptHere(List<Digest> contents) {

@@ -27,8 +27,8 @@ final class PrunedVersions {
 
     private final HistoryNotes notes;
 
-    /// The time at which the newest pruned version had entered the history, in milliseconds since 1970. The key
-    /// is the name of the note under which the time is saved.
+    /// For each reason for pruning, when the newest pruned version entered the history, in milliseconds since
+    /// 1970. The keys are the names under which `HistoryNotes` saves these times.
     private final Map<String, Long> newest = new ConcurrentHashMap<>();
 
     private final Set<String> unsaved = new TreeSet<>();
@@ -56,8 +56,8 @@ final class PrunedVersions {
         }
     }
 
-    /// Saves the times, and logs a warning if last versions were pruned early. Call this at the end of a pruning
-    /// pass.
+    /// Saves the times of the newest pruned versions. Logs a warning if the last old version of a file was pruned
+    /// before `history-age`. Call this at the end of each pruning run.
     synchronized void save() {
         unsaved.forEach(note -> notes.set(note, newest(note)));
         unsaved.clear();

@@ -29,33 +29,34 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Prunes old contents from this node's history. Pruning only frees disk space on this node. It is not erasure: a
-/// pruned content may still exist on other nodes and in the log. Thread-safe.
+/// Prunes old contents from this node's history. Pruning only frees disk space on this node. Unlike an erased
+/// content, a pruned content may still exist on other nodes and in the log. Thread-safe.
 ///
-/// [HistoryKeeper] runs a pass every minute (every ten minutes if there are more than 10,000 contents), and
-/// whenever the free space halves. A write that does not have enough free space also runs a pass. A pass has
-/// three steps:
+/// [HistoryKeeper] runs a pruning pass over all old contents every minute (every ten minutes if there are more
+/// than 10,000 contents), and whenever the free space halves. A write that does not have enough free space also
+/// runs a pass. A pass has three steps:
 ///
 /// 1. It removes the contents that are older than the [Retention] allows, by default 30 days.
 /// 2. It removes the contents with the lowest [RetentionRank] until the total size and count are within the
 ///    retention. Contents younger than a minute are spared.
-/// 3. It removes more contents, including young ones, until enough disk space is free ([HistorySpace]). The last
-///    copy of a file's last version ([LastCopies]) is spared unless the log needs the space. A new file has to
-///    wait instead.
+/// 3. It removes more contents, including young ones, until enough disk space is free ([HistorySpace]). If no
+///    other server keeps a file's last version ([LastCopies]), that version is pruned only to free space for the
+///    Raft log, and not for a new file.
 ///
 /// A content that this node still has to write to its folder is never removed. The content of a pending proposal
-/// is not affected either, because it remains staged for as long as its proposer claims it ([StagedSweep]).
+/// is not affected either, because such a content remains in the staging directory ([StagedSweep]).
 final class Pruner implements AvailableSpace.Reclaimer {
     /// Contents that entered the history less than this long ago are kept, unless the disk needs the space.
     private static final Duration FRESH = Duration.ofMinutes(1);
     /// The maximum time by which file timestamps may lag behind the clock.
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /// The maximum number of contents that a pass holds in memory. The pass reads the directory again for each
-    /// further batch.
+    /// The maximum number of contents that are held in memory while pruning. The history directory is read again
+    /// for each further batch.
     static final int PART_CONTENTS = 20_000;
     private static final int ASKED_AT_ONCE = 2048;
-    /// While the history uses at most this fraction of its limits, it accepts a copy of any content.
+    /// While the history uses at most this fraction of its limits, this node copies old contents from other nodes
+    /// regardless of their rank.
     private static final double FULL = 0.8;
 
     private static final Retention EVERYTHING = new Retention(Retention.UNLIMITED_AGE, Long.MAX_VALUE, Long.MAX_VALUE);
@@ -74,20 +75,22 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
     @FunctionalInterface
     interface OtherHolders {
-        /// @return the given contents that no other server is guaranteed to keep
+        /// @return those of the given contents that this server must keep, because no other server is guaranteed
+        ///     to keep them
         Set<Digest> keptHere(List<Digest> contents);
     }
 
     /// The checks that can prevent a content from being pruned.
     ///
-    /// @param isSyncingFailing reports whether fsync is failing. After a power loss, the replaced contents in the
-    ///     history might then be the only remaining versions
+    /// @param isSyncingFailing reports whether fsync is failing. If so, a power loss could destroy the new
+    ///     versions in the folder, and only the old versions in the history would remain
     record Holds(AwaitedContents awaited, BooleanSupplier isSyncingFailing, OtherHolders otherHolders) {}
 
-    /// The state of the history after the most recent pass or accepted copy.
+    /// The state of the history, as updated after each pruning run and for each content that is copied from
+    /// another node.
     ///
-    /// @param leastWorth the lowest rank among the contents that were kept when others had to be pruned. It is
-    ///     [Long#MAX_VALUE] if no content was kept, and [RetentionRank#NONE] if nothing had to be pruned yet
+    /// @param leastWorth the lowest rank that survived the last pruning by rank. It is [Long#MAX_VALUE] if no
+    ///     content survived, and [RetentionRank#NONE] if nothing had to be pruned yet
     private record Last(Use use, Retention bounds, AvailableSpace room, long leastWorth) {}
 
     /// The number of old contents and their disk usage.
@@ -110,8 +113,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
     }
 
     /// @param clock the wall clock, which is used to rank contents
-    /// @param age returns how long ago a file timestamp (in nanoseconds since 1970) was. It must be unaffected by
-    ///     jumps of the wall clock, because contents are pruned by their age
+    /// @param age converts a file timestamp (in nanoseconds since 1970) to the time that has elapsed since. The
+    ///     result must be unaffected by jumps of the wall clock, because contents are pruned by their age
     Pruner(
             Catalog catalog,
             ContentStore store,
@@ -145,8 +148,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
         return catalog.read(view -> pruned.reach(view, clock.millis(), this::isTooOld));
     }
 
-    /// Returns whether a version that was superseded at this time (in milliseconds since 1970) is older than the
-    /// retention allows.
+    /// Returns whether a version has exceeded `history-age`, given the time at which the version was superseded
+    /// (in milliseconds since 1970).
     boolean isTooOld(long millis) {
         return millis != 0
                 && age.apply(TimeUnit.MILLISECONDS.toNanos(millis))
@@ -156,22 +159,22 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
     // --- removing ---
 
-    /// Returns whether the free space or the number of free inodes has halved since the last pass.
+    /// Returns whether the free space or the number of free inodes has halved since the last pruning run.
     boolean hasFreeSpaceHalved() throws IOException {
         AvailableSpace now = store.room();
         AvailableSpace before = last.room();
         return now.bytes() <= before.bytes() / 2 || now.files() <= before.files() / 2;
     }
 
-    /// Returns whether the free space or the number of free inodes has doubled since the last pass. Contents that
-    /// had to be pruned may then fit again.
+    /// Returns whether the free space or the number of free inodes has doubled since the last pruning run. If so,
+    /// there may be space to copy pruned contents back from other nodes.
     boolean hasFreeSpaceDoubled() throws IOException {
         AvailableSpace now = store.room();
         AvailableSpace before = last.room();
         return now.bytes() / 2 > before.bytes() || now.files() / 2 > before.files();
     }
 
-    /// Runs one pruning pass that tries to make `bytes` of free space available. The periodic pass uses 0 bytes.
+    /// Prunes the history once, and tries to make `bytes` of free space available. Periodic pruning passes 0.
     @Override
     public boolean reclaimSpace(long bytes) throws IOException {
         try (Workspace.Scope scope = workspace.scope()) {
@@ -209,7 +212,7 @@ final class Pruner implements AvailableSpace.Reclaimer {
         private final Retention retention = configured.get();
         private final long begunNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
         private Use use = new Use(0, 0);
-        /// The contents that would have been pruned if they were not so young.
+        /// The number and size of the contents that exceed the limits, but are too young to be pruned.
         private Use spared = new Use(0, 0);
 
         private boolean hasRemoved;
@@ -227,9 +230,10 @@ final class Pruner implements AvailableSpace.Reclaimer {
         ///     kept free
         /// @return whether any content was pruned
         boolean run(long wantedBytes) throws IOException {
-            // `retention` holds the configured limits, and `allowed` adds the size of the folder to them. `kept`
-            // equals `allowed`, but is unlimited while fsync fails. `fitting` holds the limits of the disk.
-            // `bounds` is the stricter of `allowed` and `fitting`, and is used by `admit`.
+            // `allowed` is the configured limits plus the size of the folder. `kept` equals `allowed`, except
+            // that it is unlimited while fsync fails. `fitting` is the limits that the free disk space imposes.
+            // `bounds` is the stricter of `allowed` and `fitting`, and decides which contents are copied from
+            // other nodes.
             synchronized (Pruner.this) {
                 boolean keepsAll = isSyncingFailing.getAsBoolean();
                 removeOlderThan(keepsAll ? EVERYTHING.age() : retention.age());
@@ -259,7 +263,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
                     });
         }
 
-        /// Prunes the contents with the lowest rank until the history is within both limits.
+        /// Prunes the lowest-ranked contents until the history is within both the configured limits (`kept`) and
+        /// the limits of the disk (`fitting`).
         ///
         /// @return the lowest rank among the remaining contents, or [Long#MAX_VALUE] if none remains
         private long shrink(Retention kept, Retention fitting) throws IOException {
@@ -284,8 +289,9 @@ final class Pruner implements AvailableSpace.Reclaimer {
             return leastWorth[0];
         }
 
-        /// Returns whether this server has to keep the content as the last copy of a file's last version. To save
-        /// requests, this also asks the peers about the following candidates and caches the answers.
+        /// Returns whether the content is the last version of a file, and no other server is guaranteed to keep a
+        /// copy. To save requests, this method also asks the peers about the next candidates, and caches the
+        /// answers.
         private boolean isLastCopy(Evictable one) {
             Digest content = one.content().digest();
             if (RetentionRank.isLastVersion(one.worth()) && !lastCopies.containsKey(content)) {
@@ -301,8 +307,9 @@ final class Pruner implements AvailableSpace.Reclaimer {
             return RetentionRank.isLastVersion(one.worth()) && lastCopies.getOrDefault(content, false);
         }
 
-        /// Prunes a candidate if the history still exceeds the limits. A content that is too young to be pruned
-        /// is counted as if it had been pruned, so that no higher-ranked content is pruned in its place.
+        /// Prunes a candidate if the history still exceeds the limits. A candidate that is too young is kept, but
+        /// is subtracted from the size of the history anyway. Otherwise, a higher-ranked content would be pruned
+        /// instead.
         ///
         /// @return false if the history is already within the limits
         private boolean thinOut(Evictable one, Retention bounds) throws IOException {
@@ -371,17 +378,18 @@ final class Pruner implements AvailableSpace.Reclaimer {
             return age.apply(one.sinceNanos());
         }
 
-        /// Returns whether a content was older than [#FRESH] when the pass began. A content that has arrived
-        /// since then has not been ranked.
+        /// Returns whether a content was already older than [#FRESH] when this pruning run began. Contents that
+        /// arrived during the run have not been ranked, and must not be pruned by rank.
         private boolean isSettled(OldContent one) {
             return age(one).minus(age.apply(begunNanos)).compareTo(FRESH) > 0;
         }
 
-        /// Returns whether a content may be pruned to gain free space. A very new content is kept, because the
-        /// commit that needs it may not be in the catalog yet.
+        /// Returns whether a content may be pruned to gain free space. A very new content is kept, because a
+        /// commit that has not reached the catalog yet may need the content.
         private boolean isEvictable(OldContent one) {
             Duration since = age(one);
-            // The content may have just been moved from staging, and a proposal in flight may rely on this copy.
+            // The content may have just come from the staging directory, and a pending proposal may rely on this
+            // copy.
             boolean mayBeProposed = !one.wasPlaced() && since.compareTo(FRESH) <= 0;
             return !mayBeProposed && since.compareTo(TICK) > 0;
         }
@@ -399,11 +407,11 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
     // --- copies ---
 
-    /// Selects the contents that this node should copy from other nodes. While the history is nearly full, it
-    /// accepts only contents that outrank a content that it already has. Other contents would be pruned
-    /// immediately, and then be copied again.
+    /// Selects the old contents that this node should copy from other nodes. While the history is nearly full, a
+    /// content is selected only if it outranks the lowest-ranked stored content. Otherwise, this node would copy
+    /// and prune the same contents over and over.
     ///
-    /// @return a predicate that the caller has to test for each content just before copying it
+    /// @return a predicate that the caller has to test just before copying each content
     Predicate<Content.File> welcome(List<Content.File> contents) {
         Map<Digest, Long> worth = new HashMap<>();
         return content -> admit(content, () -> {

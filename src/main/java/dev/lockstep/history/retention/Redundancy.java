@@ -26,35 +26,38 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Anti-entropy for file contents: ensures that a majority of the servers have each content. Readers do not
-/// count. Only one thread may run the rounds.
+/// Ensures that each file content is stored on a majority of the servers (anti-entropy). Copies on readers do not
+/// count. Only one thread may call [#round].
 ///
 /// 1. Each server reads new history records as they arrive, and rereads all records every ten minutes. For each
-///    old content that the server does not have, it asks the voters who has it ([Shortfall], with backoff).
-/// 2. If too few servers have the content, rendezvous hashing ([Keepers]) selects the servers that copy it. After
-///    four attempts, any server copies it.
+///    old content that the server does not have, the server asks the voters which of them have a copy
+///    ([Shortfall], with backoff).
+/// 2. If too few servers have the content, rendezvous hashing ([Keepers]) selects the servers that copy it. If
+///    copies are still missing after four lookups, any server copies the content.
 /// 3. A content is not copied if it is older than the retention allows, or if the [Pruner] would remove it
 ///    immediately.
 ///
-/// Current contents are fetched when they are written to the folder, so [UnplacedContents] only counts their
-/// holders. A membership change restarts the count.
+/// The contents of current files are not copied here, because each server fetches them for its folder anyway.
+/// [UnplacedContents] only counts their copies. A membership change restarts the count.
 public final class Redundancy {
     private static final int BATCH_RECORDS = 256;
     private static final int ASKED_FOR_MAX = 2 * BATCH_RECORDS;
-    /// The maximum number of tracked old versions that are still in the folder. The next pass checks the rest.
+    /// The maximum size of `Pass.unreplaced`. Further versions are checked when all history records are read
+    /// again.
     private static final int UNREPLACED_MAX = 1024;
 
     static final int NAMED_MAX = 5;
     private static final long PASS_EVERY_NANOS = Duration.ofMinutes(10).toNanos();
-    /// The time after which a round stops copying, so that the published count remains up to date.
+    /// One call of [#round] stops copying after this time, so that the published [HolderCount] remains up to
+    /// date.
     private static final long COPYING_NANOS = Duration.ofMillis(500).toNanos();
 
-    /// The maximum time that new records are left unread while a burst of commits continues or the folder catches
-    /// up.
+    /// The maximum time for which reading new history records is postponed during a burst of commits, or while
+    /// the folder catches up.
     private static final long FOLLOWING_NANOS = Duration.ofSeconds(30).toNanos();
 
     private static final long LASTING_NANOS = Duration.ofMinutes(1).toNanos();
-    /// The removal of a voter is considered abandoned if nobody has requested its count for this long.
+    /// The removal of a voter is considered abandoned if [#countWithout] has not been called for this long.
     private static final long LEAVING_NANOS = Duration.ofMinutes(2).toNanos();
 
     private final Sources parts;
@@ -85,21 +88,22 @@ public final class Redundancy {
         this.pruner = pruner;
     }
 
-    /// Returns the log index up to which erasures are known here. This node has stopped copying the contents that
-    /// they erased. Any thread may call this.
+    /// Returns the log index of the last erasure that this class has noticed. The contents that this or an
+    /// earlier erasure removed are not copied any more. Any thread may call this.
     long knownErasure() {
         return knownErasure;
     }
 
-    /// Returns the most recent count, or an incomplete count if the servers have changed since. Any thread may
-    /// call this.
+    /// Returns the most recent count of under-replicated contents. If the set of servers has changed since that
+    /// count, the result is marked as incomplete. Any thread may call this.
     public HolderCount count() {
         Published last = published;
         return last.keepers().equals(keepers()) ? last.count() : HolderCount.UNKNOWN;
     }
 
-    /// Makes this node count and copy as if a voter had already left, and returns the current count. The caller
-    /// has to keep calling this for as long as the removal is in progress. Any thread may call this.
+    /// Makes this node treat a voter as already removed, so that the voter's contents are copied to the other
+    /// servers. Returns the current count of under-replicated contents. The caller has to repeat this call for as
+    /// long as the removal is in progress. Any thread may call this.
     public HolderCount countWithout(NodeId voter) {
         leaving = new Leaving(voter, parts.clock().getAsLong());
         return count();
@@ -113,8 +117,8 @@ public final class Redundancy {
         return new Keepers(parts.servers().get(), going);
     }
 
-    /// Returns whether another round is needed even without a new commit, because the servers have changed or a
-    /// voter is leaving. Any thread may call this.
+    /// Returns whether [#round] has to run even without a new commit, because the set of servers has changed or a
+    /// voter is being removed. Any thread may call this.
     boolean isOutdated() {
         Published last = published;
         return !last.keepers().equals(keepers()) || last.keepers().leaving().isPresent();
@@ -136,14 +140,15 @@ public final class Redundancy {
         if (pass == null || !pass.keepers.equals(keepers)) {
             pass = new Pass(keepers, pass == null);
         } else if (erasure != knownErasure) {
-            // Restart the pass, because it may have queued erased contents for copying.
+            // Start over after an erasure, because erased contents may already be queued for copying.
             pass = new Pass(keepers, pass.isAlone);
         }
         knownErasure = erasure;
         return pass.round();
     }
 
-    /// The state of counting and copying for one set of servers.
+    /// The progress of finding and copying under-replicated contents. It is replaced when the set of servers
+    /// changes.
     private final class Pass {
         private final Keepers keepers;
         private final boolean isKeeper;
@@ -151,32 +156,33 @@ public final class Redundancy {
         private final long beganNanos = parts.clock().getAsLong();
         private final Shortfall shortfall;
         private final long firstIndex = parts.catalog().appliedIndex();
-        /// Old versions that are still in this node's folder. They are checked again in each round, because an
-        /// application may overwrite them before Lockstep moves them to the history.
+        /// Superseded versions that are still in this node's folder. They are checked again in each call of
+        /// [#round], because an application may overwrite such a file before Lockstep has moved the file to the
+        /// history.
         private final Map<EntryId, HistoryRecord> unreplaced = new LinkedHashMap<>();
 
         private @Nullable HistoryRecord last;
-        /// The latest timestamp among the history records that were read since the scan started at the oldest
-        /// record.
+        /// The latest timestamp among the history records that have been read so far. It is reset when reading
+        /// restarts at the oldest record.
         private long latestMillis;
 
         private long againNanos = parts.clock().getAsLong() + PASS_EVERY_NANOS;
-        /// Contents that were found damaged on this node. This node copies them again, even if it is another
-        /// node's turn.
+        /// Contents whose copy on this node was found damaged. This node fetches them again, even if rendezvous
+        /// hashing would select another server.
         private Set<Digest> damaged = Set.of();
         /// All history records that were superseded up to this log index have been read.
         private long readIndex = -1;
 
         private long countedIndex = -1;
-        /// The applied index of the catalog in the previous round.
+        /// The applied index of the catalog at the previous call of [#round].
         private long seenIndex = -1;
-        /// The time since which at least one full batch of new records has been waiting.
+        /// The time since which at least one full batch of new history records has been waiting to be read.
         private OptionalLong followingSinceNanos = OptionalLong.empty();
 
         private final UnplacedContents current;
 
-        /// @param isAlone whether only this server is restarting its count, because it has just started or has
-        ///     regained free space
+        /// @param isAlone whether this server starts over without the other servers, because it has just started
+        ///     or has regained free space
         Pass(Keepers keepers, boolean isAlone) {
             this.keepers = keepers;
             this.isAlone = isAlone;
@@ -197,8 +203,8 @@ public final class Redundancy {
         boolean round() throws IOException, InterruptedException {
             boolean isBehind;
             List<Digest> due;
-            // If a voter is leaving, its removal waits for the count, so read all records before copying
-            // anything.
+            // The removal of a voter waits for a complete count of the under-replicated contents. In that case,
+            // read all history records before copying anything.
             do {
                 try (var _ = parts.store().stay()) {
                     isBehind = !shortfall.isFull() && read();
@@ -214,8 +220,8 @@ public final class Redundancy {
 
         // --- old contents ---
 
-        /// Reads the next batch of history records. The scan restarts at the oldest record periodically, and
-        /// after a damaged content was found.
+        /// Reads the next batch of history records. Reading restarts at the oldest record every ten minutes, and
+        /// whenever a damaged content is found.
         ///
         /// @return whether more records are waiting
         private boolean read() throws IOException, InterruptedException {
@@ -232,8 +238,8 @@ public final class Redundancy {
                 return false;
             }
             for (HistoryRecord line : batch) {
-                // Records arrive in log order, so a record cannot be older than an earlier record, even if the
-                // clock of its node was behind.
+                // Records arrive in log order. Use the latest timestamp so far, so that a node with a slow clock
+                // cannot make a record look older than the preceding records.
                 latestMillis =
                         Math.max(latestMillis, line.superseded().orElseThrow().clockMillis());
                 if (!pruner.isTooOld(latestMillis)) {
@@ -258,9 +264,9 @@ public final class Redundancy {
             return true;
         }
 
-        /// Returns whether reading this batch should wait for the folder. During a bulk deletion or rewrite, all
-        /// nodes are still moving the old contents to their history. Reading the records earlier would cause a
-        /// useless search for each content, which would have to be repeated afterwards.
+        /// Returns whether this batch of history records should be postponed until the folder has caught up.
+        /// During a bulk deletion or rewrite, all nodes are still moving the old contents to their history.
+        /// Searching for these contents now would be useless, and would have to be repeated.
         private boolean isAheadOfFolder(List<HistoryRecord> batch, long appliedIndex, long nowNanos)
                 throws InterruptedException {
             boolean isLogMoving = appliedIndex != seenIndex;
@@ -281,7 +287,7 @@ public final class Redundancy {
         }
 
         private void take(HistoryRecord line, long nowNanos) throws IOException {
-            // A reverted version is stored only on the node that reverted it, and is not copied.
+            // A reverted local change is stored only on the node where it was made, and is never copied.
             if (!(line.state().map(HistoryRecord.State::content).orElse(null) instanceof Content.File file)
                     || line.what() == HistoryRecord.What.UNDONE
                     || !(isKeeper || damaged.contains(file.digest()))) {
@@ -296,10 +302,10 @@ public final class Redundancy {
             }
         }
 
-        /// Queues an old content that this node does not have. If only this server is recounting, it may have
-        /// lost the content without the other servers noticing. That also applies to records that arrive in the
-        /// first minute, because a node whose disk was restored receives the records of its lost contents again
-        /// while it catches up.
+        /// Queues an old content that this node does not have. After a start, this node may have lost the content
+        /// without the other servers noticing. This is assumed for the records that existed at the start, and for
+        /// the records that arrive within a minute. The latter matter if the disk was restored from a backup,
+        /// because the node then receives old records again.
         private void addLacking(Content.File file, HistoryRecord line, long nowNanos) {
             boolean isEarlier = line.superseded().orElseThrow().by().logIndex() <= firstIndex
                     || nowNanos - beganNanos < LASTING_NANOS;

@@ -13,17 +13,16 @@ import java.util.Map;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Ranks old contents by their value to users (their *worth*). The rank depends only on the catalog's records and
-/// the current time, so nodes that cannot keep everything keep the same versions. From highest to lowest:
+/// Ranks old contents by their value to users (their *worth*). The rank depends only on the catalog and the
+/// current time, so all nodes prefer the same versions. From highest to lowest:
 ///
 /// 1. The last version before a file was deleted or changed. A more recent deletion or change ranks higher, so
 ///    that the newest mistakes can be undone completely.
 /// 2. The last old version of a frequently saved (*busy*) file.
 /// 3. All other complete versions. The first version of each file is preferred, followed by versions that were
-///    current at a *round* time (a timestamp that ends in many zero bits). The older a version is, the rounder
-///    its time has to be for the same rank. The history of a constantly changing file therefore becomes sparser
-///    with age.
-/// 4. Unfinished versions, unless the file has no complete version.
+///    current at a *round* time (a timestamp that ends in many zero bits). An older version needs more such zero
+///    bits to reach the same rank. The history of a constantly changing file therefore becomes sparser with age.
+/// 4. Partly written (*unfinished*) versions, unless the file has no complete version.
 final class RetentionRank {
     /// The rank of a content that has no history record. Users cannot request such a content.
     static final long NONE = 0;
@@ -66,8 +65,8 @@ final class RetentionRank {
         return worth;
     }
 
-    /// @param worth receives the ranks. It may receive several ranks for one content, of which the highest
-    ///     applies
+    /// @param worth receives each content with a rank. If it receives the same content several times, the highest
+    ///     rank applies
     private static void rank(Catalog.View view, long nowMillis, ObjLongConsumer<Digest> worth) {
         view.forEachHistory(lines -> {
             int last = last(view, lines);
@@ -78,8 +77,8 @@ final class RetentionRank {
                     && live.content() instanceof Content.File file
                     && state(lines.get(last)) instanceof Content.File before
                     && before.sizeBytes() < file.sizeBytes()) {
-                // If the file was only appended to, the stored copy of its longer content also holds the earlier
-                // versions.
+                // The file may have been appended to. In that case, the stored copy of the current content also
+                // holds the last old version, and needs the same rank.
                 worth.accept(file.digest(), ofLast);
             }
             boolean isAnyWhole = lines.stream().anyMatch(RetentionRank::isWhole);
@@ -89,8 +88,8 @@ final class RetentionRank {
                 long own = isAnyWhole && line.isUnfinished()
                         ? UNFINISHED
                         : i == last ? ofLast : of(line, i == 0 && last > 0, false, nowMillis);
-                // Pruning the longest version of an appended file also removes its shorter versions, so it
-                // inherits their rank.
+                // The versions of an appended file share one file on disk, so pruning the longest version removes
+                // them all. A longer version therefore ranks at least as high as the shorter versions.
                 before = isGrown(line) ? Math.max(before, own) : own;
                 Digest content = content(line);
                 if (content != null) {
@@ -110,11 +109,11 @@ final class RetentionRank {
                 : ((long) LAST_OF_QUIET_FILE << TIME_BITS) + end.by().logIndex();
     }
 
-    /// Returns the index of the newest version that differs from the current content of the file. Unfinished
+    /// Returns the index of the newest version that differs from the current content of the file. Partly written
     /// versions are skipped if the file has any complete version.
     ///
-    /// @return -1 if there is no such version, if the records describe a dropped or reverted version, or if
-    ///     another file was deleted at the same path later
+    /// @return -1 if there is no such version. Also -1 for a version that exists only in the history, and for a
+    ///     deleted file if a newer file at the same path was deleted too
     private static int last(Catalog.View view, List<HistoryRecord> lines) {
         HistoryRecord end = lines.getLast();
         if (end.what().isLoser() || (end.what().isEnd() && !view.isLastDeleted(end))) {

@@ -15,18 +15,19 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Tracks the old contents that this node does not have, until it is known that enough servers have them or that
-/// no server has them. Not thread-safe.
+/// Tracks the old contents that this node does not have. A content is tracked until a lookup shows that enough
+/// servers have a copy, or that no server has a copy. Not thread-safe.
 ///
-/// The lookup of each content is retried with exponential backoff, because answers may be incomplete. A node that
-/// is moving a content from its folder to its history briefly has it in neither location, and a stopped node does
-/// not answer.
+/// The lookup of each content is retried with exponential backoff, because the answers may be incomplete. A
+/// stopped node does not answer. A running node can briefly miss a content that it is moving from its folder to
+/// its history.
 final class Shortfall {
     private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /// After this many retries (about two minutes), a content that only an unreachable node may have is left to
-    /// the next pass.
+    /// The maximum number of retries (about two minutes) for a content that only an unreachable node may have.
+    /// The content is then ignored until all history records are read again.
     private static final int ATTEMPTS_MAX = 7;
-    /// After this many attempts, this node copies a content even if it is another server's turn.
+    /// After this many lookups, this node copies an under-replicated content even if rendezvous hashing has
+    /// selected another server.
     private static final int PATIENT_ATTEMPTS = 4;
 
     private static final int WAITING_MAX = 10_000;
@@ -42,8 +43,8 @@ final class Shortfall {
         private int attempts;
         private long dueNanos;
         private SortedSet<NodeId> holders = new TreeSet<>();
-        /// The position of this node among the servers that do not have the content. Lower positions copy it
-        /// first.
+        /// The position of this node in the ordered list of the servers that lack the content. The first servers
+        /// in the list make the missing copies.
         private int rank;
 
         private boolean hasFailed;
@@ -89,7 +90,8 @@ final class Shortfall {
     }
 
     /// Like [#add], but for a content that this node may have lost without the other servers noticing. If too few
-    /// servers have the content, this node counts and copies it, regardless of whose turn it is.
+    /// servers have the content, this node reports the content as under-replicated and copies it, even if
+    /// rendezvous hashing selects another server.
     void addUnnoticed(Content.File lacking, HistoryRecord line, long nowNanos) {
         add(lacking, line, nowNanos);
         Objects.requireNonNull(waiting.get(lacking.digest())).isUnnoticed = true;
@@ -135,7 +137,8 @@ final class Shortfall {
                 .toList();
     }
 
-    /// Records that copying a content has failed. Its holders are looked up again before the next attempt.
+    /// Records that copying a content has failed. Before the next attempt, this node asks again which nodes have
+    /// the content.
     void failed(Digest content) {
         Waiting one = Objects.requireNonNull(waiting.get(content));
         one.hasFailed = true;
@@ -146,19 +149,20 @@ final class Shortfall {
         waiting.remove(content);
     }
 
-    /// Returns the number of under-replicated contents that this node is responsible for counting.
+    /// Returns the number of under-replicated contents that this node has to report. Only one server reports each
+    /// content.
     long few() {
         return held().filter(one -> one.rank == 0).count();
     }
 
-    /// Returns the history records of the contents that only the leaving voter has.
+    /// Returns the history records of the contents that are stored only on the voter that is being removed.
     List<HistoryRecord> leaving() {
         return held().filter(one -> keepers.isLeavingWith(one.holders))
                 .map(Waiting::line)
                 .toList();
     }
 
-    /// Returns the log index up to which the holders of all superseded contents are known.
+    /// Returns the log index up to which this node knows, for every old content, which nodes have a copy.
     long knownIndex() {
         return waiting.values().stream()
                 .filter(one -> one.holders.isEmpty() && one.attempts <= 1)

@@ -33,23 +33,26 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves staged contents that nobody needs to the history, where the [Pruner] may remove them later. Only one
-/// thread may run the rounds.
+/// Moves unneeded file contents from the staging directory to the history, where the [Pruner] may remove them
+/// later. Only one thread may call [#tryRound].
 ///
-/// A content remains staged while this node still has to write it to the folder, or while a member claims it. A
-/// proposer claims a content until its change is decided, however long that takes.
+/// A content remains staged while this node still has to write it to the folder, or while a member *claims* the
+/// content. A member claims the content of each of its pending changes, until the change is committed or
+/// rejected.
 ///
-/// All members are asked for their claims every 15 s. A content is moved after two rounds without a claim, or
-/// after an hour if a voter does not answer. A member that does not answer may still rely on the content, so its
-/// session is revoked first (fencing). Its proposals are then refused, and it copies their contents again.
+/// In each round, every 15 s, this node asks all members for their claims. A content is moved after two rounds
+/// without a claim, or after an hour if a voter does not answer. A member that does not answer may still rely on
+/// the content, so that member's session is revoked first (fencing). The member then has to send its proposals
+/// and their contents again.
 ///
 /// A partial download that no member claims is deleted after ten minutes.
 public final class StagedSweep {
     public static final Duration ROUND = Duration.ofSeconds(15);
-    /// The number of rounds for which an unclaimed partial download is kept. A node that has just started needs
-    /// time to read a large file before it claims the content again.
+    /// The number of rounds (ten minutes) for which a partial download is kept although no member needs it. A
+    /// restarted sender has to read a large file again before it can resume the transfer.
     private static final int BEGUN_ROUNDS = 40;
-    /// The number of rounds (one hour) for which a staged content is kept for a node that does not answer.
+    /// The number of rounds (one hour) for which a staged content is kept because an unreachable node may need
+    /// it.
     private static final int UNANSWERED_ROUNDS = 240;
 
     /// The maximum number of staged contents that one round examines. Later rounds handle the rest.
@@ -64,13 +67,14 @@ public final class StagedSweep {
     private final AwaitedContents awaited;
     private final Log cluster;
     private final CopyLeases.Observer leases;
-    /// For each unclaimed content, the number of consecutive rounds in which no member has claimed it.
+    /// For each staged content that no member needs, the number of consecutive rounds in which no member has
+    /// needed the content.
     private Map<Digest, Idle> idle = Map.of();
-    /// The contents that are known to be needed, each with an entry that needs it. This cache avoids searching
-    /// the catalog for them again.
+    /// Maps staged contents to an entry that still has to be written to the folder with that content. This cache
+    /// avoids repeated searches of the catalog.
     private final Map<Digest, EntryId> needed = new HashMap<>();
-    /// The commit index after the previous round. If a claim had ended by then because its change was committed,
-    /// this index includes that commit.
+    /// The commit index after the members were last asked which contents they need. A member stops needing a
+    /// content when its change is committed, and this index includes all such commits.
     private CompletableFuture<Long> committed = new CompletableFuture<>();
 
     /// The members that did not answer in the most recent round. `silentBefore` is the same for the previous
@@ -136,16 +140,17 @@ public final class StagedSweep {
                 .toList();
     }
 
-    /// Cleans up the idle contents that no entry needs. The expensive search of the catalog is delayed until this
-    /// point, because most staged contents are written to the folder before they have been idle for this long.
+    /// Cleans up the staged contents and partial downloads that no member has needed for a while, unless the
+    /// folder still needs them. That check is an expensive search of the catalog. It runs only now because most
+    /// staged contents are written to the folder much sooner.
     private void sweep(List<Digest> staged, List<Digest> begun) throws IOException, InterruptedException {
         Set<Digest> all = new HashSet<>(staged);
         all.addAll(begun);
         if (all.isEmpty() || !awaited.awaitCatalog()) {
             return;
         }
-        // Read the sessions before searching the catalog, so that the search sees every commit of the sessions
-        // that have ended.
+        // Read the sessions before searching the catalog. If a session has already ended, the search is then sure
+        // to see all commits of that session.
         List<NodeId> unfenced = Stream.concat(silent.stream(), silentBefore.stream())
                 .filter(node -> session(node).isRevocable())
                 .distinct()
@@ -153,7 +158,8 @@ public final class StagedSweep {
         needed.putAll(awaited.among(all));
         List<Digest> unneeded =
                 staged.stream().filter(content -> !needed.containsKey(content)).toList();
-        // The copies on a reader do not count towards a quorum, so a reader needs no fencing.
+        // A proposal relies only on the copies on voters. A reader can therefore remove its copy without revoking
+        // any session.
         if (unneeded.isEmpty() || unfenced.isEmpty() || !search.isVoter(self)) {
             for (Digest content : unneeded) {
                 leases.end(content, () -> store.staged().moveToHistory(content));
@@ -172,8 +178,8 @@ public final class StagedSweep {
         return catalog.read(view -> view.session(node));
     }
 
-    /// Proposes to revoke the session of a node, without waiting. A later round reads the result from the
-    /// catalog.
+    /// Proposes to revoke the client session of a node, without waiting for the commit. A later call of
+    /// [#tryRound] reads the result from the catalog.
     private void revoke(NodeId node) {
         Session open = session(node);
         if (open.isRevocable()) {

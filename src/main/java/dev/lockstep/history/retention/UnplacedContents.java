@@ -17,20 +17,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Counts the holders of the current contents that this node still has to write to its folder. A server has the
-/// content of every entry that it has written, so these are the only current contents that it can be missing. The
+/// Counts how many nodes have each current file content that this node still has to write to its folder. These
+/// are the only current contents that a server can lack, because all others are in the server's folder. The
 /// search runs in batches, and only if the folder keeps lagging behind the log. Not thread-safe.
 final class UnplacedContents {
-    /// The interval between counts. Most entries are written to the folder sooner, so their contents are never
-    /// looked up.
+    /// The interval between two searches for missing contents. Most files are written to the folder within this
+    /// time, so the peers never have to be asked about them.
     private static final long EVERY_NANOS = Duration.ofSeconds(3).toNanos();
-    /// The pause after a search is at least this many times as long as the search took.
+    /// To limit the load, the pause after a search lasts at least this many times as long as the search itself.
     private static final long PAUSE_FACTOR = 50;
-    /// The number of contents in one lookup. A node that is missing more contents looks up only one batch, unless
-    /// a voter is leaving.
+    /// The number of contents about which the peers are asked at a time. Only one such batch is looked up per
+    /// search, unless a voter is being removed.
     private static final int ASKED_MAX = 4096;
-    /// The maximum number of contents without a holder that are remembered individually. The rest are only
-    /// counted.
+    /// The maximum number of contents that are remembered individually as being on no node. Further such contents
+    /// are only counted.
     private static final int UNHELD_MAX = 20_000;
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -42,19 +42,19 @@ final class UnplacedContents {
     private long searchedNanos;
     private long searchTookNanos;
     private long logIndex = -1;
-    /// The log index that the control loop had handled at the previous count.
+    /// The log index that the control loop had processed when the contents were last counted.
     private long seenIndex = -1;
 
     private boolean isEmpty = true;
     private Census last = new Census();
 
-    /// The result of one search.
+    /// The result of one search for the contents that this node still has to write to its folder.
     private static final class Census {
-        /// The contents for which no holder was found. A content that all its holders are just moving also
-        /// appears here, but only for one count.
+        /// The contents that no node has reported. This can be a false alarm for one search, because a node
+        /// briefly misses a content that it is moving on its disk.
         private final Set<Digest> unheld = new HashSet<>();
-        /// The sum of the hash codes of the contents that do not fit into `unheld`. If two counts have the same
-        /// sum, none of these contents is new.
+        /// The sum of the hash codes of the unreported contents that do not fit into `unheld`. If two searches
+        /// have the same sum, they are assumed to have found the same contents.
         private long furtherUnheld;
 
         private final List<Digest> gone = new ArrayList<>();
@@ -62,8 +62,8 @@ final class UnplacedContents {
         private long few;
         private long nowhere;
         private long leaving;
-        /// The number of contents that were looked up, excluding those that already had no holder in the previous
-        /// count.
+        /// The number of contents that were looked up. Contents that were on no node in the previous search do
+        /// not count.
         private long asked;
 
         private boolean hasNewUnheld;
@@ -78,10 +78,10 @@ final class UnplacedContents {
         this.searchedNanos = countedNanos;
     }
 
-    /// Updates the count if an update is due.
+    /// Recounts the under-replicated contents, if a recount is due.
     ///
-    /// @param wantedIndex until the count covers this log index, it is updated immediately instead of first
-    ///     giving the folder time to catch up
+    /// @param wantedIndex a log index that the result has to include. Until it does, each call recounts
+    ///     immediately instead of giving the folder time to catch up
     void count(long wantedIndex) throws InterruptedException {
         boolean isUrgent = logIndex < wantedIndex || keepers.leaving().isPresent();
         if (isUrgent || parts.clock().getAsLong() - countedNanos >= EVERY_NANOS) {
@@ -109,8 +109,8 @@ final class UnplacedContents {
         } else {
             return;
         }
-        // While deletions are halted, a server is missing files that it will not write, so the count is
-        // incomplete.
+        // While deletions are halted, this server also lacks files that it is not going to write. The search does
+        // not find these files, so the result is incomplete.
         boolean isWhole = !found.isPartial && (!isUrgent || status.deletionsHalted() == null);
         boolean isCertain =
                 !found.hasNewUnheld && (found.furtherUnheld == 0 || found.furtherUnheld == last.furtherUnheld);
@@ -170,7 +170,7 @@ final class UnplacedContents {
         }
     }
 
-    /// Records a content without a holder, and returns whether it also had no holder in the previous count.
+    /// Records that no node has reported a content. Returns whether the previous search had the same result.
     private boolean addUnheld(Digest content, Census found) {
         if (found.unheld.size() >= UNHELD_MAX) {
             found.furtherUnheld += Integer.toUnsignedLong(content.hashCode()) + 1;
@@ -181,8 +181,8 @@ final class UnplacedContents {
         return last.unheld.contains(content);
     }
 
-    /// Returns whether a content has too few holders. A witness counts as a holder, because it keeps a current
-    /// content until the servers have it.
+    /// Returns whether too few nodes have a content. A copy on a witness counts, because the witness keeps a
+    /// current content until the servers have their own copies.
     private boolean isShort(Set<NodeId> holders) {
         long witnesses = holders.stream()
                 .filter(one ->
@@ -195,12 +195,13 @@ final class UnplacedContents {
         return isEmpty;
     }
 
-    /// Returns the log index up to which commits have been counted.
+    /// Returns the log index up to which the numbers of this class are complete.
     long logIndex() {
         return logIndex;
     }
 
-    /// Returns the number of under-replicated contents that this node is responsible for counting.
+    /// Returns the number of under-replicated contents that this node has to report. Only one server reports each
+    /// content.
     long few() {
         return last.few;
     }
@@ -210,8 +211,8 @@ final class UnplacedContents {
         return last.nowhere;
     }
 
-    /// Returns the number of entries whose content only the leaving voter has. If that voter does not answer,
-    /// this counts the contents that no other voter has.
+    /// Returns the number of entries whose content is stored only on the voter that is being removed. If that
+    /// voter does not answer, returns the number of contents that no other voter has.
     long leaving() {
         return last.leaving;
     }

@@ -14,22 +14,25 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Manages the file contents on a witness. A witness is the third voter next to two servers. It has the log and
-/// the catalog but no folder, and it acts as leader only while no server can. Only one thread may run the rounds.
+/// Manages the file contents on a witness. A witness is the third voter in a cluster with two servers. The
+/// witness has the log and the catalog but no folder, and acts as leader only while no server can. Only one
+/// thread may call [#tryRound].
 ///
-/// Small contents reach the witness in the log. A large content is sent to it only if a server is offline, slow
-/// or full (`QuorumWrites`), and only if 128 MiB remain free.
+/// Small contents reach the witness in the log. A large content is sent to the witness only if a server is
+/// offline, slow or full (`QuorumWrites`), and only if 128 MiB remain free.
 ///
-/// Every 15 s, the witness asks the servers which contents they have. It removes a content once both servers have
-/// had it for two rounds. It also removes a content after an hour in which the servers were up to date and no
-/// member claimed it. While a server is offline, the witness removes nothing, even if its disk is full.
+/// Every 15 s, the witness asks the servers which contents they have. The witness removes a content once both
+/// servers have reported it twice in a row. The witness also removes a content after an hour in which the servers
+/// were up to date and no pending change needed the content. While a server is offline, the witness removes
+/// nothing, even if its disk is full.
 public final class WitnessStore implements AvailableSpace.Reclaimer {
     /// The disk space that is kept free for the log and small contents, so that a full witness can still vote.
     private static final long SPARE_BYTES = 128L << 20;
-    /// The interval between rounds. It is longer than a server needs to make a written file durable.
+    /// The interval at which the witness asks the servers for their contents. The interval is longer than a
+    /// server needs to make a written file durable.
     public static final Duration ROUND = Duration.ofSeconds(15);
-    /// The number of rounds in an hour. If the servers have been up to date for this long and still do not have a
-    /// content, they have pruned it or it was never proposed.
+    /// The number of calls of [#tryRound] in an hour. If the servers have been up to date for this long and still
+    /// lack a content, either they have pruned the content or it was never proposed.
     static final int ROUNDS_MAX = 240;
     private static final int CONTENTS_MAX = 50_000;
     private static final Logger log = LoggerFactory.getLogger(WitnessStore.class);
@@ -47,7 +50,7 @@ public final class WitnessStore implements AvailableSpace.Reclaimer {
         /// @return the given contents that a member is about to propose
         Set<Digest> claimed(List<Digest> contents);
 
-        /// Returns whether every server has written all commits that this node knows to its folder.
+        /// Returns whether the folder of every server contains all commits that this witness knows.
         boolean lackNothing() throws InterruptedException;
 
         boolean areAnswering() throws InterruptedException;
@@ -58,7 +61,8 @@ public final class WitnessStore implements AvailableSpace.Reclaimer {
         this.servers = servers;
     }
 
-    /// Runs one round, and logs a failure instead of throwing it. Call this at the interval [#ROUND].
+    /// Removes the contents that the witness does not need any more. A failure is logged and not thrown. Call
+    /// this at the interval [#ROUND].
     public void tryRound() throws InterruptedException {
         try {
             round();
@@ -92,8 +96,7 @@ public final class WitnessStore implements AvailableSpace.Reclaimer {
         }
     }
 
-    /// Never frees any space, because each content on a witness may be the only copy besides the copy on one
-    /// server.
+    /// Never frees any space. A content on a witness may be one of only two copies in the cluster.
     @Override
     public boolean reclaimSpace(long bytes) {
         return false;

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Matches the entries of an earlier tree to the entries of a later tree. An entry that exists in both trees is
-/// its own counterpart. The counterpart of a deleted entry is a new entry of the same kind at the same path. Not
-/// thread-safe.
+/// Matches the entries of an earlier tree to the entries of a later tree. Entries are normally matched by id. A
+/// deleted entry is matched to a new entry of the same kind at the same path. The match is called the
+/// *counterpart*. Not thread-safe.
 final class Counterparts {
     /// The cache of directories is cleared when it reaches this size.
     private static final int DIRECTORIES_MAX = 4096;
@@ -24,7 +24,7 @@ final class Counterparts {
         this.now = now;
     }
 
-    /// Returns the counterpart, in the later tree, of a directory from the earlier tree.
+    /// Given a directory of the earlier tree, returns the matching directory of the later tree.
     Optional<EntryId> directory(EntryId id) {
         if (id.equals(EntryId.ROOT) || now.entry(id) != null) {
             return Optional.of(id);
@@ -41,14 +41,15 @@ final class Counterparts {
         return known;
     }
 
-    /// Returns the new entry that has taken the path of a deleted entry from the earlier tree, if there is one.
+    /// Given an entry of the earlier tree that was deleted, returns the new entry at the same path, if there is
+    /// one.
     Optional<Entry> successor(Entry earlier) {
         return directory(earlier.parent())
                 .map(parent -> now.child(parent, earlier.name()))
                 .filter(entry -> then.entry(entry.id()) == null && isSameKind(earlier, entry));
     }
 
-    /// Returns whether a new entry is the counterpart of a deleted entry.
+    /// Returns whether an entry of the later tree is new, and replaces a deleted entry at the same path.
     boolean isSuccessor(Entry entry) {
         return predecessor(entry) != null;
     }

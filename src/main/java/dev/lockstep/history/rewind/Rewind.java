@@ -22,36 +22,39 @@ import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Produces the steps that return entries to their earlier state. The caller proposes these steps. Deletions, new
-/// directories and moves come first, and file contents come last. Each step depends only on the trees, so an
-/// interrupted rewind can simply be started again. Not thread-safe.
+/// Produces the changes (*steps*) that return entries to their earlier state. The caller proposes these steps.
+/// Deletions, new directories and moves come first, and file contents come last. The steps are computed only from
+/// the earlier and the current tree, so an interrupted rewind can simply be started again. Not thread-safe.
 final class Rewind {
-    /// Limits the total size of the inline contents, which are held in memory, in one result of [#next].
+    /// The maximum total size of the small file contents in one result of [#next]. These contents are held in
+    /// memory.
     private static final long BYTES_MAX = 8 << 20;
-    /// The maximum number of blocked entries that are tracked. Further blocked entries are considered once these
-    /// have moved.
+    /// The maximum number of entries that are tracked as waiting for another entry to move. Further waiting
+    /// entries are tracked once there is capacity again.
     private static final int BLOCKERS_MAX = 20_000;
 
     private final Catalog.View then;
     private final Catalog.View planned;
     private final Counterparts atPlan;
 
-    /// The unfinished entries that only need their content restored. `moving` holds all other unfinished entries.
+    /// The entries that are already at the right path, and only need their old content. `moving` holds all other
+    /// entries that have not been rewound yet.
     private final SpillingSet<EntryId> filling;
 
     private final SpillingSet<EntryId> moving;
 
     private final List<RewindResult.Left> left = new ArrayList<>();
     private final Map<EntryId, EntryId> blockers = new LinkedHashMap<>();
-    /// The blocking entries for which a move to a temporary name has been attempted.
+    /// The entries that the rewind has tried to move to a temporary name, because they were in the way of another
+    /// entry.
     private final Set<EntryId> aside = new HashSet<>();
     private final Set<EntryId> returned = new HashSet<>();
     private Cursor<EntryId> pass;
     private int settled;
     private int leftCount;
     private boolean isFilling;
-    /// Whether the tree may have changed since the last pass over the entries began, so that another pass is
-    /// useful.
+    /// Whether the tree may have changed since the current iteration over the entries began. If so, another
+    /// iteration may find new work.
     private boolean isProgress = true;
 
     /// @param then the earlier tree
@@ -66,9 +69,10 @@ final class Rewind {
         this.pass = entries.cursor();
     }
 
-    /// One step of a rewind, which becomes one proposal.
+    /// One change of a rewind, which becomes one proposal.
     ///
-    /// @param item the entry that this step rewinds; null if the step only helps to resolve a deadlock
+    /// @param item the entry that this change rewinds; null if the change only moves entries out of each other's
+    ///     way
     /// @param content the file content that the change needs, if any
     record Reversal(@Nullable EntryId item, Change.Conditional change, Optional<Content.File> content) {
         /// Returns the size of the content if it is sent inside the proposal, and 0 otherwise.
@@ -102,9 +106,9 @@ final class Rewind {
 
     // --- steps ---
 
-    /// Returns the next steps, which can be proposed concurrently.
+    /// Returns the next changes of the rewind. The caller may propose these changes concurrently.
     ///
-    /// @return an empty list if no steps are left
+    /// @return an empty list if no changes are left
     List<Reversal> next(Catalog.View now, int limit) {
         RewindRules rules = new RewindRules(then, planned, now, atPlan);
         List<Reversal> steps = new ArrayList<>();
@@ -120,7 +124,8 @@ final class Rewind {
             }
             pass = moving.cursor();
             if (isProgress) {
-                // The last steps may have unblocked other entries, so make another pass.
+                // The most recent changes may have unblocked other entries, so iterate over the remaining entries
+                // again.
                 isProgress = false;
                 isFilling = false;
                 blockers.clear();
@@ -139,7 +144,7 @@ final class Rewind {
         }
     }
 
-    /// Returns the steps that move back the entries that are still under a temporary name.
+    /// Returns the changes that give the original names back to entries that still have a temporary name.
     private List<Reversal> returning(RewindRules rules) {
         return aside.stream()
                 .filter(returned::add)
@@ -169,8 +174,8 @@ final class Rewind {
         return Optional.empty();
     }
 
-    /// Returns a change that resolves a deadlock between entries that block each other, if there is such a
-    /// change.
+    /// Returns a change that makes progress if several entries are in each other's way, or empty if there is no
+    /// such change.
     private Optional<Change.Conditional> resolveDeadlock(RewindRules rules) {
         List<EntryId> cycle = cycle();
         return cycle.isEmpty()
@@ -206,13 +211,13 @@ final class Rewind {
         }
     }
 
-    /// Records that a step did not take effect, usually because another change came first. Its entry is evaluated
-    /// again.
+    /// Records that a change did not take effect, usually because a concurrent change was committed first. The
+    /// change for the affected entry is then computed again.
     void again() {
         isProgress = true;
     }
 
-    /// Records that a step was refused, so that its entry is left unchanged.
+    /// Records that a change was refused. The rewind gives up on the affected entry.
     void refused(Reversal step, String reason) {
         if (step.item() != null) {
             leave(step.item(), step.paths().getFirst(), reason);

@@ -12,10 +12,11 @@ import java.util.SequencedSet;
 ///
 /// @param at the log index to return to
 /// @param now the log index at which the rewind was planned
-/// @param last the last change that the rewind keeps; empty if it is unknown
+/// @param last the newest change that the rewind does not undo; empty if that change is unknown
 /// @param files the number of files and symlinks for each [Fate]
 /// @param directories the number of directories for each [Fate]
-/// @param some a few example paths for each [Fate]. A directory stands for everything in it
+/// @param some a few example paths for each [Fate]. A directory that is restored or deleted as a whole is listed
+///     without its entries
 /// @param growth the number of bytes by which the folder grows
 public record RewindPlan(
         long at,
@@ -33,10 +34,11 @@ public record RewindPlan(
         MOVED,
         /// The entry was created after the target point in time, and is deleted.
         GONE,
-        /// The entry cannot be rewound, because no reachable node has the old content or the journal does not
-        /// identify it.
+        /// The entry cannot be rewound. Either no reachable node has the old content, or the journal has
+        /// discarded the record of the old version.
         LOST,
-        /// The entry is left unchanged, because another node changed it after the selected node did.
+        /// The rewind is limited to one node's changes, and skips this entry because another node changed the
+        /// entry later.
         DISPUTED
     }
 
@@ -53,7 +55,7 @@ public record RewindPlan(
             (isDirectory ? directories : files).merge(kind, 1, Integer::sum);
         }
 
-        /// Reclassifies a file that was counted as `kind` as [Fate#LOST].
+        /// Moves a file from the count for `kind` to the count for [Fate#LOST].
         void lose(Fate kind, String path) {
             files.merge(kind, -1, Integer::sum);
             add(Fate.LOST, false);

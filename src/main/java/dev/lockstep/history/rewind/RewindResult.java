@@ -19,13 +19,13 @@ public sealed interface RewindResult {
     /// The path is unknown, or the log has not reached the requested index.
     record Missing(String reason) implements RewindResult {}
 
-    /// The requested point in time is older than the journal.
+    /// The journal does not reach back to the requested point in time.
     record Gone(String reason) implements RewindResult {}
 
     record Refused(String reason) implements RewindResult {}
 
     record NoQuorum() implements RewindResult {}
 
-    /// The cluster stopped deciding proposals. Running the same rewind again later continues it.
+    /// The cluster stopped committing proposals. To continue, run the same rewind again later.
     record Interrupted(int done, int of) implements RewindResult {}
 }

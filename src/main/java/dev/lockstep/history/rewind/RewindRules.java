@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Decides the next change that returns an entry to its earlier state. An entry that somebody has changed since
 /// the rewind was planned is left alone. Not thread-safe.
 ///
-/// A deleted entry is restored as a new entry. Each change is conditional on the state from which it was
-/// computed.
+/// A deleted entry is restored as a new entry. Each change takes effect only if the affected entries have not
+/// changed in the meantime.
 final class RewindRules {
     private final Catalog.View then;
     private final Catalog.View planned;
@@ -45,8 +45,7 @@ final class RewindRules {
         /// Another entry has to change first.
         ///
         /// @param blocker the entry that is in the way; null if a parent directory is missing, or if a
-        directory
-        ///     to be deleted is not empty
+        ///     directory to be deleted is not empty
         record Waits(@Nullable EntryId blocker, String reason) implements Next {}
 
         /// @param content the file content that the change needs, if any
@@ -162,7 +161,7 @@ final class RewindRules {
                         && current.directory(earlier.parent()).equals(Optional.of(entry.parent())));
     }
 
-    /// Returns one atomic move that gives entries that block each other their earlier names.
+    /// Returns one atomic move that restores the earlier names of several entries that are in each other's way.
     Change.Conditional exchange(List<EntryId> entries) {
         List<Change.Relocation> relocations = entries.stream()
                 .map(id -> {
@@ -178,11 +177,11 @@ final class RewindRules {
         return new Change.Conditional(expected, List.of(new Change.Move(relocations)));
     }
 
-    /// Returns a change that moves a blocking entry to a temporary name. This breaks a deadlock in which another
-    /// entry needs the path of this entry, while this entry is itself blocked.
+    /// Returns a change that moves an entry to a temporary name. This breaks a deadlock in which another entry
+    /// needs this entry's path, while this entry cannot move to its own target yet.
     ///
-    /// @return empty if the entry is not meant to leave its path, or if it contains entries that have to remain
-    ///     in it
+    /// @return empty if the rewind does not move or delete the entry, or if the entry is a directory that cannot
+    ///     be emptied
     Optional<Change.Conditional> aside(EntryId id) {
         Entry entry = now.entry(id);
         Entry seen = planned.entry(id);
@@ -206,7 +205,7 @@ final class RewindRules {
     }
 
     /// Returns a change that undoes [#aside]. The entry is moved to the path that it had when the rewind was
-    /// planned. If that is impossible, it gets its original name in the root directory.
+    /// planned. If that path is unavailable, the entry gets its original name in the root directory.
     Optional<Change.Conditional> back(EntryId id) {
         Entry entry = now.entry(id);
         Entry seen = planned.entry(id);

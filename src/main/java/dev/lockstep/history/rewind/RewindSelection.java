@@ -27,7 +27,7 @@ final class RewindSelection {
     private final BiPredicate<RelativePath, Boolean> ignored;
     private final RewindPlan.Count count = new RewindPlan.Count();
 
-    /// @param planned the tree at the log index of the plan
+    /// @param planned the tree as it was when the rewind was planned
     /// @param ignored decides whether a path is currently ignored. Its second argument is true for a directory
     RewindSelection(
             Rewinder.Wish wish, CatalogAsOf past, Catalog.View planned, BiPredicate<RelativePath, Boolean> ignored) {
@@ -96,8 +96,8 @@ final class RewindSelection {
                 || !isWanted(then.path(id), planned.path(id), earlier)) {
             return false;
         }
-        // If the exact version is unknown, skip a file that only changed its content. A deleted or moved file is
-        // still rewound, because a later version is more useful than no file.
+        // The journal may have discarded the exact version. If the file is still at the same path, skip it. A
+        // deleted or moved file is rewound anyway, because a later version is more useful than no file.
         if (kind == Fate.OLDER && isSamePlace && past.hasLaterVersion(earlier)) {
             return skip(Fate.LOST, earlier);
         }
@@ -112,8 +112,8 @@ final class RewindSelection {
         return count(kind, id, earlier, seen == null ? then : planned);
     }
 
-    /// Returns whether the path of a deleted entry is occupied by an entry that the rewind will not remove. This
-    /// can happen only if the rewind is limited to the changes of one node.
+    /// Returns whether a deleted entry cannot be restored because another entry will remain at its path. This can
+    /// happen only if the rewind is limited to the changes of one node.
     private boolean isTaken(Entry earlier) {
         return atPlan.directory(earlier.parent())
                 .map(parent -> planned.child(parent, earlier.name()))
@@ -143,7 +143,8 @@ final class RewindSelection {
         RelativePath path = earlier == null ? now : earlier;
         boolean isBelow =
                 (earlier != null && earlier.startsWith(wish.path())) || (now != null && now.startsWith(wish.path()));
-        // The file with the marks is not rewound, because users need the marks to return to a later state.
+        // Do not rewind `.lockstepmarks`. It stores named points in time, which users need to return to a later
+        // state.
         boolean isMarks =
                 path != null && path.equals(Rewinder.MARKS) && !wish.path().equals(path);
         return path != null

@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// [CatalogAsOf] reconstructs the earlier tree, as far back as the journal reaches. [RewindSelection] picks the
 /// entries that differ, and [Rewind] orders their changes. [RewindRules] computes each change from three trees:
-/// the earlier tree, the tree at the time of the plan, and the current tree. Up to 768 changes are proposed at a
-/// time, each on the condition that its entry is unchanged.
+/// the earlier tree, the tree when the rewind was planned, and the current tree. Up to 768 changes are proposed
+/// at a time, and each takes effect only if the affected entry is unchanged.
 ///
 /// A rewind is therefore not atomic, but it can be repeated after an interruption. It skips entries that somebody
 /// else changes in the meantime, and entries whose old content no reachable server has. A node runs only one
@@ -64,7 +64,8 @@ public final class Rewinder {
     private static final int STEPS_MAX = 768;
 
     private static final int STEPS_MIN = 4;
-    /// How long to keep retrying without progress while applications or users change the same files.
+    /// How long to keep retrying without progress, if applications or users keep changing the files that are
+    /// being rewound.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final Duration DECISION = Duration.ofSeconds(30);
@@ -82,8 +83,8 @@ public final class Rewinder {
     private final Workspace workspace;
     private final Semaphore running = new Semaphore(1);
 
-    /// @param readsLastChange reports whether all members can currently read
-    ///     [dev.lockstep.base.model.Change.Expected#changed]
+    /// @param readsLastChange reports whether all members support the log format that
+    ///     [dev.lockstep.base.model.Change.Expected#changed] needs
     public Rewinder(
             Catalog catalog,
             ReadPoint readPoint,
@@ -105,8 +106,8 @@ public final class Rewinder {
     /// A request for a rewind.
     ///
     /// @param to the log index to return to
-    /// @param now the log index of the plan that the user has seen. Changes after this index are kept. If empty,
-    ///     the current log index is used
+    /// @param now the log index at which the preview of the rewind was computed. Changes after this index are
+    ///     kept. If empty, the current log index is used
     /// @param node if not null, only entries that this node changed are rewound, and only if no other node
     ///     changed them later
     /// @param keepsNew whether to keep the entries that were created after `to`
@@ -168,7 +169,7 @@ public final class Rewinder {
         });
     }
 
-    /// An operation that needs both the earlier tree and the tree at the time of the plan.
+    /// An operation that needs both the earlier tree and the tree as it was when the rewind was planned.
     @FunctionalInterface
     private interface Work {
         RewindResult with(CatalogAsOf past, Catalog.View planned, long now, Workspace.Scope scope)
@@ -229,7 +230,8 @@ public final class Rewinder {
 
     // --- contents ---
 
-    /// Finds the needed contents that no reachable node has, and counts their files as lost.
+    /// Finds the files that cannot be rewound because no reachable node has their old content, and counts these
+    /// files as lost.
     private final class LostContents {
         private static final int ASKED_MAX = 1_000;
 
@@ -323,8 +325,8 @@ public final class Rewinder {
             }
         }
 
-        /// Proposes one batch of steps. All small contents are prepared first and their changes are proposed
-        /// together, so that many changes share one log entry.
+        /// Proposes one batch of changes. The contents of all small files are fetched first, so that their
+        /// changes can be proposed together and share few log entries.
         ///
         /// @return the number of accepted proposals
         private int propose(List<Rewind.Reversal> unsorted, ExecutorService threads)

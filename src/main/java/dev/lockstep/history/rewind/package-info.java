@@ -1,5 +1,6 @@
-/// Returns a directory or the whole folder to an earlier point in time. It receives a path and a log index, and
-/// first produces a plan. It then proposes ordinary new revisions, so a rewind can itself be undone.
+/// Returns a directory or the whole folder to an earlier point in time. Given a path and a log index, this
+/// package first reports what would change. It then proposes ordinary new revisions, so a rewind can itself be
+/// undone.
 ///
 /// May use `catalog`, `catalog.records`, `content`, `edit`, `index`, `query`, `replica` and `transfer`.
 @NullMarked

@@ -32,29 +32,29 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 ///
 /// 1. The pending file system events are drained. `LocalBarriers` in the control loop then waits until all
-///    reported paths are scanned and their changes are decided. Files that are still open are read immediately.
+///    reported paths are scanned, and until the cluster has applied the resulting changes. Files that are still
+///    open are read immediately.
 /// 2. This node obtains a read index from the leader. That index includes the commits from step 1.
 /// 3. Depending on the [Reach], each member waits until its folder has reached that index. A member that does not
-///    respond within 2 s is listed as absent and is not waited for, unless it is a server and `--all` was given.
+///    respond within 2 s is listed as absent and is skipped. With `--all`, only readers are skipped in this way.
 ///    A server that is still joining is listed, but not asked.
 ///
-/// A file that changes faster than it can be read is listed, and the sync still succeeds for the other files. An
-/// unreadable file or halted deletions make the sync fail. A member may be unable to write an entry, for example
-/// because its disk is full or the file is open for writing. In that case `--all` fails at the timeout, whereas
-/// `--up` lists the entry and succeeds.
+/// A file that changes faster than it can be read is listed, and the sync still succeeds for the other files. The
+/// sync fails if a file is unreadable, or if the node has halted deletions. A member may be unable to write an
+/// entry, for example because its disk is full or the file is open for writing. In that case `--all` fails at the
+/// timeout, whereas `--up` lists the entry and succeeds.
 public final class Barrier {
     public static final String PLACED = "verify.placed";
-    /// A [#PLACED] request that every member can answer immediately. It is used to check whether a member
-    /// responds.
+    /// A [#PLACED] request for log index 0, which every member can answer immediately. It serves as a ping.
     static final Bytes SIGN_OF_LIFE = Bytes.utf8("0 0");
 
     private static final int PATHS_OF_MANY = 3;
     private static final Duration ASK_AGAIN = Duration.ofMillis(50);
     private static final long CALL_AGAIN_MILLIS = 250;
     private static final Duration SIGN_OF_LIFE_MAX = Duration.ofSeconds(2);
-    /// The optional third word of a [#PLACED] request. With this word, the peer does not wait for entries that it
-    /// cannot write, but adds a line with the path and the reason for each of them to its answer. Without the
-    /// word, as in requests from older versions, the peer waits for these entries too.
+    /// An optional flag at the end of a [#PLACED] request. With the flag, the peer does not wait for entries that
+    /// it cannot write to its folder. Instead, the answer lists the path and the reason for each such entry.
+    /// Older releases never send the flag.
     private static final String LISTING = "listing";
 
     private final NodeId self;
@@ -89,8 +89,8 @@ public final class Barrier {
         ALL
     }
 
-    /// Waits until every change made in this folder before the call is committed, and has been written by the
-    /// members that `reach` selects.
+    /// Waits until all changes that were made in this node's folder before the call are committed. Also waits
+    /// until the members that `reach` selects have written these changes to their folders.
     ///
     /// @param rescan whether to scan the whole folder first, to find changes whose events were lost
     public SyncReport sync(Reach reach, boolean rescan, Duration timeout) throws InterruptedException {
@@ -138,8 +138,8 @@ public final class Barrier {
         }
     }
 
-    /// Returns the other members that have a folder but were not asked. This includes a server that became a
-    /// voter during the wait.
+    /// Returns the servers that the sync did not wait for because they were still joining. This includes a server
+    /// that became a voter during the sync.
     static List<String> joining(NodeId self, MemberList members, List<NodeId> asked) {
         return members.all().stream()
                 .filter(member -> !members.witness().equals(Optional.of(member)))
@@ -150,8 +150,8 @@ public final class Barrier {
                 .toList();
     }
 
-    /// Waits for a request to the control loop. If the wait ends first, the request is cancelled so that the loop
-    /// discards it.
+    /// Waits until the control loop has answered a request. After a timeout or an interrupt, the request is
+    /// cancelled so that the control loop discards it.
     private static <T extends @Nullable Object> T await(CompletableFuture<T> request, Duration timeout)
             throws IOException, InterruptedException {
         try {
@@ -161,7 +161,8 @@ public final class Barrier {
         }
     }
 
-    /// Returns the barrier for the opposite direction, which waits for the changes of the other members.
+    /// Returns the implementation of `lockstep sync --from-all`, which waits for the changes of the other
+    /// members.
     public Gathering gathering() {
         return new Gathering(self, new OwnFolder(), questions);
     }
@@ -233,7 +234,7 @@ public final class Barrier {
         return Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime()));
     }
 
-    /// Returns the other members that do not respond and are not waited for.
+    /// Returns the other members that the sync skips because they do not respond.
     private Set<NodeId> absent(Reach reach) throws InterruptedException {
         Set<NodeId> absent = new TreeSet<>(questions.addressees());
         absent.removeIf(
@@ -253,7 +254,8 @@ public final class Barrier {
     ///
     /// @param absent the members that receive the request, but whose answers are not waited for
     /// @param unsettled receives a message for each member that is still missing commits at the deadline
-    /// @param unplaced receives the entries that a member cannot write and that were not waited for
+    /// @param unplaced receives the entries that the sync skipped because a member cannot write them to its
+    ///     folder
     static void awaitPeers(
             PeerQuestions questions,
             long logIndex,
@@ -287,8 +289,8 @@ public final class Barrier {
         }
     }
 
-    /// Waits for the answer of a member. An unreachable member is called again until the deadline, because it may
-    /// be starting.
+    /// Waits for the answer of a member. An unreachable member is called again until the deadline, because the
+    /// member may be starting.
     private static Bytes answer(
             PeerQuestions questions,
             NodeId peer,
@@ -334,8 +336,8 @@ public final class Barrier {
         return Bytes.utf8(answer.toString());
     }
 
-    /// Waits until the folder has every commit up to `logIndex`, including entries that this node currently
-    /// cannot write.
+    /// Waits until all commits up to `logIndex` have been written to this node's folder. An entry that this node
+    /// currently cannot write keeps the caller waiting.
     ///
     /// @return the reason why commits are still missing at the timeout, or empty if all commits have been written
     public Optional<String> awaitPlaced(long logIndex, Duration timeout) throws InterruptedException {
@@ -352,7 +354,8 @@ public final class Barrier {
                         .map(first -> self + " cannot write " + first.path() + " to its folder: " + first.reason()));
     }
 
-    /// Waits until the folder has every commit up to `logIndex`, except for entries that this node cannot write.
+    /// Waits until all commits up to `logIndex` have been written to this node's folder. Entries that this node
+    /// cannot write are skipped.
     ///
     /// @param entries the entries whose commits are waited for; an empty set means all entries
     public PlacedResult awaitPlaceable(long logIndex, Set<EntryId> entries, Duration timeout)

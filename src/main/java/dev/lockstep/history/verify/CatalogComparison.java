@@ -18,8 +18,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares this node's catalog with the catalogs of the other members at fixed log indexes, where all catalogs
-/// must be equal. A node whose catalog differs stops, so that the difference does not spread. Thread-safe.
+/// Compares this node's catalog with the catalogs of the other members at fixed log indexes. All catalogs must be
+/// equal at the same index. If this node's catalog differs, the node stops so that the difference does not
+/// spread. Thread-safe.
 public final class CatalogComparison {
     public static final String DIGESTS = "verify.digests";
 
@@ -45,8 +46,8 @@ public final class CatalogComparison {
 
     /// The thread that applies commits calls this after each log index.
     public void applied(long logIndex) {
-        // While the log is replayed after a restart, the catalog is already at a later index and has another
-        // digest.
+        // Skip log entries that are replayed after a restart. The catalog is then already at a later index, so
+        // its digest does not belong to this index.
         if (logIndex % EVERY_ENTRIES == 0 && catalog.appliedIndex() == logIndex) {
             keep(logIndex, catalog.read(Catalog.View::digest));
         }
@@ -59,7 +60,8 @@ public final class CatalogComparison {
         }
     }
 
-    /// Compares the digests that not all members have confirmed yet. Call this at the interval [#ASK_EVERY].
+    /// Compares this node's recorded catalog digests with the digests of the other members. Log indexes on which
+    /// all members have already agreed are skipped. Call this at the interval [#ASK_EVERY].
     ///
     /// @param failed receives the reason if this node must stop
     public void compare(PeerQuestions questions, Consumer<Throwable> failed) throws InterruptedException {

@@ -4,14 +4,15 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The progress of a node's [SelfCheck], which is saved across restarts. The due times are measured in the
-/// running time of the node.
+/// The progress of a node's [SelfCheck], which is saved across restarts. The due times are given as total uptime
+/// of the node, not as wall-clock times.
 ///
-/// @param readDue when the next pass over all contents should begin
+/// @param readDue when the next verification of all file contents should begin
 /// @param compareDue when the folder should next be compared with the catalog
-/// @param after the last file or old content that the current pass has read; empty if no pass is in progress
-/// @param finishedMillis when the last pass finished, in milliseconds since 1970, for display; 0 if no pass has
-///     finished
+/// @param after the last file or old content that the current verification has read; empty if no verification is
+///     in progress
+/// @param finishedMillis when the last verification finished, in milliseconds since 1970, for display; 0 if none
+///     has finished
 record CheckProgress(Duration readDue, Duration compareDue, String after, long finishedMillis) {
     /// The initial progress. The first checks are delayed by an hour, because a new node has other work to do.
     static final CheckProgress NONE = new CheckProgress(Duration.ofHours(1), Duration.ofHours(1), "", 0);

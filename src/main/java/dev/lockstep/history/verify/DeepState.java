@@ -6,8 +6,7 @@ import java.util.List;
 ///
 /// @param running whether the node is still reading files
 /// @param files the number of files read so far, out of `filesTotal`
-/// @param damaged the files whose bytes changed although nothing wrote to them, each with the result of its
-///     repair
+/// @param damaged the files that were corrupted on disk, each with the result of the repair
 /// @param unreadable the files that could not be read
 /// @param good whether every file read so far is intact or has been repaired
 public record DeepState(

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Makes every node read and verify all its files, and collects their progress. Thread-safe.
+/// Makes every node read and verify all its files, and collects the progress of each node. Thread-safe.
 public final class DeepVerify {
     public static final String DEEP = "verify.deep";
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
@@ -38,8 +38,8 @@ public final class DeepVerify {
         var _ = questions.answers(DEEP, Bytes.utf8(START), ASK_TIMEOUT);
     }
 
-    /// @return the state of every member that answers, once all these members have finished or the timeout has
-    ///     expired
+    /// @return the state of every member that answers. The method returns when all these members have finished,
+    ///     or when the timeout expires
     List<DeepState> await(Duration timeout) throws InterruptedException {
         return Polling.every(POLL_INTERVAL)
                 .atMost(timeout)

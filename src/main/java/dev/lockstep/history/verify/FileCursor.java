@@ -9,8 +9,8 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Iterates over the files in the folder index, holding one page in memory. The iteration ends at the file that
-/// was last when the cursor was opened, so a growing folder cannot prolong it indefinitely. Not thread-safe.
+/// Iterates over the files in the folder index, holding one page in memory. The end of the iteration is fixed
+/// when the cursor is opened, so the iteration finishes even if the folder keeps growing. Not thread-safe.
 final class FileCursor {
     static final int PAGE_RECORDS = 512;
 
@@ -20,7 +20,7 @@ final class FileCursor {
     private final long total;
     private Inode position;
 
-    /// Opens the cursor, and reads the remaining records once to count the files.
+    /// Opens the cursor. To count the files, this reads the remaining part of the folder index once.
     ///
     /// @param after the last file that an earlier cursor returned, or [Inode#ROOT] to start with the first file
     FileCursor(FolderIndex index, Inode after) {

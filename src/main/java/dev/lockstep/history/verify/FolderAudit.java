@@ -37,8 +37,8 @@ public final class FolderAudit {
         this.root = root;
     }
 
-    /// Compares the folder with the catalog. Commits that are still being written look like differences, so the
-    /// comparison runs up to three times while new commits arrive.
+    /// Compares the folder with the catalog. A commit that has not been written to the folder yet looks like a
+    /// difference. If commits arrive meanwhile, the comparison therefore runs up to three times.
     public TreeState tree() {
         TreeState tree = compare();
         for (int again = 1; again < COMPARISONS_MAX && hasMovedOn(tree); again++) {
@@ -61,7 +61,8 @@ public final class FolderAudit {
             }
             TreeDigest folder = new TreeDigest();
             index.forEach(record -> folder.add(entry(record)));
-            // If the digests are equal, the index has no extra records, so this pass can be skipped.
+            // Search the folder index for records that are not in the catalog. If the digests are equal, there
+            // are no such records.
             if (!folder.toDigest().equals(view.digest())) {
                 index.forEach(record -> compare(view, record, differences));
             }
@@ -75,8 +76,8 @@ public final class FolderAudit {
         });
     }
 
-    /// Compares one page of entries. They usually share a few directories, so each directory path is looked up
-    /// only once.
+    /// Compares one page of catalog entries with the folder. The entries usually share a few parent directories,
+    /// so the path of each directory is looked up only once.
     private void compare(Catalog.View view, List<Entry> page, List<String> differences) {
         Map<EntryId, IndexRecord> records =
                 index.mains(page.stream().map(Entry::id).toList());
@@ -88,7 +89,8 @@ public final class FolderAudit {
                         .map(directory -> directory.child(want.name()))
                         .orElse(null);
                 IndexRecord have = records.get(want.id());
-                // The entry may have been assigned to another file while the page was read, so look it up again.
+                // The folder index may have linked the entry to another file while the page was being read. If
+                // the record is missing, look it up again.
                 compare(want, have == null ? index.main(want.id()) : have, path, differences);
             }
         }
@@ -105,8 +107,8 @@ public final class FolderAudit {
         }
     }
 
-    /// Returns whether another file in this folder is the main file of the same entry. This state is normally
-    /// brief, and persists only because of a fault.
+    /// Returns whether the folder index links this record's entry to a different file, so that the folder has two
+    /// files for one entry. This state is normally brief, and persists only after a fault.
     private boolean isSurplus(IndexRecord record) {
         IndexRecord main = index.main(record.id());
         return main != null && !main.inode().equals(record.inode());
@@ -164,8 +166,8 @@ public final class FolderAudit {
         }
     }
 
-    /// Returns the state of a witness, which has no folder. Servers that run an older version compare a witness
-    /// like any other member.
+    /// Returns the state of a witness, which has a catalog but no folder. A witness needs this answer because
+    /// servers with an older release of Lockstep ask every member for its state.
     public TreeState catalogOnly() {
         return catalog.read(view -> new TreeState(
                 node.value(),

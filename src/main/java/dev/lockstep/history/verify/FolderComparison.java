@@ -80,7 +80,7 @@ public final class FolderComparison {
 
     /// Makes every member read and verify all its files, and then compares the members.
     ///
-    /// @param isNew whether to start a new run instead of waiting for the current run
+    /// @param isNew whether to start a new verification instead of waiting for the current verification
     /// @return the result, or the progress so far if a member has not finished in time. The caller then has to
     ///     call again
     public VerifyReport verifyDeep(boolean isNew, Duration timeout) throws InterruptedException {
@@ -93,7 +93,8 @@ public final class FolderComparison {
         }
         boolean isGood = states.stream().allMatch(DeepState::good)
                 && states.size() >= questions.addressees().size();
-        // If a file is damaged, its intact copy may still be missing, so use a short timeout.
+        // After a file was found damaged, the folder may still be waiting for an intact copy. Use a short timeout
+        // in that case.
         VerifyReport compared = verify(isGood ? COMPARE_TIMEOUT : COMPARE_DAMAGED_TIMEOUT);
         return new VerifyReport(compared.same() && isGood, compared.trees(), compared.unreached(), states);
     }

@@ -4,12 +4,13 @@ import java.util.List;
 
 /// The result of [Gathering].
 ///
-/// @param done whether this folder has everything that the responding members had saved in the subtree
+/// @param done whether this node's folder has all changes that the responding members had saved below the
+///     requested path
 /// @param index a log index that includes these changes, or -1 if they are not all committed
 /// @param unsettled messages for the user about the files and members that are still pending
 /// @param absent the members that did not respond and were not waited for
-/// @param older the members that run an older version. The wait for them lasted until they had no uncommitted
-///     changes anywhere in their folders
+/// @param older the members that run an older release of Lockstep. For such a member, the command had to wait
+///     until the member's whole folder had no uncommitted changes
 public record GatherReport(boolean done, long index, List<String> unsettled, List<String> absent, List<String> older) {
     public GatherReport {
         unsettled = List.copyOf(unsettled);

@@ -18,18 +18,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/// Implements `lockstep sync --from-all`, the opposite direction of [Barrier]. It waits until this folder has
-/// everything that the other members have saved below a path. Thread-safe.
+/// Implements `lockstep sync --from-all`, the opposite direction of [Barrier]. The command waits until this
+/// node's folder has everything that the other members have saved below a path. Thread-safe.
 ///
 /// First, each member that responds within 5 s commits its changes below the path. This node then obtains a read
-/// index, which includes these commits, and waits until it has written them to its folder.
+/// index, which includes these commits. Finally, this node waits until the commits have been written to its
+/// folder.
 public final class Gathering {
     public static final String COMMITTED = "verify.committed";
 
-    /// How long a member may take to respond before it counts as absent. This is longer than for `sync --up`,
-    /// because the files of a slow member that counts as absent would be missing from the result.
+    /// How long a member may take to respond before it is skipped. This timeout is longer than for `sync --up`,
+    /// because skipping a member that is merely slow would leave that member's files out of this node's folder.
     private static final Duration SIGN_OF_LIFE_MAX = Duration.ofSeconds(5);
-    /// The extra time for receiving the answer of a member that has waited until the deadline.
+    /// The grace period after the deadline. A member may itself wait until the deadline, and its answer then
+    /// needs time to arrive.
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
     private static final Duration CALL_AGAIN = Duration.ofMillis(250);
     private static final HexFormat HEX = HexFormat.of();
@@ -38,8 +40,8 @@ public final class Gathering {
     private final Folder folder;
     private final PeerQuestions questions;
 
-    /// The steps that run on this node. A method that waits returns an empty list on success, or one message for
-    /// each reason why it did not finish by the deadline.
+    /// The operations that run on this node. Each waiting method returns an empty list on success. After a
+    /// timeout, the method returns one message for each cause.
     interface Folder {
         List<String> awaitCommitted(RelativePath top, boolean rescan, long deadline) throws InterruptedException;
 
@@ -72,7 +74,7 @@ public final class Gathering {
     }
 
     /// @param rescan whether each member scans its whole folder first, to find changes that caused no events
-    /// @param timeout how long to wait, starting when it is known which members respond
+    /// @param timeout how long to wait. The time needed to find out which members respond is not included
     public GatherReport gather(RelativePath top, boolean rescan, Duration timeout) throws InterruptedException {
         Set<NodeId> answering = questions
                 .answers(Barrier.PLACED, Barrier.SIGN_OF_LIFE, SIGN_OF_LIFE_MAX)
@@ -117,10 +119,11 @@ public final class Gathering {
                 peer, COMMITTED, order.encode(), left(order.deadline()).plus(ANSWER_MAX));
     }
 
-    /// Waits for the answer of a member. A member that has responded once may have changes, so a failed call is
-    /// retried until the deadline in case the member is restarting.
+    /// Waits for the answer of a member. The member has responded before and may have uncommitted changes. A
+    /// failed call is therefore retried until the deadline, in case the member is restarting.
     ///
-    /// @param older receives the name of the member if its version does not support the request
+    /// @param older receives the name of the member if the member runs an older release that does not support the
+    ///     request
     private List<String> answer(NodeId peer, CompletableFuture<Bytes> first, Order order, List<String> older)
             throws InterruptedException {
         for (CompletableFuture<Bytes> answer = first; ; answer = ask(peer, order)) {
@@ -141,9 +144,9 @@ public final class Gathering {
         }
     }
 
-    /// Waits until a member with an older version has committed all its changes. Such a member reports only the
-    /// number of uncommitted changes in its whole folder. It has to report zero twice in a row, because the first
-    /// report may precede the events of the last write.
+    /// Waits until a member with an older release of Lockstep has committed all its changes. Such a member
+    /// reports only the number of uncommitted changes in its whole folder. The number has to be zero twice in a
+    /// row, because the member may not have noticed the last write when it first answers.
     private List<String> awaitIdle(NodeId peer, long deadline) throws InterruptedException {
         String waiting = peer + " runs an older build, which takes longer to check: use a longer timeout";
         boolean wasIdle = false;

@@ -8,14 +8,13 @@ import java.util.Optional;
 /// The result of waiting until a folder has all commits up to a log index.
 ///
 /// @param late the reason why commits are still missing; empty if no commit is missing
-/// @param unplaced the entries that this node cannot write because of a local problem, and that were not waited
-///     for
+/// @param unplaced the entries that were skipped because a local problem prevents this node from writing them
 public record PlacedResult(Optional<String> late, List<Problem> unplaced) {
     public PlacedResult {
         unplaced = List.copyOf(unplaced);
     }
 
-    /// Returns whether the list of unplaced entries may have been truncated.
+    /// Returns whether the list `unplaced` may have been truncated.
     public boolean isCut() {
         return unplaced.size() >= Limits.REFUSALS_MAX;
     }

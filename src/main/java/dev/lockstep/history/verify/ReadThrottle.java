@@ -31,12 +31,12 @@ public final class ReadThrottle implements LongConsumer {
         this.begunNanos = nanoTime.getAsLong();
     }
 
-    /// Excludes the time until the next call of [#accept] from the measured working time.
+    /// Stops measuring the working time until the next call of [#accept].
     void pause() {
         isPaused = true;
     }
 
-    /// Accounts for a piece of work, and sleeps if necessary. Call this after each piece of work.
+    /// Records that some bytes were read, and sleeps if the reads are too fast. Call this after each read.
     ///
     /// @param read the number of bytes read since the previous call
     @Override

@@ -30,8 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /// Reads every file of the folder from the disk, and compares it with the digest of its revision.
 ///
-/// A file is damaged if its bytes differ although nothing has written to it. A damaged file is restored from this
-/// node's stored contents or from a peer. The damaged bytes are kept in the history under their own digest.
+/// A file is damaged if the digest differs although no application has modified the file. A damaged file is
+/// restored from this node's stored contents or from a peer. The damaged bytes are kept in the history under
+/// their own digest.
 ///
 /// Only one run is active at a time, on its own thread. Memory usage does not depend on the number of files.
 /// Thread-safe.
@@ -76,7 +77,8 @@ public final class Scrub implements AutoCloseable {
         }
     }
 
-    /// @param repair restores a file. It receives the index record of the file and its damaged content
+    /// @param repair restores a damaged file. It receives the file's record in the folder index, and the damaged
+    ///     content
     public Scrub(FolderIndex index, FolderRoot root, BiConsumer<IndexRecord, Content.File> repair) {
         this(index, root, repair, _ -> {});
     }
@@ -89,10 +91,10 @@ public final class Scrub implements AutoCloseable {
         this.pace = pace;
     }
 
-    /// Starts a run unless a run is already in progress.
+    /// Starts reading and verifying all files, unless that is already in progress.
     ///
-    /// @param failed receives an unexpected exception. Otherwise, an aborted run would look like a run that found
-    ///     no damage
+    /// @param failed receives an unexpected exception. Without this callback, an aborted verification would look
+    ///     like a verification that found no damage
     public synchronized void start(Consumer<Throwable> failed) {
         Thread before = running;
         if (before != null && before.isAlive()) {
@@ -110,7 +112,7 @@ public final class Scrub implements AutoCloseable {
                 .start(this::run);
     }
 
-    /// Discards the results so far, in preparation for a new run.
+    /// Discards the results so far, in preparation for a new verification.
     synchronized void forget() {
         filesRead.set(0);
         bytesRead.set(0);
@@ -154,7 +156,7 @@ public final class Scrub implements AutoCloseable {
             check(file, buffer);
             filesRead.incrementAndGet();
         }
-        // Files may have been created or deleted meanwhile.
+        // Correct the total, because files may have been created or deleted during the verification.
         filesTotal = filesRead.get();
         awaitRepair();
     }
@@ -184,8 +186,8 @@ public final class Scrub implements AutoCloseable {
         }
     }
 
-    /// @return the digest of the file, or null if the file was modified since it was indexed. The next scan
-    ///     handles a modified file
+    /// @return the digest of the file, or null if the file was modified since it was indexed. The next scan of
+    ///     the folder replicates such a modification
     private @Nullable Digest digestIfUntouched(RelativePath path, Stamp stamp, ByteBuffer buffer) throws IOException {
         try (FileHandle file = root.openRead(path)) {
             if (!file.stamp().isUnchangedSince(stamp)) {

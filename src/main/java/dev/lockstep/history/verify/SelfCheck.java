@@ -18,18 +18,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the periodic background checks of this node. [DeepVerify] runs a scrub on request instead.
+/// Runs the periodic background checks of this node. For a verification that a user requests, see [DeepVerify].
 ///
 /// Once a day, this class compares the folder with the catalog, and repairs differences that persist for a
 /// minute. Every 30 days by default, it reads and verifies all contents at the pace of [ReadThrottle]. [Scrub]
 /// checks the files and restores damaged files from an intact copy, and [OldContentCheck] checks the history.
 ///
-/// Both intervals are measured in running time, and an interrupted pass continues after a restart. While the node
-/// is busy, the checks are postponed for up to an hour. Only one thread may call [#step], but any thread may call
-/// [#state].
+/// Both intervals are measured in uptime of the node, and an interrupted verification continues after a restart.
+/// While the node is busy, the checks are postponed for up to an hour. Only one thread may call [#step], but any
+/// thread may call [#state].
 public final class SelfCheck {
     private static final Duration COMPARE_EVERY = Duration.ofDays(1);
-    /// A difference that persists for this long is not just a change in progress.
+    /// A difference between folder and catalog counts as a fault only if it persists for this long. A shorter
+    /// difference may be a change in progress.
     private static final Duration CONFIRM_AFTER = Duration.ofMinutes(1);
     private static final Duration BUSY_REST = Duration.ofSeconds(10);
     /// The maximum time for which checks are postponed, so that a node that is always busy is still checked.
@@ -37,7 +38,8 @@ public final class SelfCheck {
     private static final Duration IDLE_REST = Duration.ofMinutes(1);
     private static final Duration SAVE_EVERY = Duration.ofMinutes(10);
     private static final int LOGGED_MAX = 20;
-    /// The maximum number of old contents that are listed in memory. Each batch needs one pass over the history.
+    /// The maximum number of old contents that are listed in memory. The history directory is read again for each
+    /// further batch.
     static final int OLD_PART = 20_000;
     private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
 
@@ -50,7 +52,7 @@ public final class SelfCheck {
     private volatile CheckProgress progress;
     private Duration savedAt = Duration.ZERO;
     private @Nullable Duration busySince;
-    /// The files that the current pass still has to read, or null once all files have been read.
+    /// The files that the current verification still has to read, or null once all files have been read.
     private @Nullable FileCursor files;
 
     private @Nullable Digest lastOld;
@@ -60,7 +62,7 @@ public final class SelfCheck {
     /// The differences between the folder and the catalog that could not be repaired.
     private volatile List<String> differences = List.of();
 
-    /// @param scrub the scrub that reads the files. It must be throttled by `pace`
+    /// @param scrub reads and verifies the files in the folder. It must be throttled by `pace`
     public record Reading(Scrub scrub, OldContentCheck old, ReadThrottle pace, ReadThrottle.Rest rest) {}
 
     /// The interface to the node that is being checked.
@@ -82,9 +84,9 @@ public final class SelfCheck {
     /// The state of the checks, for the status report.
     ///
     /// @param isOn whether the periodic checks are enabled
-    /// @param finishedMillis when the last pass over all contents finished, in milliseconds since 1970; 0 if
-    ///     never
-    /// @param filesLeft the number of contents that the current pass still has to read
+    /// @param finishedMillis when the last verification of all contents finished, in milliseconds since 1970; 0
+    ///     if none has finished
+    /// @param filesLeft the number of contents that the current verification still has to read
     /// @param repaired the number of damaged or differing files that were repaired since the node started
     /// @param differences the problems that were not repaired, each as a path followed by a description
     public record State(boolean isOn, long finishedMillis, int filesLeft, int repaired, List<String> differences) {
@@ -93,7 +95,7 @@ public final class SelfCheck {
         }
     }
 
-    /// @param every supplies the interval between two passes over all contents. Zero disables all checks
+    /// @param every supplies the interval between two verifications of all contents. Zero disables all checks
     /// @param saved the progress that was saved before the node restarted, or an empty string
     public SelfCheck(Supplier<Duration> every, String saved, Reading reading, Host host) {
         this.every = every;
@@ -230,7 +232,7 @@ public final class SelfCheck {
         return lastOld;
     }
 
-    /// Begins a pass over all contents, or resumes an interrupted pass after the last file that it has read.
+    /// Begins a verification of all contents. An interrupted verification resumes after the last verified file.
     private void begin(Duration now) throws IOException {
         String after = progress.after();
         if (after.isEmpty()) {

@@ -8,7 +8,7 @@ import java.util.List;
 /// @param index a log index that includes these changes
 /// @param unsettled messages for the user that explain why the wait did not succeed
 /// @param absent the members that did not respond and were not waited for
-/// @param unplaced the entries that a member cannot write to its folder, and that were not waited for
+/// @param unplaced the entries that the sync skipped because a member cannot write them to its folder
 /// @param joining the servers that have not finished joining and were not waited for
 /// @param changing the files in this folder that change faster than they can be read. They are not committed,
 ///     even if `done` is true

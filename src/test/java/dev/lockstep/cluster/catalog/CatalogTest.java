@@ -122,8 +122,8 @@ final class CatalogTest {
         return entries;
     }
 
-    /// Checks that every entry is reachable from the root exactly once, under its own name, and that the totals
-    /// match.
+    /// Checks that every entry is reachable from the root exactly once and under the correct name. Also checks
+    /// the totals of the catalog.
     private static boolean requireSound(Catalog.View view) {
         List<Entry> entries = entries(view);
         TreeDigest digest = new TreeDigest();
@@ -157,8 +157,8 @@ final class CatalogTest {
                 .toList();
     }
 
-    /// Checks that the history records are counted correctly, that every file and symlink has a current record
-    /// that matches its state, and that the records of each entry form a chain without gaps.
+    /// Checks that the number of history records is correct, and that the newest record of every file and symlink
+    /// matches the entry. Also checks that the records of each entry form a chain without gaps.
     private static void requireSoundHistory(Catalog.View view, List<Entry> entries) {
         List<HistoryRecord> superseded = view.superseded(null, Integer.MAX_VALUE);
         assertThat(view.historyRecords()).isEqualTo(superseded.size());
@@ -310,8 +310,8 @@ final class CatalogTest {
         assertThat(catalog.<Long>read(Catalog.View::appliedIndex)).isEqualTo(4);
     }
 
-    /// Skipping the command would make the catalogs diverge. At an index that was already applied, the command is
-    /// harmless.
+    /// A node must not skip a command that it cannot read, because the catalogs would diverge. The exception is a
+    /// command at a log index that the node has already applied.
     @Test
     void commandInANewerFormatIsRejected() {
         Catalog catalog = new Catalog(new MemoryStore());
@@ -417,7 +417,7 @@ final class CatalogTest {
         assertThat(target.tree()).containsExactly("kept");
     }
 
-    /// An older version left pre-existing files out of the total size, so deleting them could make the total
+    /// An older release omitted pre-existing files from the total size. Deleting such files could make the total
     /// negative.
     @Test
     void totalFileSizeIsRecomputedAfterAnUpgrade() throws IOException {

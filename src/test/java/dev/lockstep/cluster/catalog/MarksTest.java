@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Tests what log format 3 adds to the history: marks that describe how a file was written, and dropped and
-/// reverted versions.
+/// Tests what log format 3 adds to the history: flags that describe how a file was written, and versions that
+/// exist only in the history.
 final class MarksTest {
     private static final RelativePath F = RelativePath.of("d/f");
 

@@ -21,9 +21,9 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
-/// Generates proposals from several nodes that have an outdated view of the tree. It uses few names and contents,
-/// and often wrong ids and base revisions, so that every kind of conflict occurs. The same random seed produces
-/// the same proposals.
+/// Generates proposals from several nodes that have an outdated view of the tree. To provoke every kind of
+/// conflict, the generator uses few names and contents, and often uses wrong ids and base revisions. The same
+/// random seed produces the same proposals.
 public final class RandomProposals {
     private static final String[] NAMES = {"a", "b", "c.txt", "x".repeat(255), "\u00e4".repeat(127)};
     private static final int CONTENTS = 4;

@@ -330,7 +330,8 @@ final class RulesTest {
         assertThat(scene.tree()).containsExactly("a");
     }
 
-    /// Clocks differ between nodes, and applications can set any mtime.
+    /// The mtime must not decide a conflict, because clocks differ between nodes and applications can set any
+    /// mtime.
     @Test
     void newerMtimeDoesNotWinAConflict() {
         Entry seen = scene.file("a.txt", "one");

@@ -104,7 +104,8 @@ public final class Scene {
         return new Change.Delete(seen.id(), seen.revision(), entryPathOf(seen));
     }
 
-    /// Returns a release that is based on the revision in `seen`, and on an ignore file with the content `rules`.
+    /// Returns a change that stops replicating the entry `seen`. The change assumes that the ignore file has the
+    /// content `rules`.
     public Change.Release release(Entry seen, String rules) {
         return new Change.Release(seen.id(), seen.revision(), entryPathOf(seen), content(rules));
     }
@@ -124,7 +125,7 @@ public final class Scene {
         return new Content.File(Digest.of(bytes), bytes.size());
     }
 
-    /// Converts a path to the form that changes use, with the ids of the parent directories that currently exist.
+    /// Converts a path to an [EntryPath], which includes the ids of the existing parent directories.
     public EntryPath entryPath(String path) {
         RelativePath whole = RelativePath.of(path);
         List<EntryPath.Ancestor> steps = new ArrayList<>();
@@ -177,8 +178,8 @@ public final class Scene {
         return paths;
     }
 
-    /// Returns the conflict name for a file with this name and content, if `node` proposed the conflicting
-    /// change.
+    /// Returns the name of the conflict copy that results if `node` loses a conflict with this file name and
+    /// content.
     public static String conflict(String name, NodeId node, String text) {
         return new ConflictName(Name.of(name), node, content(text).digest())
                 .name(1)

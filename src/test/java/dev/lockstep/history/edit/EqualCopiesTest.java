@@ -186,7 +186,7 @@ final class EqualCopiesTest {
         edit("f", "one");
         String copy = conflict("f", "two");
         edit("f", "two");
-        // The deletion is planned before the next edit, but is committed after it.
+        // Hold back the proposed deletion, so that the next edit is committed first.
         Deque<Change> held = new ArrayDeque<>();
         EqualCopies slow = new EqualCopies(
                 catalog,

@@ -66,7 +66,7 @@ final class ErasureTest {
         edited.apply(new HistoryCommand.OrderErasure(progress().orderIndex(), target, erasure));
     }
 
-    /// Erases the records in batches. Each batch is computed from scratch, as after a change of leader, and is
+    /// Erases the records in batches. To simulate changes of leader, each batch is computed from scratch and is
     /// committed twice.
     ///
     /// @return the number of batches

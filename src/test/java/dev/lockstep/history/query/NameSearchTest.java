@@ -15,8 +15,8 @@ final class NameSearchTest {
                 .toList();
     }
 
-    /// The search reads names directory by directory, which differs from the order in which the entries were
-    /// created.
+    /// The search reads the names directory by directory. The ranking must follow the order of creation and not
+    /// that reading order.
     @Test
     void olderEntryRanksFirstIfNamesAreEqual() {
         for (String path : List.of("a/other", "b/report", "a/report", "a/reports")) {

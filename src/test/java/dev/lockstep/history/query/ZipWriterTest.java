@@ -17,7 +17,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Writes archives and reads them back with the JDK, which uses their central directory.
+/// Writes archives and reads them back with the JDK's ZIP reader, which relies on the ZIP central directory.
 final class ZipWriterTest implements ZipWriter.Overflow {
     private static final Instant MODIFIED = Instant.parse("2026-06-01T12:00:01Z");
 
@@ -36,7 +36,8 @@ final class ZipWriterTest implements ZipWriter.Overflow {
         sink.write(ByteBuffer.wrap(overflow.toByteArray()));
     }
 
-    /// The archive has more than 65,535 entries. In the soak run, its sizes and offsets also exceed 32 bits.
+    /// The archive has more than 65,535 entries. In the long-running (soak) variant of the test, the sizes and
+    /// offsets also exceed 32 bits.
     @Test
     void jdkReadsALargeZip64Archive() throws IOException {
         int mebibytes = Effort.of(1, 4_200);

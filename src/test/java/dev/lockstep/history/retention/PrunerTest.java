@@ -37,7 +37,7 @@ final class PrunerTest {
     private static final Retention ALL = new Retention(Duration.ofDays(1), 1L << 40, 1_000);
     private static final int BLOCK = 4096;
     private static final Retention LOW_FLOOR = new Retention(Duration.ofDays(1), 2 * BLOCK, 2, true, true);
-    /// A time after which new contents are old enough to be pruned for space, but are still within the age limit.
+    /// After this time, new contents may be pruned to free space, but have not reached `history-age` yet.
     private static final Duration SOON = Duration.ofMinutes(10);
 
     @TempDir
@@ -68,8 +68,9 @@ final class PrunerTest {
         index = RocksIndexStore.open(directory.resolve("index"));
         disk = new SmallDisk(state, 1L << 40);
         store = new ContentStore(disk.root(), folder, new FolderIndex(index));
-        // File timestamps lag behind the clock by up to one tick. Wait for the next tick, because a content that
-        // seems older than the opening of the store would be treated as left over from an earlier run.
+        // File timestamps lag behind the clock by up to one kernel tick, so wait for the next tick. Otherwise, a
+        // new content could seem older than the `ContentStore`, and would be treated as left over from an earlier
+        // run.
         Instant opened = Instant.now();
         Path probe = directory.resolve("probe");
         Awaitility.await()
@@ -121,8 +122,7 @@ final class PrunerTest {
         }
     }
 
-    /// This applies to ramfs, to tmpfs without a size limit, and to FUSE file systems that do not report their
-    /// size.
+    /// Some file systems report no size: ramfs, tmpfs without a size limit, and some FUSE file systems.
     @Test
     void diskThatReportsNoSizeIsNotTreatedAsFull() throws IOException {
         change("a", 5);
@@ -181,8 +181,8 @@ final class PrunerTest {
         assertThat(kept("contract", 1)).containsExactly(0);
     }
 
-    /// After a restart, it is unknown whether recent versions were ever placed, so they are kept even if the disk
-    /// is full.
+    /// After a restart, the node cannot tell whether a pending proposal needs a recent version. Recent versions
+    /// are therefore kept even if the disk is full.
     @Test
     void deletedFileOutlastsFrequentSavesEvenAfterARestart() throws IOException {
         change("contract", 0);
@@ -229,7 +229,7 @@ final class PrunerTest {
         assertThat(kept("file", 2)).isEmpty();
     }
 
-    /// The node is stopped and started with a clock that is two months ahead.
+    /// The node is restarted with a clock that is two months ahead.
     @Test
     void clockThatJumpsAheadDoesNotExpireVersions() throws IOException {
         DurableFiles files = new DurableFiles();
@@ -261,7 +261,8 @@ final class PrunerTest {
         assertThat(kept("file", 3)).containsExactly(1);
     }
 
-    /// The oldest content would be pruned first, but an entry on the last page of the catalog still needs it.
+    /// The oldest content must survive, because an entry at the end of the catalog still has to be written to the
+    /// folder with that content.
     @Test
     void largeHistoryIsPrunedWithoutLoadingAllFileNames() throws IOException {
         int unranked = Pruner.PART_CONTENTS + 500;
@@ -327,8 +328,8 @@ final class PrunerTest {
         edited.write("film", "f".repeat(8 * BLOCK), nextMillis());
         change("log", 20);
         pruner(new Retention(Duration.ofDays(1), 2 * BLOCK, 1_000, true, false)).reclaimSpace(0);
-        // The limit is 2 configured blocks, plus 9 for the folder, plus one partial block for each of its 2
-        // files.
+        // The limit is 13 blocks: 2 from the settings, 9 for the size of the folder, and 1 extra block for each
+        // of the folder's 2 files.
         assertThat(kept("log", 20)).hasSize(2 + 9 + 2);
     }
 

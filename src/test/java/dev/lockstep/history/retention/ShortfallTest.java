@@ -17,8 +17,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// Tests the handling of a content that too few servers have. Only as many servers as necessary copy the content,
-/// and only one server counts it as under-replicated.
+/// Tests how servers react if too few of them have a file content. Only as many servers as necessary copy the
+/// content, and only one server reports the content as under-replicated.
 final class ShortfallTest {
     private static final NodeId ONE = new NodeId("node1");
     private static final NodeId TWO = new NodeId("node2");

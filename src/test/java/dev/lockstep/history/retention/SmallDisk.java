@@ -21,8 +21,8 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Wraps a real directory, and simulates a small disk by reporting less free space and failing writes that exceed
-/// it.
+/// Wraps a real directory to simulate a small disk. The wrapper reports less free space, and fails the writes
+/// that do not fit.
 final class SmallDisk implements InvocationHandler {
     private final Object real;
     private final Path location;

@@ -54,7 +54,7 @@ final class RewindTest {
 
     private record State(Content content, Attributes attributes) {}
 
-    /// Simulates a cluster with a single catalog that decides each proposal immediately.
+    /// Simulates a cluster with a single catalog, which applies each proposal immediately.
     private static final class Cluster {
         private final Random random;
         private final RandomProposals proposals;
@@ -95,8 +95,8 @@ final class RewindTest {
             }
         }
 
-        /// @param othersEvery the average number of rewind steps between two changes by other nodes; 0 for no
-        ///     such changes
+        /// @param othersEvery other nodes make one concurrent change per this many changes of the rewind, on
+        ///     average; 0 for no concurrent changes
         private List<RewindResult.Left> rewind(long to, int othersEvery) {
             return rewind(to, null, othersEvery);
         }

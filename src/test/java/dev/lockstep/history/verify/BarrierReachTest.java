@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/// Tests how the barrier waits for other members if some of them are unreachable or still joining.
+/// Tests how `lockstep sync` waits for the other members if some members are unreachable or still joining.
 final class BarrierReachTest {
     private static final Member SELF = member(1);
     private static final Member OTHER = member(2);

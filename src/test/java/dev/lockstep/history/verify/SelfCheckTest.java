@@ -76,7 +76,8 @@ final class SelfCheckTest {
         root.close();
     }
 
-    /// @param agreed the content that the folder index records for the file
+    /// @param agreed the content that the folder index records for the file. Pass a value other than `content` to
+    ///     simulate a damaged file
     private void write(String name, String content, String agreed) throws IOException {
         Files.writeString(folder.resolve(name), content);
         Stamp stamp = Objects.requireNonNull(root.stat(RelativePath.of(name)));

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/// The file contents that a command carries inline, numbered from 1. A file in the command refers to its content
-/// by number. The digest is not sent, because the receiver computes it.
+/// The file contents that are embedded in a log command, numbered from 1. Each file in the command refers to its
+/// content by that number. Digests are not sent, because the receiver computes them.
 final class CarriedContents {
     private static final CarriedContents NOTHING = new CarriedContents();
 

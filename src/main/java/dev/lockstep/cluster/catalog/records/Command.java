@@ -13,23 +13,25 @@ public sealed interface Command {
     /// A node proposes changes.
     record Propose(Proposal proposal) implements Command {}
 
-    /// Permanently bars a store from the cluster. Its node may rejoin with a new store.
+    /// Permanently bans a node's state directory from the cluster. The node may rejoin with a new state
+    /// directory.
     record PermitReplacement(NodeId node, StoreId old) implements Command {}
 
-    /// Allows one new node to join if it presents the secret.
+    /// Creates an invitation, which lets one new node join by presenting a secret.
     ///
     /// @param secret the digest of the secret
-    /// @param untilMillis when the invitation expires, in milliseconds since 1970. The member that the new node
-    ///     contacts compares this time with its own clock
+    /// @param untilMillis when the invitation expires, in milliseconds since 1970. The new node contacts a
+    ///     member, and that member's clock decides whether the invitation has expired
     record Invite(Digest secret, long untilMillis) implements Command {}
 
-    /// A new node has presented the secret of an invitation.
+    /// Admits a new node that has presented the secret of an invitation.
     record Admit(Digest secret, NodeId node, StoreId store) implements Command {}
 
     /// Permanently switches the cluster to replicating owners by numeric id. See docs/owner.md.
     record UseOwnerNumbers() implements Command {}
 
-    /// Replaces the current [VoterRemoval] record, unless another step has replaced that record first.
+    /// Advances the removal of a voter by replacing the [VoterRemoval] record (compare-and-set). The command has
+    /// no effect if another command has replaced the record first.
     ///
     /// @param after the log index of the record to replace, or 0 if there is no record yet
     record StepRemoval(long after, VoterRemoval removal) implements Command {}

@@ -29,22 +29,22 @@ import java.util.stream.Collectors;
 
 /// Encodes and decodes the commands in the log. docs/inside/log-format.md describes the format.
 ///
-/// Decoding an encoded command returns an equal command, except that duplicate contents appear only once and each
-/// file has the size of its carried content. Both directions check all limits, with one exception: the code that
-/// proposes a command has to check its encoded size.
+/// Encoding and then decoding a command returns an equal command, with two exceptions. Duplicate file contents
+/// appear only once, and the size of a file is taken from its embedded content. Encoding and decoding check all
+/// limits, except that the caller has to check the size of an encoded command before proposing it.
 public final class CommandCodec {
-    /// The maximum size of a command that can be decoded. The log accepts only smaller commands, see
+    /// The maximum size of a command that can be decoded. The limit for new commands in the log is lower, see
     /// [dev.lockstep.base.model.Limits#COMMAND_BYTES_MAX].
     public static final int COMMAND_BYTES_MAX = 4 << 20;
     /// The maximum number of entries in one move.
     public static final int RELOCATIONS_MAX = 256;
-    /// The maximum number of names in a path.
+    /// The maximum number of components in a path.
     public static final int DEPTH_MAX = 2048;
 
     /// The newest log format that this version can read.
     public static final int FORMAT = 6;
 
-    /// The first log format in which a [Change.Expected] can specify the last change of an entry.
+    /// The first log format in which a precondition ([Change.Expected]) can also require unchanged attributes.
     public static final int LAST_CHANGE = 2;
 
     /// The first log format that supports [Change.Mark], [Change.Finish] and [Change.Undone].
@@ -63,14 +63,14 @@ public final class CommandCodec {
 
     private static final int BY_NUMBER = 1;
 
-    /// The index of a mark in this list is its bit position in the encoding.
+    /// The position of a [Change.Mark] in this list is the number of the bit that encodes the mark.
     private static final List<Change.Mark> MARK_BITS =
             List.of(Change.Mark.GROWN, Change.Mark.UNFINISHED, Change.Mark.GENERATED);
 
     private static final int IS_UNDONE = 8;
 
-    /// The first byte of every command, in all present and future formats. It is the protobuf tag of field 1 as a
-    /// varint. The second byte is the number of the format.
+    /// The first byte of every command, in all present and future formats. This byte is the protobuf tag of field
+    /// 1, a varint. The second byte of a command is the format number.
     private static final byte HEAD = 1 << 3;
 
     private CommandCodec() {}

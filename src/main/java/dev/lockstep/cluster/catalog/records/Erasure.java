@@ -8,13 +8,14 @@ import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 import java.util.List;
 
-/// The permanent record of an erasure. It contains digests of the erased paths, but not the paths themselves. A
-/// member that was offline needs these digests to find its saved copies of reverted files, which are stored by
-/// path.
+/// The permanent record of an erasure. The record contains digests of the erased paths, but not the paths
+/// themselves. Members keep copies of reverted local changes, stored by path. A member that was offline uses the
+/// digests to find the copies that it has to erase.
 ///
 /// @param person the user who ordered the erasure; empty if unknown
-/// @param pathDigests the [#digest] of the erased path, and of each former path of its reverted versions
-/// @param untilMillis copies of reverted files that were saved after this time are not erased
+/// @param pathDigests the [#digest] of the erased path, and the digests of the former paths under which reverted
+///     local changes were saved
+/// @param untilMillis a copy of a reverted local change is erased only if the copy was saved by this time
 public record Erasure(HistoryRecord.Signature by, String person, List<Digest> pathDigests, long untilMillis) {
     public Erasure {
         pathDigests = List.copyOf(pathDigests);

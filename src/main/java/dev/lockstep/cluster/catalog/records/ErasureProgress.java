@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.Optional;
 
 /// The progress of the most recent erasure. First the records are erased from the catalog, and then each member
-/// erases the file contents from its disk. The second step also completes all earlier erasures on that member.
+/// erases the file contents from its disk. When a member finishes the second step, it has also completed all
+/// earlier erasures.
 ///
-/// @param orderIndex the log index at which the most recent erasure was ordered, or 0 if there was none
+/// @param orderIndex the log index of the command that started the most recent erasure, or 0 if there was none
 /// @param target the versions to erase; empty once their records have been erased from the catalog
 /// @param dueIndex each member has to discard its log up to this index, because the log may contain erased bytes
 /// @param lastErasedLine the log index of the newest journal record that any erasure has removed

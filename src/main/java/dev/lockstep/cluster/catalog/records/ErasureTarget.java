@@ -6,8 +6,8 @@ import dev.lockstep.base.wire.Wire;
 
 /// Selects the old versions that an erasure removes.
 ///
-/// @param plannedIndex the log index at which the erasure was planned. The erasure covers files that were at or
-///     below the path up to this index
+/// @param plannedIndex the log index at which the erasure was planned. The erasure covers each file that was at
+///     or below `path` at any time up to this index
 /// @param untilIndex only versions that were superseded up to this log index are erased. It is at most
 ///     `plannedIndex`
 public record ErasureTarget(RelativePath path, long plannedIndex, long untilIndex) {

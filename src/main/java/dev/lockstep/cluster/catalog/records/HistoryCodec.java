@@ -17,7 +17,7 @@ import java.util.function.Function;
 public final class HistoryCodec {
     private HistoryCodec() {}
 
-    /// The history information about the current revision of an entry.
+    /// The part of a history record that is stored for the current revision of an entry.
     ///
     /// @param superseded the number of superseded history records that the entry has
     public record Latest(

@@ -19,18 +19,18 @@ public sealed interface HistoryCommand {
         return CommandCodec.encode(new Command.ChangeHistory(this));
     }
 
-    /// Begins the next period of the [PeakSizes].
+    /// Begins the next period for which [PeakSizes] tracks the largest size of the folder.
     ///
     /// @param peak the largest size of the folder so far, as known to the proposer
     record BeginPeriod(long number, long clockMillis, FolderSize peak) implements HistoryCommand {}
 
-    /// Starts an erasure. The command is ignored if another order was committed first, or if the records of the
-    /// previous erasure are still being erased.
+    /// Starts an erasure. The command is ignored if a concurrent `OrderErasure` was committed first, or if the
+    /// previous erasure is still removing records from the catalog.
     ///
-    /// @param after the log index of the previous order, or 0 if there was none
+    /// @param after the log index of the previous `OrderErasure`, or 0 if there was none
     record OrderErasure(long after, ErasureTarget target, Erasure erasure) implements HistoryCommand {}
 
-    /// Erases one batch of the records that an erasure covers.
+    /// Erases one batch of history and journal records, as part of an erasure.
     ///
     /// @param untilIndexes for each entry, the log index up to which its superseded history records are erased
     /// @param lines the journal records to erase, each identified by its log index and its number within the

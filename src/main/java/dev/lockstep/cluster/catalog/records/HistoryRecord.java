@@ -9,15 +9,15 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import java.util.Optional;
 
-/// One revision in the history of a file or symlink. It describes the change that a commit made, and the state of
-/// the entry until the next change. Directories have no history.
+/// One revision in the history of a file or symlink. The record describes a change, and the state in which the
+/// change left the entry. Directories have no history.
 ///
 /// @param revision the commit that made the change
 /// @param by the proposing node and the time of the proposal
-/// @param state the state after the commit, with the attributes that the entry had just before it was superseded;
-///     empty for a deletion
-/// @param path the old path of a moved entry, the last path of a deleted entry, or the path of a dropped or
-///     reverted version. It is empty in all other cases, and if the path is longer than
+/// @param state the state after the commit; empty for a deletion. Attribute changes create no revision, so the
+///     attributes are the last ones that this revision had
+/// @param path the old path of a moved entry, the last path of a deleted entry, or the path of a `DROPPED` or
+///     `UNDONE` version. The path is empty in all other cases, and if it is longer than
 ///     [HistoryLimits#PATH_BYTES_MAX]
 /// @param superseded the commit that superseded this revision; empty for the current revision of an existing
 ///     entry
@@ -40,12 +40,14 @@ public record HistoryRecord(
         DELETED,
         /// The entry was removed from the catalog because it is ignored. The nodes keep their files.
         RELEASED,
-        /// A generated file lost a conflict. This version exists only in the history.
+        /// A machine-generated file lost a conflict, and got no conflict copy. This version exists only in the
+        /// history.
         DROPPED,
-        /// A node reverted a local change instead of proposing it. This version exists only in the history.
+        /// A node reverted a local change instead of replicating the change. This version exists only in the
+        /// history.
         UNDONE;
 
-        /// Returns whether this is a dropped or reverted version, which never belonged to an entry in the tree.
+        /// Returns whether this version exists only in the history, and never belonged to an entry in the tree.
         public boolean isLoser() {
             return this == DROPPED || this == UNDONE;
         }

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// One record of the journal: the change that a commit made to one entry. The entries inside a moved directory
-/// get no records of their own. An entry that one commit both created and removed gets no record either.
+/// get no records of their own. If one commit creates an entry and removes it again, the entry gets no record
+/// either.
 ///
 /// @param by the proposing node and the time of the proposal
 /// @param person the user who requested the change through the API; empty if the change was made in a folder or
@@ -37,20 +38,20 @@ public record JournalLine(
         DELETED,
         /// The entry was removed from the catalog because it is ignored. The nodes keep their files.
         FORGOTTEN,
-        /// A generated file lost a conflict.
+        /// A machine-generated file lost a conflict, and got no conflict copy.
         DROPPED,
-        /// A node reverted a local change instead of proposing it.
+        /// A node reverted a local change instead of replicating the change.
         UNDONE;
 
-        /// Returns whether this record describes a dropped or reverted version. In that case no entry changed,
-        /// and `before` holds the version.
+        /// Returns whether this record describes a version that exists only in the history. In that case no entry
+        /// changed, and `before` holds the version.
         public boolean isLoser() {
             return this == DROPPED || this == UNDONE;
         }
     }
 
-    /// Returns the user who is responsible for the change. This is the user who requested it through the API, or
-    /// else the owner of a file that was written in a folder.
+    /// Returns the user who is responsible for the change. For a change through the API, this is the requesting
+    /// user. For a file that was written directly in a folder, this is the owner of the file.
     public Optional<String> who() {
         boolean isWritten = what == What.CREATED || what == What.EDITED || what == What.CONFLICT || what.isLoser();
         return Optional.of(person.isEmpty() && isWritten ? entry().attributes().owner() : person)
@@ -62,13 +63,13 @@ public record JournalLine(
         return path.weight() + from.map(RelativePath::weight).orElse(0);
     }
 
-    /// Returns whether a page from `Catalog.View.journal` is full, which means that more records may follow.
+    /// Returns whether a page from `Catalog.View.journal` is full. More records may follow a full page.
     public static boolean isFull(List<JournalLine> page, int limit) {
         return page.size() >= limit
                 || page.stream().mapToLong(JournalLine::weight).sum() >= Limits.LIST_WEIGHT_MAX;
     }
 
-    /// Returns the entry after the commit, or the entry before the commit if it was removed.
+    /// Returns the entry as it is after the commit. For a removed entry, returns the state before the commit.
     public Entry entry() {
         return after.or(() -> before).orElseThrow();
     }

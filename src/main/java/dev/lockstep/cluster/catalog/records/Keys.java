@@ -17,10 +17,10 @@ public final class Keys {
     public static final Bytes SUMMARY = Bytes.utf8("a");
     public static final byte CHILD = 'c';
     public static final byte ENTRY = 'e';
-    /// The key of the highest log format among the applied commands.
+    /// The key that stores the newest log format that any applied command has used.
     public static final Bytes FORMAT = Bytes.utf8("f");
     public static final byte INVITATION = 'i';
-    /// The key prefix of the admitted store of each node.
+    /// The key prefix of the records that store with which state directory each node was admitted.
     static final byte ADMITTED = 'j';
     /// The key prefix of the records of the `Journal`.
     public static final byte JOURNAL = 'n';
@@ -37,15 +37,15 @@ public final class Keys {
     public static final byte DELETED = 'd';
     /// The key prefix of the superseded history records, sorted by entry.
     public static final byte HISTORY = 'h';
-    /// The key prefix of the history information about each entry's current revision.
+    /// The key prefix of the records that describe the current revision of each entry.
     public static final byte LATEST = 'l';
-    /// The key prefix of the entries that were released (removed because they are ignored). Such a key expires
-    /// together with the history record of the release.
+    /// The key prefix that marks an entry as *released*, which means removed from the catalog because of an
+    /// ignore rule. The key is deleted together with the history record of the release.
     static final byte RELEASED = 'r';
-    /// The key prefix of the index of history records, sorted by the commit that superseded them.
+    /// The key prefix of the index that sorts the old versions by when they were superseded.
     public static final byte SUPERSEDED = 't';
 
-    /// The key prefix of the index of dropped and reverted versions, sorted by path.
+    /// The key prefix of the index of the versions that exist only in the history, sorted by path.
     public static final byte LOSER = 'u';
 
     /// The key of the [PeakSizes].
@@ -57,7 +57,7 @@ public final class Keys {
     /// The key of the [ErasureProgress].
     public static final Bytes ERASURE_PROGRESS = Bytes.utf8("q");
 
-    /// The key prefix of the [Erasure] records, sorted by the log index at which they were ordered.
+    /// The key prefix of the [Erasure] records, sorted by the log index at which each erasure started.
     public static final byte ERASURE = 'y';
 
     private static final int REVISION_BYTES = Long.BYTES + Integer.BYTES;
@@ -141,21 +141,21 @@ public final class Keys {
         return new StoreId(text.substring(text.indexOf(0) + 1));
     }
 
-    /// Returns the start of the key range of a node's lost stores. A zero byte follows the node name, so the
-    /// range excludes nodes whose names merely start with that name.
+    /// Returns the start of the key range that lists the replaced state directories of a node. A zero byte
+    /// follows the node name, so the range for `node1` excludes `node10`.
     public static Bytes firstLostStore(NodeId node) {
         return ofNode(LOST_STORE, node, 1);
     }
 
-    /// Returns the exclusive end of the key range of a node's lost stores.
+    /// Returns the exclusive end of the key range that lists the replaced state directories of a node.
     public static Bytes afterLostStores(NodeId node) {
         byte[] key = ofNode(LOST_STORE, node, 1).unsafeArray();
         key[key.length - 1] = 1;
         return Bytes.wrap(key);
     }
 
-    /// Returns the key of the stored outcomes of a proposal. The keys form a ring buffer, so each proposal
-    /// overwrites the outcomes of the proposal that is [Operations#WINDOW] sequence numbers older.
+    /// Returns the key under which the outcomes of a proposal are stored. The keys form a ring buffer with
+    /// [Operations#WINDOW] slots per node, so new outcomes overwrite the oldest outcomes.
     static Bytes answer(NodeId node, long sequence) {
         byte[] key = ofNode(ANSWER, node, 2).unsafeArray();
         key[key.length - 1] = (byte) (sequence % Operations.WINDOW);
@@ -212,8 +212,8 @@ public final class Keys {
         return Bytes.wrap(key.array());
     }
 
-    /// Returns the start of the range of the [#atPath] keys of a path. The path ends with a zero byte, which no
-    /// name contains, so the range excludes all other paths.
+    /// Returns the start of the range of the [#atPath] keys of a path. A zero byte terminates the path in these
+    /// keys. No file name contains a zero byte, so the range excludes all other paths.
     public static Bytes firstAtPath(byte kind, RelativePath path) {
         return ofPath(kind, path, (byte) 0);
     }

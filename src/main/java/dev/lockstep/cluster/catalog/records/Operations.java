@@ -12,15 +12,15 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Records the last proposal of a node that took effect, so that duplicates can be detected and proposals are
-/// idempotent. This is deduplication by client session (Ongaro, "Consensus: Bridging Theory and Practice", 2014,
-/// section 6.3). Within each incarnation (session) of a node, proposals take effect in sequence and without gaps.
+/// Records the last applied proposal of one node, so that duplicate proposals can be detected and skipped. This
+/// is deduplication by client session (Ongaro, "Consensus: Bridging Theory and Practice", 2014, section 6.3).
+/// Within each session (*incarnation*) of a node, proposals take effect in sequence and without gaps.
 ///
 /// @param incarnation the number of the node's newest session, or 0 if the node has proposed nothing
 /// @param lastSequence the sequence number of the last proposal that took effect in that session
 /// @param isRevocable see [Session]
 public record Operations(long incarnation, long lastSequence, boolean isRevocable) {
-    /// The number of recent proposals per node whose outcomes are stored.
+    /// The catalog stores the outcomes of this many recent proposals per node.
     static final int WINDOW = 256;
 
     private static final Operations NONE = new Operations(0, 0, false);

@@ -9,20 +9,21 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// The largest size that the folder has had in each recent period (a sliding-window maximum). The limits of the
-/// history are derived from these peaks, so deleting files does not reduce the space that is available to keep
-/// them. The catalog has no clock, so a period ends only when [HistoryCommand.BeginPeriod] is applied.
+/// history are derived from these peaks, so that a large deletion does not shrink the history that has to keep
+/// the deleted files. The catalog has no clock, so a period ends only when [HistoryCommand.BeginPeriod] is
+/// applied.
 ///
 /// A peak is recorded only when the folder shrinks, so the current size may be larger than all recorded peaks.
 ///
 /// @param period the number of the current period; 0 while the history still has the limits of release 1.0.0
-/// @param begunMillis when the current period began, by the clock of the node that proposed it
+/// @param begunMillis when the current period began, according to the clock of the leader at that time
 /// @param peaks the peak of each period, starting with the current period
 public record PeakSizes(long period, long begunMillis, List<FolderSize> peaks) {
-    /// The number of periods into which `history-age` is divided.
+    /// The time span of the setting `history-age` is divided into this many periods.
     public static final int PERIODS_PER_AGE = 8;
 
-    /// Two extra periods are kept, because the current period is incomplete and a wrong clock may have shortened
-    /// another period.
+    /// The number of periods whose peak size is kept. It includes two extra periods, because the current period
+    /// is incomplete and a wrong clock may have shortened another period.
     private static final int PERIODS_KEPT = PERIODS_PER_AGE + 2;
 
     private static final PeakSizes NONE = new PeakSizes(0, 0, List.of(FolderSize.EMPTY));
@@ -46,8 +47,9 @@ public record PeakSizes(long period, long begunMillis, List<FolderSize> peaks) {
         return new PeakSizes(period, begunMillis, raised);
     }
 
-    /// Begins the next period. Nodes that were upgraded at different times have recorded different peaks, so the
-    /// first period replaces them with the peak in the command.
+    /// Begins the next period. When the very first period begins, the peak size in the command replaces the
+    /// recorded peaks. The recorded peaks can differ between nodes, because the nodes were upgraded at different
+    /// times.
     public PeakSizes next(HistoryCommand.BeginPeriod command) {
         Stream<FolderSize> earlier = period == 0 ? Stream.of(command.peak()) : peaks.stream();
         return new PeakSizes(

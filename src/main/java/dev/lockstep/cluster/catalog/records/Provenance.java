@@ -7,13 +7,13 @@ import java.util.Set;
 
 /// Describes how the content of a file was written on the node that proposed it.
 ///
-/// @param grownSince the oldest revision since which the file has only been appended to; empty if this content
-///     was not produced by appending
+/// @param grownSince if this content was produced by appending, the revision at which the series of appends
+///     started; otherwise empty
 /// @param isUnfinished whether the file was read while an application had it open for writing, so that the
 ///     content may be incomplete
 public record Provenance(Optional<Revision> grownSince, boolean isUnfinished) {
-    /// The provenance of a file that was saved as a whole, or that was proposed by an older version that sends no
-    /// marks.
+    /// The provenance of a file that was written completely and not by appending. Also used for changes from
+    /// older releases of Lockstep, which do not report how a file was written.
     public static final Provenance NONE = new Provenance(Optional.empty(), false);
 
     /// Returns whether this content was produced only by appending to the revision `held`.

@@ -9,8 +9,8 @@ public enum Result {
     /// An earlier proposal of the same node is missing. The node sends the missing proposal, and then repeats
     /// this proposal.
     GAP,
-    /// The session of the proposal has ended, because its node has opened a new session or a member has revoked
-    /// it.
+    /// The client session of the proposal has ended. Either the proposing node has opened a new session, or
+    /// another member has revoked the session.
     STALE_INCARNATION,
     /// This log index was already applied. That happens when the log is replayed after a restart.
     REPEATED,

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 
-/// Caches the file contents of this node's pending proposals. When such a proposal is read back from the log,
-/// comparing its bytes with the cached bytes is cheaper than copying and hashing them again. Thread-safe.
+/// Caches the file contents of this node's pending proposals. When this node reads its own proposal back from the
+/// log, it reuses the cached contents. Comparing the bytes is cheaper than copying and hashing them again.
+/// Thread-safe.
 public final class SentContents {
     /// The capacity of the cache, which exceeds the number of proposals that can be in flight.
     private static final int PROPOSALS_MAX = 16;
@@ -25,8 +26,9 @@ public final class SentContents {
         }
     }
 
-    /// Returns the contents of a proposal, and removes the proposal from the cache. Each field is replaced by its
-    /// cached content if the bytes are equal, and is copied otherwise.
+    /// Returns the file contents of a proposal that was read from the log, and removes the proposal from the
+    /// cache. For each element of `fields`, the result has the cached object if the bytes are equal, and
+    /// otherwise a copy.
     List<Bytes> take(OperationId operation, List<ByteString> fields) {
         List<Bytes> sent = remove(operation);
         List<Bytes> contents = new ArrayList<>(fields.size());

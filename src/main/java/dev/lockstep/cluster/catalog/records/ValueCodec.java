@@ -43,7 +43,8 @@ final class ValueCodec {
                 attributes.getMode(), attributes.getMtimeNanos(), attributes.getOwner(), attributes.getGroup());
     }
 
-    /// @param carried the contents that the command carries. A file with such a content is encoded as its number
+    /// @param carried the file contents that are embedded in the command. A file with an embedded content is
+    ///     encoded as the number of that content
     static Wire.Content write(Content content, CarriedContents carried) {
         Wire.Content.Builder message = Wire.Content.newBuilder();
         switch (content) {

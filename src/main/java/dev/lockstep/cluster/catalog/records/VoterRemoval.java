@@ -13,12 +13,15 @@ import java.util.Optional;
 /// time.
 ///
 /// @param by the node that carries out the removal
-/// @param successor the new store with which the node rejoins, if the removal is part of renewing its key
+/// @param successor the id of the new state directory with which the node rejoins, if the removal is part of
+///     renewing the node's key
 public record VoterRemoval(Stage stage, NodeId node, StoreId store, NodeId by, Optional<StoreId> successor) {
     public enum Stage {
-        /// The remaining servers are counting and copying file contents.
+        /// The remaining servers are copying the file contents that would have too few copies without the leaving
+        /// voter.
         PREPARING,
-        /// The store is permanently barred from the cluster, as with [Command.PermitReplacement].
+        /// The voter's state directory is permanently banned from the cluster, as with
+        /// [Command.PermitReplacement].
         DECIDED,
         GIVEN_UP
     }
@@ -36,7 +39,8 @@ public record VoterRemoval(Stage stage, NodeId node, StoreId store, NodeId by, O
                         "removal", Wire.Removal.parser(), stored, one -> new Recorded(of(one), one.getLogIndex())));
     }
 
-    /// @return an empty batch if another step has replaced the record first
+    /// @return the writes to commit, or an empty batch if a concurrent command has already replaced the removal
+    ///     record
     public static OrderedStore.Batch apply(OrderedStore.Records records, Command.StepRemoval step, long logIndex) {
         OrderedStore.Batch batch = new OrderedStore.Batch();
         VoterRemoval next = step.removal();

@@ -27,7 +27,7 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /// One open RocksDB database. A call on a closed database would crash the process, so this class uses reference
-/// counting. The database closes once it has been retired, all pins are closed, and all running calls have
+/// counting. The database closes once [#retire] has been called, all pins are closed, and all running calls have
 /// returned. Thread-safe.
 final class Generation {
     private static final long BLOCK_CACHE_BYTES = 8 << 20;
@@ -47,7 +47,7 @@ final class Generation {
     private final WriteOptions unsynced = new WriteOptions();
     private final RocksDB database;
 
-    /// The reference count, guarded by `this`. The store holds one reference until it retires the database.
+    /// The reference count, guarded by `this`. [RocksStore] holds one reference until it calls [#retire].
     private int users = 1;
 
     private boolean isRetired;
@@ -105,9 +105,9 @@ final class Generation {
                 .setMaxTotalWalSize(WRITE_BUFFERS_MAX * WRITE_BUFFER_BYTES)
                 .setTargetFileSizeBase(TABLE_BYTES)
                 .setMaxOpenFiles(OPEN_FILES_MAX)
-                // By default, RocksDB divides the limit of open files among 64 shards, so each shard holds very
-                // few tables. Tables in the same shard then evict each other, and a read has to reload a whole
-                // index and filter.
+                // By default, RocksDB divides the limit of open files among 64 cache shards, so each shard holds
+                // very few table files. The files then keep evicting each other, and each reopened file has to
+                // reload its index and filter. Use a single shard.
                 .setTableCacheNumshardbits(0)
                 .setMaxBackgroundJobs(2)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
@@ -125,7 +125,7 @@ final class Generation {
         write(writes, unsynced);
     }
 
-    /// Writes records without the write-ahead log. They survive the end of the process only after [#flush].
+    /// Writes records without the write-ahead log. The records are lost if the process exits before [#flush].
     void load(Map<Bytes, Optional<Bytes>> writes) {
         try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
             write(writes, unlogged);
@@ -168,7 +168,8 @@ final class Generation {
         return new PinnedReading(database.getSnapshot());
     }
 
-    /// Closes the database as soon as its last user has finished. Calls after that point fail.
+    /// Closes the database as soon as its last user has finished. Any use of the closed database throws an
+    /// exception.
     void retire() {
         synchronized (this) {
             if (isRetired) {
@@ -233,8 +234,8 @@ final class Generation {
         @Override
         public void scan(Bytes from, Bytes to, OrderedStore.Visitor visitor) {
             enter();
-            // Without an upper bound, the iterator would scan past `to`, over all deleted records up to the next
-            // live record.
+            // Without an upper bound, the iterator would continue past `to` and skip deleted records until it
+            // finds an existing record.
             try (Slice end = new Slice(to.unsafeArray());
                     ReadOptions bounded = new ReadOptions(how).setIterateUpperBound(end);
                     RocksIterator at = database.newIterator(bounded)) {
@@ -242,7 +243,8 @@ final class Generation {
                 while (at.isValid() && visitor.visit(Bytes.wrap(at.key()), Bytes.wrap(at.value()))) {
                     at.next();
                 }
-                // The iterator also stops at damaged data, and only its status reports that error.
+                // The iterator stops silently at damaged data. Checking the status turns that error into an
+                // exception.
                 at.status();
             } catch (RocksDBException failed) {
                 throw new UncheckedIOException(failure("read", failed));

@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Manages the directories that hold the successive states of a store: `generation-1`, `generation-2` and so on.
-/// The file `current` names the valid directory. That file is replaced atomically, so a crash leaves either the
-/// old state or the new state. Only the thread that writes the store may use this class.
+/// Manages the database directories `generation-1`, `generation-2` and so on. Each installed snapshot starts a
+/// new generation. The file `current` names the valid directory, and is replaced atomically. A crash therefore
+/// leaves either the old database or the new database. Only the thread that writes to the database may use this
+/// class.
 record Generations(Path directory) {
     private static final String PREFIX = "generation-";
     private static final String CURRENT = "current";
@@ -28,10 +29,10 @@ record Generations(Path directory) {
         return new Generations(directory);
     }
 
-    /// Returns whether the store has been initialized.
+    /// Returns whether a first database has been created.
     ///
-    /// @throws IOException if generation directories exist but the file `current` is missing. Initializing the
-    ///     store again would make the catalog look like an empty tree
+    /// @throws IOException if generation directories exist but the file `current` is missing. Creating a new
+    ///     database in that case would make the catalog look like an empty tree
     boolean isFounded() throws IOException {
         boolean isFounded = Files.exists(directory.resolve(CURRENT));
         boolean isBeingFounded = Files.exists(directory.resolve(NEXT));
@@ -42,8 +43,7 @@ record Generations(Path directory) {
         return isFounded;
     }
 
-    /// Returns an unused path for the first generation, after removing the remains of an interrupted
-    /// initialization.
+    /// Removes the remains of an interrupted initialization, and returns an unused path for the first generation.
     Path prepareFirst() throws IOException {
         Path first = directory.resolve(PREFIX + 1);
         stage(first);
@@ -60,7 +60,7 @@ record Generations(Path directory) {
         return directory.resolve(name);
     }
 
-    /// Returns an unused path for the next generation, after removing all generations except the current
+    /// Removes all database directories except the current directory, and returns an unused path for the next
     /// generation.
     Path prepareNext() throws IOException {
         Path current = current();
@@ -75,15 +75,16 @@ record Generations(Path directory) {
         FILES.place(directory.resolve(NEXT), directory.resolve(CURRENT));
     }
 
-    /// Writes the name of a generation to `current.next`. The file is overwritten in place, because it marks an
-    /// initialization in progress and must not disappear, even briefly.
+    /// Writes the name of a generation to the file `current.next`. The existence of that file shows that an
+    /// initialization is in progress. The file must therefore never disappear, and is overwritten in place.
     private void stage(Path generation) throws IOException {
         FILES.overwrite(
                 directory.resolve(NEXT), Bytes.utf8(generation.getFileName().toString()));
         FILES.sync(directory);
     }
 
-    /// Removes all other generations, which were either replaced or left behind by a crash.
+    /// Removes all database directories except `kept`. These directories were replaced, or left behind by a
+    /// crash.
     void removeAllBut(Path kept) throws IOException {
         for (Path generation : generations()) {
             if (!generation.equals(kept)) {

@@ -51,9 +51,8 @@ final class NativeLibrary {
         Files.createSymbolicLink(link, code);
     }
 
-    /// Returns the path of the RocksDB jar, derived from the URL of a file in it. The code source of a class
-    /// cannot be used, because with an ahead-of-time cache it reports the path that the jar had when the cache
-    /// was created.
+    /// Returns the path of the RocksDB jar, derived from the URL of a resource in the jar. `CodeSource` cannot be
+    /// used for this: with an ahead-of-time cache, it reports where the jar was when the cache was created.
     private static Path library() {
         String inside = String.valueOf(RocksDB.class.getResource("RocksDB.class"));
         return Path.of(URI.create(inside.substring("jar:".length(), inside.indexOf("!/"))));

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
-/// An [OrderedStore] in RocksDB. Commits are written to a write-ahead log without an fsync. They survive a killed
-/// process, so after a restart the catalog is not older than the folder. After a power loss, the store may have
-/// lost the newest commits since the last flush, and these are replayed from the Raft log.
+/// An [OrderedStore] in RocksDB. Commits are written to a write-ahead log without an fsync. If only the process
+/// is killed, no commit is lost, so the catalog is never older than the folder. A power loss can lose the commits
+/// since the last flush. The node then replays these commits from the Raft log.
 ///
 /// Each installed snapshot gets its own directory, called a *generation*. [Generations] tracks which one is
 /// current.
@@ -100,7 +100,8 @@ public final class RocksStore implements OrderedStore {
         generation.flush();
     }
 
-    /// Closes the store without a flush, so commits since the last flush may be lost. Open pins remain readable.
+    /// Closes the store without a flush, so commits since the last flush may be lost. Snapshots from [#pin]
+    /// remain readable until they are closed.
     @Override
     public void close() {
         generation.retire();

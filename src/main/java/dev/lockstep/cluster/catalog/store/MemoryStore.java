@@ -7,8 +7,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// An in-memory store for simulations and tests. Pins use copy-on-write: a pin shares the map, and the next
-/// commit copies the map before changing it.
+/// An in-memory key-value store for simulations and tests. [#pin] uses copy-on-write: the pinned snapshot shares
+/// the map, and the next commit copies the map before changing it.
 public final class MemoryStore implements OrderedStore {
     private NavigableMap<Bytes, Bytes> map = new TreeMap<>();
     private boolean isShared;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// unsigned bytes.
 ///
 /// Only one thread may write. Any thread may read, but not during [#commit], [#replaceAll] or [#close]; the lock
-/// of the catalog ensures this. Pins can be read at any time. If the disk fails or the data is damaged, methods
-/// throw [java.io.UncheckedIOException], and the store must not be written afterwards.
+/// of the catalog ensures this. A snapshot from [#pin] can be read at any time. If the disk fails or the data is
+/// damaged, methods throw [java.io.UncheckedIOException], and the store must not be written afterwards.
 public interface OrderedStore extends AutoCloseable {
     /// Read access to one state of the store.
     interface Records {
@@ -84,10 +84,10 @@ public interface OrderedStore extends AutoCloseable {
         prepareReplacement(source).run();
     }
 
-    /// Performs the slow first step of [#replaceAll]. Readers see the previous records until the fast second step
-    /// has run. Nothing may be committed between the two steps.
+    /// Prepares [#replaceAll] by loading the new records, which is slow. Readers see the previous records until
+    /// the caller runs the returned action. Nothing may be committed in between.
     ///
-    /// @return the second step, which the caller must run
+    /// @return a fast action that switches to the new records. The caller must run the action
     Runnable prepareReplacement(Source source) throws IOException;
 
     /// Makes all earlier commits durable. Any thread may call this at any time.

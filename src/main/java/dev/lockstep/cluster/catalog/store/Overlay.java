@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Combines stored records with uncommitted writes, which take precedence. Only the thread that applies commits
-/// may use this class, and it must not write during a scan.
+/// may use this class. Do not write to the overlay during a scan.
 public final class Overlay implements OrderedStore.Records {
     private final OrderedStore.Records stored;
     private final NavigableMap<Bytes, Optional<Bytes>> writes = new TreeMap<>();
@@ -50,8 +50,8 @@ public final class Overlay implements OrderedStore.Records {
         merge.finish();
     }
 
-    /// Visits stored and written records in the order of their keys. A written record hides the stored one with
-    /// the same key.
+    /// Merges the stored records and the uncommitted writes in key order. If both have the same key, only the
+    /// uncommitted write is visited.
     private static final class Merge implements OrderedStore.Visitor {
         private final Iterator<Map.Entry<Bytes, Optional<Bytes>>> written;
         private final OrderedStore.Visitor visitor;

@@ -10,8 +10,8 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 public final class BuildWithoutJournal {
     private BuildWithoutJournal() {}
 
-    /// Returns a batch that makes a store look as if the older version had applied the last `indexes` log
-    /// indexes.
+    /// Returns a batch that makes the catalog look as if the older version had applied the last `indexes` log
+    /// entries.
     public static OrderedStore.Batch changes(OrderedStore.Records records, int indexes) {
         OrderedStore.Batch changes = new OrderedStore.Batch();
         Bytes stored = records.get(Keys.SUMMARY);

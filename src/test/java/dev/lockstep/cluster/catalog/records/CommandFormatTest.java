@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Tests that a condition on the last change of an entry uses log format 2, and that commands without such a
-/// condition still use format 1.
+/// Tests that a command uses log format 2 only if it requires an entry to be completely unchanged. Other commands
+/// still use format 1.
 final class CommandFormatTest {
     private final Scene scene = new Scene();
 
@@ -62,7 +62,8 @@ final class CommandFormatTest {
         assertThat(scene.catalog.<Integer>read(Catalog.View::format)).isEqualTo(1);
     }
 
-    /// The oldest versions of Lockstep skip the field of format 2, regardless of its value.
+    /// The oldest releases of Lockstep skip the field that format 2 added, so this release must skip that field
+    /// in a command of format 1 too.
     @Test
     void lastChangeFieldIsIgnoredInFormat1() {
         for (ByteString changed : List.of(

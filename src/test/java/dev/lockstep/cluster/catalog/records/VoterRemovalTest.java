@@ -10,7 +10,7 @@ import dev.lockstep.cluster.catalog.store.MemoryStore;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Tests the record, added in log format 6, that serializes the removals of voters.
+/// Tests the catalog record that allows only one voter to be removed at a time. Log format 6 added this record.
 final class VoterRemovalTest {
     private static final VoterRemoval OF_A = preparing("a");
     private static final VoterRemoval OF_B = preparing("b");

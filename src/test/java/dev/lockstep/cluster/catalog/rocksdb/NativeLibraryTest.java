@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class NativeLibraryTest {
-    /// A node that is killed while it loads the library leaves the symlink behind, and must be able to start
-    /// again.
+    /// If a node is killed while loading the library, the symlink to the library remains. The node must still be
+    /// able to start again.
     @Test
     void symlinkLeftByAKilledProcessIsReplaced(@TempDir Path directory) throws IOException {
         NativeLibrary.link(directory, Path.of("old"));

@@ -18,8 +18,9 @@ import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/// Tests that a database with many table files keeps them open. RocksDB reads the whole index of a table whenever
-/// it opens the table, and counts these reads per thread.
+/// Tests that RocksDB keeps its table files open, even if there are many. RocksDB reads the index of a table file
+/// each time it opens the file. The test detects reopened files through RocksDB's per-thread counter of index
+/// reads.
 final class OpenTablesTest {
     private static final int TABLES = 50;
 
