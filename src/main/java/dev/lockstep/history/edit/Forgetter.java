@@ -18,10 +18,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
-/// Stops the replication of ignored paths. Every node keeps its files, but does not synchronize them any more.
+/// Implements `lockstep forget`, which stops the replication of ignored paths. Every node keeps its copies of the
+/// files.
 public final class Forgetter {
     private static final long RETRY_MILLIS = 50;
-    /// The maximum number of proposed changes that await their decision at the same time.
+    /// The maximum number of changes that may be pending at the same time.
     private static final int CHANGES_MAX = 512;
 
     private final Catalog catalog;
@@ -35,8 +36,8 @@ public final class Forgetter {
     }
 
     /// @return the number of entries that were removed from replication
-    /// @throws IOException if the path does not exist, if no rule ignores it, or if the cluster does not decide
-    ///     in time
+    /// @throws IOException if the path does not exist, if no ignore rule matches the path, or if the cluster does
+    ///     not respond in time
     public long forget(RelativePath path, Duration timeout) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         if (readPoint.linearizable().isEmpty()) {
@@ -46,13 +47,14 @@ public final class Forgetter {
                 .orElseThrow(() -> new IOException("there is no replicated file or directory at " + path));
         if (!replica.isIgnored(path, top.content().isDirectory())) {
             throw new IOException("no rule in .lockstepignore matches " + path
-                    + ", so it would be replicated again: add a rule first");
+                    + ", so the path would be replicated again: add a rule first");
         }
         long forgotten = 0;
         for (Optional<ReleaseCursor> cursor = open(path); cursor.isPresent(); cursor = open(path)) {
             for (List<Change> changes = next(cursor.get()); !changes.isEmpty(); changes = next(cursor.get())) {
                 if (System.nanoTime() - deadline > 0) {
-                    throw new IOException("timed out while some files were still replicated; run the command again");
+                    throw new IOException(
+                            "timed out before all files were removed from replication; run the command again");
                 }
                 forgotten += propose(path, changes, deadline);
             }
@@ -61,7 +63,8 @@ public final class Forgetter {
         return forgotten;
     }
 
-    /// @return a cursor over the entries at and below the path, or empty if nothing is left to release
+    /// @return a cursor over the entries at and below the path, or empty if no entry is left to remove from
+    ///     replication
     private Optional<ReleaseCursor> open(RelativePath path) {
         return catalog.read(
                 view -> rules(view).flatMap(_ -> view.find(path)).map(top -> new ReleaseCursor(top.id(), path)));
@@ -83,7 +86,8 @@ public final class Forgetter {
                 Optional<Outcome> outcome = Futures.get(proposal, Polling.left(deadline));
                 accepted += outcome.filter(Outcome.Accepted.class::isInstance).isPresent() ? 1 : 0;
             } catch (TimeoutException late) {
-                throw new IOException("the cluster did not decide in time; the change may still take effect", late);
+                throw new IOException(
+                        "the cluster did not confirm the change in time; the change may still take effect", late);
             } catch (IOException failed) {
                 throw new IOException("the change could not be proposed to the cluster", failed);
             }

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/// Tests how the barrier waits for other members if some of them are unreachable or still joining.
+/// Tests how `lockstep sync` waits for the other members if some members are unreachable or still joining.
 final class BarrierReachTest {
     private static final Member SELF = member(1);
     private static final Member OTHER = member(2);
@@ -64,7 +64,7 @@ final class BarrierReachTest {
     }
 
     @Test
-    void membersThatWereNotAskedAreReportedAsJoiningExceptTheWitness() {
+    void syncReportsUnqueriedServersAsStillJoining() {
         Member witness = member(3);
         Member promoted = member(4);
         Member learner = member(5);
@@ -82,7 +82,7 @@ final class BarrierReachTest {
     }
 
     @Test
-    void callToAStartingServerIsRetried() throws InterruptedException {
+    void syncRetriesAServerThatIsStillStarting() throws InterruptedException {
         assertThat(notPlaced(2, Duration.ofMinutes(1))).isEmpty();
         assertThat(calls).hasValue(3);
     }
