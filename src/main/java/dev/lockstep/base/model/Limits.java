@@ -55,24 +55,24 @@ public final class Limits {
 
     static final List<Pair> TABLE = List.of(
             new Pair("a name", Name.BYTES_MAX, "a path", PATH_BYTES_MAX, 0),
-            new Pair("a small file", INLINE_BYTES_MAX, "the contents of a proposal", PROPOSAL_CONTENT_BYTES_MAX, 0),
+            new Pair("a small file", INLINE_BYTES_MAX, "the file data in a proposal", PROPOSAL_CONTENT_BYTES_MAX, 0),
             new Pair(
-                    "the contents of a proposal, and the names of 64 changes",
+                    "the file data in a proposal plus the file names of 64 changes",
                     PROPOSAL_CONTENT_BYTES_MAX + (long) Proposal.GROUP_MAX * PATH_BYTES_MAX,
                     "a command",
                     COMMAND_BYTES_MAX,
                     Proposal.GROUP_MAX * KIBIBYTE),
             new Pair(
-                    "the names of a change",
+                    "the file names in one change",
                     (long) CHANGE_NAMES_MAX * Name.BYTES_MAX,
                     "a command",
                     COMMAND_BYTES_MAX,
                     CHANGE_NAMES_MAX * 20),
-            new Pair("a command", COMMAND_BYTES_MAX, "an entry of the log", LOG_ENTRY_BYTES_MAX, KIBIBYTE),
+            new Pair("a command", COMMAND_BYTES_MAX, "a Raft log entry", LOG_ENTRY_BYTES_MAX, KIBIBYTE),
             new Pair("a command", COMMAND_BYTES_MAX, "a call to the leader", CALL_BYTES_MAX, KIBIBYTE),
-            new Pair("an entry of the log", LOG_ENTRY_BYTES_MAX, "the buffer of the log", LOG_BUFFER_BYTES_MAX, 8),
-            new Pair("an entry of the log", LOG_ENTRY_BYTES_MAX, "the queue of the log", LOG_QUEUE_BYTES_MAX, 0),
-            new Pair("an entry of the log", LOG_ENTRY_BYTES_MAX, "a message", MESSAGE_BYTES_MAX, 1 << 20),
+            new Pair("a Raft log entry", LOG_ENTRY_BYTES_MAX, "the Raft log buffer", LOG_BUFFER_BYTES_MAX, 8),
+            new Pair("a Raft log entry", LOG_ENTRY_BYTES_MAX, "the Raft log queue", LOG_QUEUE_BYTES_MAX, 0),
+            new Pair("a Raft log entry", LOG_ENTRY_BYTES_MAX, "a message", MESSAGE_BYTES_MAX, 1 << 20),
             new Pair("a call", CALL_BYTES_MAX, "a message", MESSAGE_BYTES_MAX, KIBIBYTE));
 
     private Limits() {}

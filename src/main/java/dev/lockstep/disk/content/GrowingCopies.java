@@ -217,7 +217,7 @@ public final class GrowingCopies {
     private static void append(FileHandle file, Copy copy, Content.File content, Source source) throws IOException {
         long end = copy.stops().lastKey();
         if (copy.stops().size() + (content.sizeBytes() - end) / STEP_BYTES > STOPS_MAX) {
-            throw new IOException("the file in the folder lags too far behind the content " + content.digest());
+            throw new IOException("too many bytes would have to be appended to reach the content " + content.digest());
         }
         MessageDigest digester = Digest.continuing(copy.stops().lastEntry().getValue());
         long[] size = {end};
@@ -228,7 +228,7 @@ public final class GrowingCopies {
                     ByteBuffer block = bytes.slice(bytes.position(), length);
                     if (block.equals(HOLE)) {
                         throw new IOException(
-                                "appending would fill the holes of the sparse content " + content.digest());
+                                "appending would fill the holes of a sparse file: content " + content.digest());
                     }
                     digester.update(block.duplicate());
                     file.write(block, size[0]);
@@ -240,7 +240,7 @@ public final class GrowingCopies {
                 }
             });
             if (!copy.has(content)) {
-                throw new IOException("the file was modified, not only appended to: content " + content.digest());
+                throw new IOException("after the append, the file does not have the digest " + content.digest());
             }
             file.datasync();
         } catch (IOException failed) {

@@ -120,7 +120,7 @@ public final class StoredFiles {
         if (!isRight(path, digest)) {
             log.atError()
                     .addKeyValue("file", state.location().resolve(path.toString()))
-                    .log("damaged content removed; it will be fetched from a peer when needed");
+                    .log("removed a damaged copy of a file; the node will download the data from a peer when needed");
             state.unlinkIfThere(path);
             if (path.parent().equals(history)) {
                 lost.add(digest);

@@ -76,7 +76,7 @@ public final class Durability {
         if (!isFull) {
             mustEnd.accept(new IOException(
                     "data that was written in the last few seconds may be lost: " + failure.getMessage()
-                            + "; at its next start, the node will compare that data with the other nodes",
+                            + "; after a restart, the node will check the recently written files against the cluster",
                     failure));
         }
     }

@@ -169,20 +169,23 @@ public final class SuspiciousRules {
         if (!text.equals(text.strip())) {
             return text.strip().startsWith("#") || text.strip().endsWith("\\")
                     ? Optional.empty()
-                    : right(rule, "surrounding white space is part of the pattern", text.strip(), folder);
+                    : right(rule, "surrounding white space is treated as part of the file name", text.strip(), folder);
         }
         if (comment.matches()) {
             return right(rule, "a comment must be on a separate line", comment.group("rule"), folder);
         }
         if (quoted.matches()) {
-            return right(rule, "quotes are part of the pattern", quoted.group("rule"), folder);
+            return right(rule, "quotes are treated as part of the file name", quoted.group("rule"), folder);
         }
         if (text.startsWith(own)) {
             return right(
-                    rule, "a path starts with / at the top of the folder", text.substring(own.length() - 1), folder);
+                    rule,
+                    "a leading / anchors a pattern at the top of the folder",
+                    text.substring(own.length() - 1),
+                    folder);
         }
         if (text.startsWith("./")) {
-            return right(rule, "a path starts with / at the top of the folder", text.substring(1), folder);
+            return right(rule, "a leading / anchors a pattern at the top of the folder", text.substring(1), folder);
         }
         if (EMPTY_STEP.matcher(text).find()) {
             return right(
@@ -205,7 +208,7 @@ public final class SuspiciousRules {
             return right(rule, "regular expressions are not supported", glob, folder);
         }
         return BACKSLASH.matcher(text).matches()
-                ? right(rule, "directories are separated by /", text.replace('\\', '/'), folder)
+                ? right(rule, "directories must be separated by /, not by a backslash", text.replace('\\', '/'), folder)
                 : Optional.empty();
     }
 
@@ -231,7 +234,7 @@ public final class SuspiciousRules {
         long anchored = parts.stream().filter(part -> part.startsWith("/")).count();
         return parts.size() < 2 || text.contains("\\")
                 ? Optional.empty()
-                : Optional.of(Doubt.of(rule, "each line holds only one pattern", parts, clear > 1 || anchored > 1));
+                : Optional.of(Doubt.of(rule, "a line can hold only one pattern", parts, clear > 1 || anchored > 1));
     }
 
     /// Detects accented letters that may be normalized differently on disk. Unicode can encode many letters in
@@ -244,7 +247,7 @@ public final class SuspiciousRules {
                 ? Optional.empty()
                 : Optional.of(new Doubt(
                         rule,
-                        "the name on disk encodes its accents in a different Unicode normalization form",
+                        "the file name and the pattern use different Unicode normalization forms for accents",
                         List.of(ACCENTED.matcher(apart).replaceAll("*")),
                         Doubt.rules(rule, List.of(other)),
                         false));

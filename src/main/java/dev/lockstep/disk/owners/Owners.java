@@ -375,7 +375,7 @@ public final class Owners {
             unset.add("access control lists are not set here");
         } else if (hasLists && lists.isEmpty()) {
             unset.add("the access control list of " + file
-                    + " is not replicated: it is too long, or was set under an older release");
+                    + " is not replicated: the list is too long, or was set while an older release was running");
         }
     }
 

@@ -28,7 +28,7 @@ public final class CheckedFile {
             if (end < 0 || !whole.substring(0, end).equals(checksum(whole.substring(end + 1)))) {
                 throw new DamagedFile(
                         state.resolve(name),
-                        "this node's state is unusable; run this on a healthy server: lockstep members replace NODE");
+                        "this node's state is unusable. Run this on a healthy server: lockstep members replace NODE");
             }
             return Optional.of(whole.substring(end + 1));
         } catch (NoSuchFileException absent) {

@@ -67,7 +67,7 @@ public record ExpectedMounts(Machine machine, Path record, Path fstab) {
                 .or(() -> inFstab()
                         .filter(isAway)
                         .findFirst()
-                        .map(point -> unmounted(point, "remove its line from " + fstab)));
+                        .map(point -> unmounted(point, "remove the line for this mount point from " + fstab)));
     }
 
     /// @throws StartRefused if [#obstacle] reports that a disk is not mounted
@@ -80,7 +80,7 @@ public record ExpectedMounts(Machine machine, Path record, Path fstab) {
 
     private static String unmounted(Path point, String wayOut) {
         return "no disk is mounted at " + point
-                + ": mount the disk, or an empty disk if the original is lost; to use the directory without a mount, "
+                + ": mount the disk (an empty one if the original is lost). To run the node without a disk there, "
                 + wayOut;
     }
 

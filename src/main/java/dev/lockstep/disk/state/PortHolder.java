@@ -37,7 +37,7 @@ public final class PortHolder {
         if (String.valueOf(failure.getMessage()).contains("Cannot assign requested address")) {
             return address.host() + " is not an address of this machine: use an address that `ip address` shows"
                     + (purpose.equals(PortPurpose.RAFT)
-                            ? "; if a router forwards the address to this machine, pass it to --advertise instead"
+                            ? ". Behind NAT, pass the public address to --advertise instead"
                             : "");
         }
         Set<String> sockets = sockets(address.port());
@@ -46,7 +46,7 @@ public final class PortHolder {
             return "cannot listen on " + which + ": " + failure.getMessage() + "; choose another port with "
                     + purpose.option();
         }
-        String who = holder(sockets).map(this::program).orElse("a program of another user");
+        String who = holder(sockets).map(this::program).orElse("another user's program");
         return which + " is in use by " + who + "; stop that program, or choose another port with " + purpose.option();
     }
 

@@ -75,7 +75,7 @@ public final class RunningTime implements AutoCloseable {
         } catch (DamagedFile damaged) {
             log.atWarn()
                     .addKeyValue("cause", damaged.getMessage())
-                    .log("the saved running time of this node is damaged; counting restarts from zero");
+                    .log("the file with this node's total running time is damaged; the total is reset to zero");
         }
         return new RunningTime(directory, files, nanoTime, wallClock, spans);
     }
@@ -138,7 +138,7 @@ public final class RunningTime implements AutoCloseable {
             CheckedFile.write(files, directory, FILE, text.toString());
         } catch (IOException failure) {
             // The failure is harmless: files will only count as younger than they are.
-            log.atWarn().addKeyValue("cause", failure.toString()).log("could not save this node's running time");
+            log.atWarn().addKeyValue("cause", failure.toString()).log("could not save this node's total running time");
         }
     }
 

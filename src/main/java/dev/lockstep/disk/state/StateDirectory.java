@@ -55,9 +55,9 @@ public final class StateDirectory implements AutoCloseable {
         StateFormat.require(home.state());
         boolean isFolderThere = Files.exists(home.folder());
         if (!isFolderThere && hasRun(home.state())) {
-            throw StartRefused.forNow("the folder " + home.folder() + " is missing, but the state directory "
-                    + home.state() + " has records of its files: mount or restore the folder; if the folder is lost,"
-                    + " remove the state directory and run this on a healthy server: lockstep members replace "
+            throw StartRefused.forNow("the folder " + home.folder() + " is missing: mount or restore the folder."
+                    + " If the folder is permanently lost, remove the state directory " + home.state()
+                    + " and run this on a healthy server: lockstep members replace "
                     + home.node());
         }
         make(home.folder());
@@ -148,7 +148,7 @@ public final class StateDirectory implements AutoCloseable {
     public void requireCounted(boolean hasPlaced) throws StartRefused {
         if (hasPlaced && !Files.exists(path.resolve(INCARNATION))) {
             throw new StartRefused("the file " + path.resolve(INCARNATION)
-                    + " is missing: this node's state is unusable; run this on a healthy server:"
+                    + " is missing, so this node's state is unusable. Run this on a healthy server:"
                     + " lockstep members replace NODE");
         }
     }

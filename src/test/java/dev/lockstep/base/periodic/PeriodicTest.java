@@ -34,7 +34,7 @@ final class PeriodicTest {
 
     @ParameterizedTest
     @MethodSource("defects")
-    void unexpectedExceptionStopsTheLoopAndIsReportedWithTheThreadName(Periodic.Task defect) throws Exception {
+    void unexpectedExceptionIsReportedWithTheThreadName(Periodic.Task defect) throws Exception {
         Periodic.Task thirdFails = () -> {
             running.complete(Thread.currentThread());
             if (rounds.incrementAndGet() == 3) {
@@ -50,7 +50,7 @@ final class PeriodicTest {
     }
 
     @Test
-    void loopStopsWhenItsWorkIsDone() throws Exception {
+    void loopStopsWhenTheTaskReturnsNoFurtherDelay() throws Exception {
         Periodic.Round twice = () -> {
             running.complete(Thread.currentThread());
             return rounds.incrementAndGet() < 2 ? Optional.of(Duration.ZERO) : Optional.empty();
@@ -80,7 +80,7 @@ final class PeriodicTest {
     }
 
     @Test
-    void firstRoundWaitsForTheInitialPause() {
+    void taskFirstRunsAfterTheInitialDelay() {
         try (Periodic loop = Periodic.every("late", Duration.ofDays(1), rounds::incrementAndGet, failed::complete)) {
             loop.start();
         }

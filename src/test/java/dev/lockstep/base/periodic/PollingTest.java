@@ -40,7 +40,7 @@ class PollingTest {
     }
 
     @Test
-    void backoffPauseGrowsWithElapsedTimeWithinItsBounds() {
+    void backoffDelayGrowsFromTheMinimumToTheMaximum() {
         Polling polling = Polling.backingOff(Duration.ofMillis(50), Duration.ofSeconds(1));
         assertThat(Stream.of(0, 800, 4000, 60_000).map(Duration::ofMillis).map(polling::pauseAfter))
                 .extracting(Duration::toMillis)

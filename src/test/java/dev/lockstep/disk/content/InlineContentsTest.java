@@ -22,7 +22,7 @@ final class InlineContentsTest {
 
     /// A client that has just written a file through the API must be able to read it back immediately.
     @Test
-    void contentCanBeReadBeforeItIsWrittenToTheFolder(@TempDir Path directory) throws IOException {
+    void contentIsReadableBeforeBeingWrittenToTheFolder(@TempDir Path directory) throws IOException {
         try (StoreFixture scene = new StoreFixture(directory, UnaryOperator.identity())) {
             scene.store.inline().add(CONTENT.digest(), BYTES, 5);
 
@@ -57,7 +57,7 @@ final class InlineContentsTest {
     /// An evicted content that is not placed yet would have to be written to disk, and read again when it is
     /// placed.
     @Test
-    void placedContentIsEvictedBeforeOlderUnplacedContent() {
+    void contentAlreadyWrittenToTheFolderIsEvictedFirst() {
         InlineContents contents = new InlineContents();
         Bytes large = Bytes.wrap(new byte[10 << 20]);
         Bytes larger = Bytes.wrap(new byte[11 << 20]);

@@ -67,7 +67,7 @@ final class OldContentsTest {
     /// `moveToHistory` is called for every replaced revision, even if the revision was placed. Only a content
     /// that really was staged may be marked as unplaced.
     @Test
-    void moveToHistoryMarksOnlyStagedContentAsUnplaced() throws IOException {
+    void onlyStagedContentIsArchivedAsNeverWrittenToTheFolder() throws IOException {
         Digest placed = aPlacedContent();
         store.staged().moveToHistory(placed);
         assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && one.wasPlaced());
@@ -102,7 +102,7 @@ final class OldContentsTest {
     }
 
     @Test
-    void contentReceivedAsUnlinkedFileLeavesNoStagedFile() throws IOException {
+    void downloadIntoAnUnlinkedFileLeavesNoTemporaryFile() throws IOException {
         Content.File content =
                 new Content.File(Digest.of(content(0)), content(0).size());
         try (Receiver receiver = store.receive(content)) {

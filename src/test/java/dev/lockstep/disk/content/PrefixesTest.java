@@ -49,7 +49,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void sharedFileIsCountedOnceAndDeletedWithItsLongestRevision() throws IOException {
+    void fileSharedByRevisionsIsDeletedWithTheLongestRevision() throws IOException {
         assertThat(scene.store.old().after(null, 10_000))
                 .extracting(OldContent::diskBytes)
                 .containsExactlyInAnyOrder(4096L, 0L, 0L);

@@ -43,7 +43,7 @@ final class ReceiverTest {
     /// A power loss can happen between any two steps. So the bytes must be synced before the rename, and the
     /// rename must be synced before `finish` returns.
     @Test
-    void contentIsSyncedBeforeItIsRenamed() throws IOException {
+    void receivedFileIsFsyncedBeforeTheRename() throws IOException {
         try (Receiver receiver = store.receive(CONTENT)) {
             receiver.write(BYTES.buffer());
             calls.clear();
@@ -55,7 +55,7 @@ final class ReceiverTest {
 
     /// A single directory sync makes all renames durable before `finishTogether` returns.
     @Test
-    void contentsFinishedTogetherAreAllSyncedBeforeAnyIsRenamed() throws IOException {
+    void allFilesInABatchAreFsyncedBeforeTheFirstRename() throws IOException {
         Bytes other = Bytes.utf8("another content");
         try (Receiver one = store.receive(CONTENT);
                 Receiver two = store.receive(new Content.File(Digest.of(other), other.size()))) {
@@ -73,7 +73,7 @@ final class ReceiverTest {
 
     /// The thread that renamed the file may not have synced the directory yet, so the lookup has to sync it.
     @Test
-    void syncIfPresentSyncsTheStagedFileAndItsDirectory() throws IOException {
+    void existingStagedFileIsFsyncedTogetherWithTheDirectory() throws IOException {
         assertThat(store.staged().syncIfPresent(CONTENT.digest())).isFalse();
         store.stage(CONTENT.digest(), BYTES);
         calls.clear();

@@ -69,7 +69,7 @@ final class StoredFilesTest {
     }
 
     @Test
-    void verificationCacheIsLargeEnoughForTheDefaultHistorySize() throws IOException {
+    void verificationCacheHoldsAHundredThousandFiles() throws IOException {
         mayRead.complete(true);
         try (StoreFixture scene = new StoreFixture(directory, this::counting)) {
             List<Digest> first = new ArrayList<>();
@@ -96,7 +96,7 @@ final class StoredFilesTest {
     }
 
     @Test
-    void fileThatChangedAfterItWasVerifiedIsReadAgainAndRemoved() throws IOException {
+    void historyFileCorruptedAfterVerificationIsRemoved() throws IOException {
         mayRead.complete(true);
         try (StoreFixture scene = new StoreFixture(directory, this::counting)) {
             Digest digest = keep(new byte[10]);

@@ -15,7 +15,7 @@ final class ClockTickTest {
     private Path dir;
 
     @Test
-    void changesMoreThanOneTickApartGetDifferentChangeTimes() throws IOException {
+    void writesInDifferentClockTicksGetDifferentCtimes() throws IOException {
         try (NativeFolderRoot root = NativeFolderRoot.open(dir)) {
             long tickNanos = root.clockTickNanos(RelativePath.ROOT);
             assertThat(tickNanos).isBetween(0L, 2_000_000_000L);

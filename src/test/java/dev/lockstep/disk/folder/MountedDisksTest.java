@@ -60,7 +60,7 @@ class MountedDisksTest {
 
     /// While the disk is unmounted, another disk takes the kernel's device number that it had.
     @Test
-    void diskKeepsItsNumberWhenItIsRemounted() throws Exception {
+    void remountedDiskKeepsTheSameDeviceNumber() throws Exception {
         Path image = home.resolve("image");
         run("truncate", "-s", "8M", image.toString());
         run("mkfs.ext4", "-q", "-F", image.toString());
@@ -83,7 +83,7 @@ class MountedDisksTest {
     }
 
     @Test
-    void differentDiskAtTheSameMountPointGetsADifferentNumber() throws Exception {
+    void differentDiskAtTheSameMountPointGetsANewDeviceNumber() throws Exception {
         long first = device("media");
         run("umount", media.toString());
         assertThat(device("media")).isZero();
@@ -117,7 +117,7 @@ class MountedDisksTest {
 
     /// This happens with a FUSE file system that a user has mounted privately, or whose daemon has exited.
     @Test
-    void syncSkipsInaccessibleDisksUnlessAWrittenDiskHasFailed() throws Exception {
+    void syncIgnoresAFailedDiskUnlessTheNodeHasWrittenThere() throws Exception {
         for (Errno closed : List.of(Errno.PERMISSION, Errno.DEVICE_FAILED, Errno.NOT_FOUND)) {
             root.disks().sync(point -> {
                 throw FolderException.of(closed, "open", point);

@@ -86,7 +86,7 @@ final class NativeFolderRootTest {
 
     /// A thread that keeps directories open must not find a file at its old path after moving the file itself.
     @Test
-    void threadSeesItsOwnRenamesWhileDirectoriesAreCached() throws IOException {
+    void directoryCacheReflectsRenamesByTheSameThread() throws IOException {
         Files.createDirectories(dir.resolve("a/below"));
         Files.createDirectories(dir.resolve("b"));
         Files.writeString(dir.resolve("a/f"), "of a");
@@ -111,7 +111,7 @@ final class NativeFolderRootTest {
     /// If another program renames a directory that a thread keeps open, the thread's operations follow that
     /// directory. They must never act on the symlink that has taken the old name.
     @Test
-    void cachedDirectoryDoesNotFollowASymlinkThatTookItsName() throws IOException {
+    void symlinkThatReplacesACachedDirectoryIsNotFollowed() throws IOException {
         Files.createDirectories(dir.resolve("a"));
         Files.writeString(dir.resolve("a/f"), "");
         try (var _ = root.stay()) {
@@ -142,7 +142,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void symlinkHasItsOwnMtimeAndTarget() throws IOException {
+    void operationsOnASymlinkDoNotFollowTheSymlink() throws IOException {
         Bytes target = Bytes.wrap(new byte[] {'.', '.', '/', (byte) 0xfe});
         root.symlink(target, path("l"));
         root.setMtime(path("l"), 77);
@@ -293,7 +293,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void accessControlListsAreReadBackExactlyAsTheyWereSet() throws IOException {
+    void accessControlListsAreReadBackUnchanged() throws IOException {
         create("f", "F");
         root.symlink(Bytes.utf8("f"), path("l"));
         root.mkdir(path("d"), 0755);
@@ -338,7 +338,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void renameKeepsReplacesOrSwapsTheTargetDependingOnTheMode() throws IOException {
+    void renameModeDecidesWhatHappensToAnExistingTarget() throws IOException {
         create("a", "A");
         create("b", "B");
         assertRefused(Errno.EXISTS, () -> rename("a", "b", RenameMode.NO_REPLACE));
@@ -374,7 +374,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void rmdirRemovesOnlyEmptyDirectoriesAndUnlinkOnlyFiles() throws IOException {
+    void rmdirNeedsAnEmptyDirectoryAndUnlinkNeedsAFile() throws IOException {
         root.mkdir(path("d"), 0755);
         create("d/f", "");
         assertRefused(Errno.NOT_EMPTY, () -> root.rmdir(path("d")));
@@ -411,7 +411,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void openWritersAreDetectedAndABrokenLeaseDoesNotKillTheProcess() throws Exception {
+    void checkForOpenWritersSurvivesConcurrentOpens() throws Exception {
         create("f", "");
         try (FileHandle file = root.openRead(path("f"))) {
             assertThat(file.hasOpenWriters()).isFalse();
@@ -438,7 +438,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void replacingAParentWithASymlinkNeverLeadsOutsideTheFolder() throws Exception {
+    void symlinkRaceCannotRedirectOperationsOutsideTheFolder() throws Exception {
         Files.createDirectory(dir.resolve("real"));
         Files.createSymbolicLink(dir.resolve("link"), outside);
         Files.writeString(outside.resolve("secret"), "secret");
@@ -484,7 +484,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void rootDetectsThatItsDirectoryWasMovedOrReplaced() throws IOException {
+    void movedOrReplacedRootDirectoryIsDetected() throws IOException {
         assertThat(root.isInPlace()).isTrue();
         Files.move(dir, dir.resolveSibling("moved"), StandardCopyOption.ATOMIC_MOVE);
         assertThat(root.isInPlace()).isFalse();

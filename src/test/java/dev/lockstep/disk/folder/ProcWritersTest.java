@@ -34,7 +34,7 @@ final class ProcWritersTest {
     }
 
     @Test
-    void processIsAWriterUntilItClosesTheFile() throws IOException {
+    void processCountsAsAWriterUntilTheFileIsClosed() throws IOException {
         try (RandomAccessFile _ = new RandomAccessFile(file.toFile(), "rw")) {
             assertThat(found()).isEqualTo(ProcWriters.Found.SOME);
         }

@@ -80,7 +80,7 @@ final class ReadOnlyDirectoriesTest {
     }
 
     @Test
-    void readOnlyDirectoryCanBeMovedAndKeepsItsMode() throws Exception {
+    void readOnlyDirectoryRemainsReadOnlyAfterAMove() throws Exception {
         asUser(root -> root.rename(
                 RelativePath.of("other/moved"), root, RelativePath.of("closed/moved"), RenameMode.NO_REPLACE));
         assertReadOnly("closed", "closed/moved", "other");
@@ -91,7 +91,7 @@ final class ReadOnlyDirectoriesTest {
 
     /// The source directory has already been made writable when the target turns out to belong to another user.
     @Test
-    void renameIntoAnotherUsersDirectoryFailsAndBothDirectoriesRemainReadOnly() throws Exception {
+    void refusedRenameIntoAnotherUsersDirectoryChangesNoPermissions() throws Exception {
         Assumptions.assumeTrue((int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0);
         Files.setAttribute(home.resolve("other"), "unix:uid", 0);
         asUser(root -> assertThatThrownBy(() -> root.rename(

@@ -155,7 +155,7 @@ class IgnoreRulesTest {
     }
 
     @Test
-    void conflictCopyIsIgnoredOnlyIfItsOriginalIsIgnored() {
+    void conflictCopyIsIgnoredOnlyIfTheOriginalIsIgnored() {
         String onlySite = "/*\n!/site/\n!/site.conf\n";
         assertThat(isIgnored(onlySite, "site (conflict node1 1a2b3c4d).conf")).isFalse();
         assertThat(isIgnored(onlySite, "site (conflict node1 1a2b3c4d 2).conf")).isFalse();
@@ -187,7 +187,7 @@ class IgnoreRulesTest {
 
     @ParameterizedTest
     @CsvSource({"UTF-8, \ufeff", "UTF-8, ''", "UTF-16LE, \ufeff", "UTF-16LE, ''", "UTF-16BE, \ufeff"})
-    void ignoreFileMayUseUtf16AByteOrderMarkOrAnyLineEnding(String charset, String mark) {
+    void ignoreFileIsParsedInCommonEncodingsAndLineEndings(String charset, String mark) {
         for (String lineEnd : List.of("\n", "\r\n", "\r")) {
             String text = (mark + "# mine\n*.a\nM\u00fcll/\n").replace("\n", lineEnd);
             IgnoreRules rules = IgnoreRules.parse(Bytes.wrap(text.getBytes(Charset.forName(charset))));
@@ -198,7 +198,7 @@ class IgnoreRulesTest {
     }
 
     @Test
-    void decisionIncludesTheMatchingLine() {
+    void ignoreDecisionReportsWhichRuleMatched() {
         IgnoreRules rules = IgnoreRules.parse(Bytes.utf8("# mine\n*.log\n!keep.log\nbuild/\n"));
         assertThat(rules.decide(RelativePath.of("d/a.log"), false))
                 .contains(new IgnoreRules.Decision(2, "*.log", true));

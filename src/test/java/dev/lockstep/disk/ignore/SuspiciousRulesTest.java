@@ -128,7 +128,7 @@ class SuspiciousRulesTest {
                 "* copy*|d/page copy 2.txt",
                 "build dist|build dist/",
             })
-    void suspiciousRuleIsNotReportedIfItMatchesAFile(String line, String path) throws Exception {
+    void suspiciousRuleThatMatchesAFileIsNotReported(String line, String path) throws Exception {
         make(path, "build/", "dist/", "copy");
         assertThat(doubts(line + "\n")).isEmpty();
     }
@@ -167,7 +167,7 @@ class SuspiciousRulesTest {
     void warningKeepsBackslashesAndEscapesControlCharacters() throws Exception {
         assertThat(doubts("./a\\ b\u001b1m\n"))
                 .containsExactly("line 1 matches nothing here: ./a\\ b\\x1b1m; write /a\\ b\\x1b1m"
-                        + " (a path starts with / at the top of the folder)");
+                        + " (a leading / anchors a pattern at the top of the folder)");
     }
 
     @Test
@@ -196,7 +196,7 @@ class SuspiciousRulesTest {
     }
 
     @Test
-    void ruleEndingInANoBreakSpaceStillMatchesThatExactName() {
+    void trailingNoBreakSpaceInARuleCanMatchLiterally() {
         assertThat(IgnoreRules.parse(Bytes.utf8("draft\u00a0\n")).isIgnored(RelativePath.of("draft\u00a0"), false))
                 .isTrue();
     }

@@ -38,7 +38,7 @@ final class ExpectedMountsTest {
     }
 
     @Test
-    void diskThatHeldTheStateIsReportedWhenItIsNotMounted() throws IOException {
+    void unmountedDiskOfTheStateDirectoryIsReported() throws IOException {
         setMounted(true);
         mounts.remember(home);
         assertThat(mounts.obstacle(home)).isEmpty();
@@ -59,7 +59,7 @@ final class ExpectedMountsTest {
     }
 
     @Test
-    void diskInFstabIsRequiredOnlyIfItIsMountedAtBoot() throws IOException {
+    void diskInFstabIsRequiredUnlessMarkedNoauto() throws IOException {
         setMounted(false);
         String line = "/dev/sdb1\t" + escapedDisk() + "  ext4 ";
         Files.writeString(
@@ -67,6 +67,7 @@ final class ExpectedMountsTest {
         assertThat(mounts.obstacle(home)).isEmpty();
 
         Files.writeString(mounts.fstab(), line + "defaults,nofail 0 2\r\n");
-        assertThat(mounts.obstacle(home).orElseThrow()).contains("remove its line from " + mounts.fstab());
+        assertThat(mounts.obstacle(home).orElseThrow())
+                .contains("remove the line for this mount point from " + mounts.fstab());
     }
 }

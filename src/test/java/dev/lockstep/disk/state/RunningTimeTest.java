@@ -62,7 +62,7 @@ final class RunningTimeTest {
     }
 
     @Test
-    void runWithTheClockSetAheadDoesNotAgeFiles() throws Exception {
+    void settingTheClockAheadDoesNotMakeFilesAppearOlder() throws Exception {
         long before = now();
         pass(DAY);
         restart(Duration.ofDays(60));
@@ -76,7 +76,7 @@ final class RunningTimeTest {
 
     /// A machine whose clock has no battery starts in 1970, and keeps that time until a time server answers.
     @Test
-    void correctingAClockThatWasBehindDoesNotAgeFiles() {
+    void correctingASlowClockDoesNotMakeFilesAppearOlder() {
         Instant right = wallClock;
         wallClock = Instant.ofEpochSecond(60);
         pass(Duration.ofMinutes(1));
@@ -89,7 +89,7 @@ final class RunningTimeTest {
     }
 
     @Test
-    void ageOfPreexistingFilesIsCountedFromTheFirstStart() {
+    void ageOfPreexistingFilesIsMeasuredFromTheNodesFirstStart() {
         pass(DAY);
         assertAge(now() - DAY.multipliedBy(400).toNanos(), DAY);
     }
@@ -108,7 +108,7 @@ final class RunningTimeTest {
     }
 
     @Test
-    void runningTimeRestartsFromZeroIfItsFileIsDamaged() throws Exception {
+    void runningTimeIsResetIfTheSavedValueIsDamaged() throws Exception {
         restart(Duration.ZERO);
         Files.writeString(directory.resolve("running"), "garbage");
         start();

@@ -66,7 +66,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void secondNodeOnTheSameStateDirectoryIsRefusedWithTheFirstNodesPid() throws Exception {
+    void secondNodeCannotUseTheSameStateDirectory() throws Exception {
         StateDirectory first = open(config("f", "s"));
         assertThatThrownBy(() -> open(config("g", "s")))
                 .isInstanceOf(StartRefused.class)
@@ -77,7 +77,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void secondNodeOnTheSameFolderIsRefusedAndUnlocksItsStateDirectory() throws Exception {
+    void secondNodeCannotUseTheSameFolder() throws Exception {
         StateDirectory first = open(config("f", "s"));
         Path link = Files.createSymbolicLink(home.resolve("link"), home.resolve("f"));
         for (String folder : new String[] {"f", link.getFileName().toString()}) {
@@ -129,7 +129,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void damagedIncarnationFileIsReportedWithItsPath() throws Exception {
+    void errorNamesTheDamagedIncarnationFile() throws Exception {
         try (StateDirectory state = open(config("f", "s"))) {
             Path file = state.part(StateDirectory.INCARNATION);
             Files.writeString(file, "seven");
@@ -141,7 +141,7 @@ final class StateDirectoryTest {
 
     /// A downgrade to an older release must not damage anything.
     @Test
-    void stateWrittenByANewerReleaseIsRefusedAndNotModified() throws Exception {
+    void stateDirectoryFromANewerReleaseIsRefusedAndLeftUnchanged() throws Exception {
         NodeConfig config = config("f", "s");
         open(config).close();
         CheckedFile.write(FILES, config.state(), "format", "format 99\nbuild 7.5.1\n");
@@ -200,7 +200,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void portInUseErrorNamesTheProcessThatHoldsThePort() throws Exception {
+    void errorForAnOccupiedPortNamesTheListeningProcess() throws Exception {
         PortHolder ports = new PortHolder(Machine.real());
         int port = FreePorts.next();
         try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {

@@ -13,7 +13,7 @@ public final class InsufficientSpace extends WriteRefused {
     }
 
     public static InsufficientSpace forBytes(long lackingBytes) {
-        return new InsufficientSpace("it needs " + Math.ceilDiv(lackingBytes, MEGABYTE) + " MB more");
+        return new InsufficientSpace("the file needs " + Math.ceilDiv(lackingBytes, MEGABYTE) + " MB more");
     }
 
     public static InsufficientSpace forInodes() {

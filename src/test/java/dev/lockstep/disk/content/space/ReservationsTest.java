@@ -61,15 +61,16 @@ final class ReservationsTest {
     }
 
     @Test
-    void contentThatDoesNotFitIsRefusedBeforeItsFirstByte() throws IOException {
+    void downloadLargerThanTheFreeSpaceIsRefusedBeforeWriting() throws IOException {
         try (StoreFixture scene = scene()) {
-            assertThatThrownBy(() -> scene.store.receive(of(12 * MIB))).hasMessage("no space left: it needs 3 MB more");
+            assertThatThrownBy(() -> scene.store.receive(of(12 * MIB)))
+                    .hasMessage("no space left: the file needs 3 MB more");
             assertThat(home.resolve("state/staged")).isEmptyDirectory();
         }
     }
 
     @Test
-    void twoContentsCannotReserveTheSameFreeSpace() throws IOException {
+    void twoDownloadsCannotReserveTheSameFreeSpace() throws IOException {
         try (StoreFixture scene = scene()) {
             try (Receiver _ = scene.store.receive(of(6 * MIB))) {
                 assertThatThrownBy(() -> scene.store.receive(of(5 * MIB))).isInstanceOf(InsufficientSpace.class);
@@ -87,7 +88,7 @@ final class ReservationsTest {
     }
 
     @Test
-    void fileSystemThatReportsNoSizeAcceptsHugeContent() throws IOException {
+    void freeSpaceCheckIsSkippedIfTheFileSystemReportsNoSize() throws IOException {
         free = new FreeSpace(0, 0, 0, 0);
         try (StoreFixture scene = scene()) {
             scene.store.receive(of(1L << 40)).close();
@@ -96,7 +97,7 @@ final class ReservationsTest {
 
     /// The sender may report too little data, because its file system may compress files.
     @Test
-    void underestimatedSparseContentReservesMoreSpaceOnTheNextAttempt() throws IOException {
+    void retryReservesMoreSpaceIfASparseFileWasUnderestimated() throws IOException {
         try (StoreFixture scene = scene()) {
             try (Receiver receiver = scene.store.receive(of(100 * MIB), () -> 6 * MIB)) {
                 receiver.write(ByteBuffer.wrap(random(6 * MIB)));
@@ -113,7 +114,7 @@ final class ReservationsTest {
     }
 
     @Test
-    void resumedTransferReusesItsFileAndReservesOnlyTheRemainingBytes() throws IOException {
+    void resumedDownloadReservesSpaceOnlyForTheRemainingBytes() throws IOException {
         byte[] bytes = random(9 * MIB);
         Content.File content = new Content.File(Digest.of(Bytes.wrap(bytes)), bytes.length);
         try (StoreFixture scene = scene()) {

@@ -11,7 +11,7 @@ final class AccessListsTest {
     private static final String PAYROLL = "u::rw,u:games:r,g::-,m::r,o::-";
 
     @Test
-    void aclIsReplicatedAfterTheGroupName() {
+    void aclIsEncodedAsASuffixOfTheGroupName() {
         String replicated = AccessLists.parse(PAYROLL).behind("staff");
         assertThat(replicated).isEqualTo("staff," + PAYROLL);
         assertThat(AccessLists.groupIn(replicated)).isEqualTo("staff");
@@ -49,7 +49,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void overlongAclMergesNamedEntriesIntoOneAnonymousEntry() {
+    void userAndGroupEntriesOfAnOverlongAclAreMerged() {
         String many = IntStream.range(0, AccessList.RULES_MAX)
                 .mapToObj(one -> "g:" + (100 + one) + (one == 7 ? ":r" : ":rw"))
                 .collect(Collectors.joining(","));
@@ -59,7 +59,7 @@ final class AccessListsTest {
 
     /// Without ACLs, the mode must not grant any user or group more than the list and its mask allowed.
     @Test
-    void fallbackModeNeverGrantsMoreThanTheAcl() {
+    void modeUsedWithoutAclSupportGrantsNoExtraAccess() {
         Map<String, Integer> modes = Map.of(
                 PAYROLL,
                 0600,
@@ -80,7 +80,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void modeChangedOnANodeWithoutAclsIsAppliedToTheAcl() {
+    void chmodOnANodeWithoutAclSupportUpdatesTheReplicatedAcl() {
         AccessList payroll = AccessLists.parse(PAYROLL).access();
         assertThat(payroll.under(0600)).isEqualTo(payroll);
         assertThat(payroll.under(0700)).hasToString("u::rwx,u:games:r,g::-,m::r,o::-");
@@ -92,7 +92,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void droppingAnUnknownGroupDoesNotGiveItsMembersMoreAccess() {
+    void omittingAnUnknownGroupFromAnAclGrantsNoExtraAccess() {
         AccessList list =
                 AccessLists.parse("u::rw,u:games:r,g::r,g:interns:-,m::r,o::r").access();
         assertThat(list.translated(who -> who.equals("u:games") ? "u:5" : ""))
@@ -102,7 +102,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void aclEntriesThatThisNodeCouldNotSetRemainReplicated() {
+    void localAclChangePreservesEntriesThatCouldNotBeSetLocally() {
         AccessList agreed = AccessLists.parse("u::rw,u:games:r,u:stranger:rw,g::-,m::rw,o::-")
                 .access();
         AccessList left = AccessLists.parse("u::rw,u:games:r,g::-,m::rw,o::-").access();

@@ -21,7 +21,7 @@ final class RocksIndexStoreTest {
 
     /// Closing the database frees its native memory, so a thread that continued to read would crash the process.
     @Test
-    void concurrentReadersGetAnExceptionWhenTheStoreIsClosed() throws IOException, InterruptedException {
+    void concurrentReadersGetAnExceptionWhenTheDatabaseIsClosed() throws IOException, InterruptedException {
         for (int round = 0; round < 20; round++) {
             RocksIndexStore store = RocksIndexStore.open(directory);
             for (int i = 0; i < RECORDS; i++) {
