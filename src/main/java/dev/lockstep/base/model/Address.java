@@ -11,7 +11,8 @@ public record Address(String host, int port) {
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._:%-]+");
     /// Matches the parts of a URL around the address: the scheme and the path.
     private static final Pattern BESIDE = Pattern.compile("^[A-Za-z][A-Za-z0-9+.-]*://|/.*$");
-    /// Matches a port without a host, or a host without a port. The last group of an IPv6 address is not a port.
+    /// Matches an incomplete address: a port without a host, or a host without a port. The digits after the last
+    /// colon of an IPv6 address are not mistaken for a port.
     private static final Pattern HALF = Pattern.compile(":?(?<port>\\d{1,5})|(?<host>[A-Za-z0-9._-]+"
             + "|[0-9A-Fa-f:]*::[0-9A-Fa-f]{0,4}|([0-9A-Fa-f]{1,4}:){7}[0-9A-Fa-f]{1,4}):?");
 

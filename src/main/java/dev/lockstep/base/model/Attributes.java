@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The replicated metadata of a file, directory or symlink.
 ///
-/// @param mode the permission bits, 0 to 0777, and always 0777 for symlinks. In a cluster that replicates owners
-///     by number, a directory can also have [#DIRECTORY_BITS]. The setuid bit is never replicated
+/// @param mode the permission bits, 0 to 0777, and always 0777 for symlinks. If the cluster replicates numeric
+///     user ids, a directory can also have the setgid and sticky bits. The setuid bit is never replicated
 /// @param mtimeNanos the modification time in nanoseconds since 1970, which may be negative; 0 for directories
 /// @param owner a user name, or a numeric id such as `+1001`; if empty, each node chooses the owner
 /// @param group a group name or id, in the same form as `owner`; access control lists may follow the name
@@ -25,7 +25,7 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group) 
         }
     }
 
-    /// Creates attributes without an owner and a group, so that each node chooses them itself.
+    /// Creates attributes with an empty owner and group. Each node then chooses the owner and group locally.
     public Attributes(int mode, long mtimeNanos) {
         this(mode, mtimeNanos, "", "");
     }
@@ -43,7 +43,8 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group) 
         return bits == directoryBits() ? this : new Attributes((mode & MODE_MASK) | bits, mtimeNanos, owner, group);
     }
 
-    /// Returns a copy in which every field that differs between `before` and `now` has its value from `now`.
+    /// Applies the differences between `before` and `now` to a copy of these attributes. A field that is equal in
+    /// `before` and `now` is left unchanged.
     public Attributes changed(Attributes before, Attributes now) {
         return new Attributes(
                 now.mode() == before.mode() ? mode : now.mode(),
@@ -61,7 +62,7 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group) 
         return isName;
     }
 
-    /// Written by hand because the generated method is slow. The package description explains why.
+    /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1 compiler.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Attributes that

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/// The version and Git commit of this program, which the build writes into `build.properties`.
+/// The version and Git commit of this program. Maven writes both into `build.properties`.
 public final class Build {
     private static final Properties WRITTEN = read();
 

@@ -14,8 +14,8 @@ public final class Bytes implements Comparable<Bytes> {
     /// The cached hash code, or 0 before the first call of [#hashCode()].
     private int hash;
 
-    /// The cached digest, or null before the first call of [Digest#of]. It is cached because a small file passes
-    /// through several stages that each need its digest.
+    /// The cached digest, or null before the first call of [Digest#of]. The cache avoids hashing a small file
+    /// again at each stage of replication.
     @Nullable
     Digest digest;
 
@@ -77,8 +77,8 @@ public final class Bytes implements Comparable<Bytes> {
         return other instanceof Bytes bytes && Arrays.equals(array, bytes.array);
     }
 
-    /// Computes an FNV-1a hash. [Arrays#hashCode(byte[])] produces many collisions among keys that differ in two
-    /// adjacent bytes, as inode numbers do.
+    /// Computes an FNV-1a hash. [Arrays#hashCode(byte[])] would produce many collisions for keys that contain
+    /// inode numbers, because such keys often differ in only two adjacent bytes.
     @Override
     public int hashCode() {
         if (hash == 0) {

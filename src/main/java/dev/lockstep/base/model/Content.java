@@ -2,7 +2,7 @@ package dev.lockstep.base.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// The type of an entry (file, directory or symlink), together with the data that identifies its content.
+/// The type and content of an entry: a file with its digest and size, a directory, or a symlink with its target.
 public sealed interface Content {
     /// A regular file.
     ///
@@ -14,7 +14,8 @@ public sealed interface Content {
             }
         }
 
-        /// Written by hand because the generated method is slow. The package description explains why.
+        /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1
+        /// compiler.
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof File that && sizeBytes == that.sizeBytes && digest.equals(that.digest);
@@ -38,8 +39,8 @@ public sealed interface Content {
         return this instanceof Directory;
     }
 
-    /// Returns the number of content bytes that a change carries in the log: the size of a small file, and 0
-    /// otherwise.
+    /// Returns how many bytes of this content are embedded in the Raft log. The result is the file size for a
+    /// small file, and 0 for anything else.
     default int inlineBytes() {
         return this instanceof File(Digest _, long sizeBytes) && sizeBytes <= Limits.INLINE_BYTES_MAX
                 ? (int) sizeBytes

@@ -31,13 +31,13 @@ public record Digest(Bytes bytes) implements Comparable<Digest> {
         return known;
     }
 
-    /// Returns a new digester, whose result [#finish] converts. The digester is cloned, which is ten times as
-    /// fast as looking up its provider.
+    /// Returns a new SHA-256 digester. Pass the digester to [#finish] to get the result. This method clones a
+    /// prototype, which is ten times as fast as looking up the security provider.
     public static MessageDigest digester() {
         return continuing(FRESH);
     }
 
-    /// Returns a copy of a digester with the data that was hashed so far. The original is not modified.
+    /// Clones a digester, including the state from the data hashed so far. The original is not modified.
     public static MessageDigest continuing(MessageDigest digester) {
         try {
             return (MessageDigest) digester.clone();
@@ -85,7 +85,7 @@ public record Digest(Bytes bytes) implements Comparable<Digest> {
         return bytes.toString();
     }
 
-    /// Written by hand because the generated method is slow. The package description explains why.
+    /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1 compiler.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Digest that && bytes.equals(that.bytes);

@@ -25,7 +25,7 @@ public record EntryId(long value) implements Comparable<EntryId> {
         return Long.toString(value);
     }
 
-    /// Written by hand because the generated method is slow. The package description explains why.
+    /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1 compiler.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof EntryId that && value == that.value;

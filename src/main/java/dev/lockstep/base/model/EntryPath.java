@@ -3,8 +3,8 @@ package dev.lockstep.base.model;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The path of an entry, with both the id and the name of each ancestor directory. The id finds a directory that
-/// has been moved, and the name allows a deleted directory to be created again.
+/// The path of an entry, with both the id and the name of each ancestor directory. If an ancestor is moved, the
+/// id still identifies it. If an ancestor is deleted, the name allows it to be created again.
 ///
 /// @param ancestors the directories from the top-level directory down to the parent, without the root
 public record EntryPath(List<Ancestor> ancestors, Name name) {
@@ -14,7 +14,7 @@ public record EntryPath(List<Ancestor> ancestors, Name name) {
 
     /// One ancestor directory of the entry.
     ///
-    /// @param id the entry of the directory, or [EntryId#ROOT] if its creation is not committed yet
+    /// @param id the id of the directory, or [EntryId#ROOT] if the directory is new and not committed yet
     /// @param name the name that the directory had when the entry was scanned
     public record Ancestor(EntryId id, Name name) {
         public boolean isKnown() {
@@ -22,8 +22,8 @@ public record EntryPath(List<Ancestor> ancestors, Name name) {
         }
     }
 
-    /// Returns a path that identifies its directories by name only. It does not follow a directory that is
-    /// renamed later.
+    /// Returns a path whose ancestor directories have names but no ids. If one of these directories is renamed
+    /// later, the path still refers to the old name.
     public static EntryPath byNames(RelativePath path) {
         return new EntryPath(
                 path.parent().names().stream()

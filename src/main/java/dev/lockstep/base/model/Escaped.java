@@ -16,8 +16,8 @@ public final class Escaped {
         return isPlain(bytes) ? new String(bytes.unsafeArray(), StandardCharsets.ISO_8859_1) : decoded(bytes);
     }
 
-    /// Checks for printable ASCII without a backslash, which most names are. This fast path matters because a
-    /// search converts every name in the folder.
+    /// Checks whether the name contains only printable ASCII and no backslash. Most names do, and need no
+    /// escaping. This fast path matters because a search converts every name in the folder.
     private static boolean isPlain(Bytes bytes) {
         for (byte one : bytes.unsafeArray()) {
             if (one < ' ' || one > '~' || one == '\\') {

@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/// Selects the `limit` smallest of any number of elements (top-k), and keeps only those elements in memory. Not
-/// thread-safe.
+/// Selects the `limit` smallest elements from an input of any size (top-k). Only the selected elements are kept
+/// in memory. Not thread-safe.
 public final class FirstInOrder<T> {
     private final Comparator<? super T> order;
     private final int limit;

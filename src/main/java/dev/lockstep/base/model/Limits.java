@@ -2,22 +2,22 @@ package dev.lockstep.base.model;
 
 import java.util.List;
 
-/// The size limits that apply to a change on its way from one node's folder to the other nodes. The limited items
-/// are nested: a name is part of a path, and a path is part of a change. Changes and small files form a proposal.
-/// A proposal is encoded as a command, a command becomes a log entry, and log entries are sent in a message.
+/// The size limits for replicating a change from one node to the others. The limited items are nested. A name is
+/// part of a path, and a path is part of a change. A proposal contains changes and the data of small files. A
+/// proposal is encoded as a command, which becomes a Raft log entry. Log entries are sent in network messages.
 ///
-/// Each item has to fit into the item that contains it, or some changes could never be committed. [#TABLE] lists
-/// these pairs of limits, and a test checks them.
+/// The largest possible item must always fit into the enclosing item. Otherwise some changes could never be
+/// committed. [#TABLE] lists these pairs of limits, and a test checks each pair.
 public final class Limits {
-    /// The maximum length of a path that programs can pass to a system call. Longer paths are also replicated,
-    /// but fewer of their changes fit into one proposal.
+    /// The maximum length of a path that programs can pass to a system call. Longer paths are replicated too, but
+    /// a proposal can then hold fewer changes.
     public static final int PATH_BYTES_MAX = 4095;
 
-    /// The maximum total [RelativePath#weight] of the paths in one result list. A list is truncated at this
-    /// limit, which 10,000 typical paths do not reach.
+    /// The maximum estimated memory, in bytes, for the paths in one result list (see [RelativePath#weight]). A
+    /// longer list is truncated. A list of 10,000 typical paths stays below this limit.
     public static final int LIST_WEIGHT_MAX = 12 << 20;
 
-    /// The maximum number of entries that a node lists when it cannot write them to its folder.
+    /// The maximum length of the list of files that a node reports as impossible to write to its folder.
     public static final int REFUSALS_MAX = 100;
 
     /// The maximum size of a file whose content is stored in the log. Larger files are transferred separately.
@@ -30,8 +30,8 @@ public final class Limits {
     /// The maximum size of a command that is proposed to the log. Released versions reject log entries larger
     /// than 1 MiB, and cannot read back an entry whose size is within 8 bytes of 1 MiB.
     public static final int COMMAND_BYTES_MAX = (1 << 20) - 1024;
-    /// The maximum size of a log entry, which holds the command, its term, its index and its proposer. Entries
-    /// that a released version has written must also fit.
+    /// The maximum size of a Raft log entry, including the command, term, index and proposer. The limit must also
+    /// be large enough for the entries that earlier releases have written.
     public static final int LOG_ENTRY_BYTES_MAX = (1 << 20) + 1024;
     /// The size of the log's write buffer. Each entry in the buffer also needs space for its length and a
     /// checksum.
@@ -47,7 +47,7 @@ public final class Limits {
 
     private static final int KIBIBYTE = 1 << 10;
 
-    /// Two limits, of which the inner limit has to fit into the outer limit.
+    /// Two nested size limits. An item of the inner size must fit within the outer size.
     ///
     /// @param inner describes the item that has to fit into `outer`
     /// @param spareBytes the bytes of `outer` that are reserved for overhead

@@ -46,7 +46,8 @@ public record Name(Bytes bytes) implements Comparable<Name> {
         }
     }
 
-    /// Written by hand because the generated method is slow, and each edit compares many names.
+    /// Overridden for speed. Each edit compares many names, and the `equals` method that Java generates for
+    /// records is slow.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Name name && bytes.equals(name.bytes);

@@ -1,6 +1,7 @@
 package dev.lockstep.base.model;
 
-/// Identifies a proposal, so that it takes effect only once even if it is proposed several times.
+/// The unique id of a proposal. The id ensures that a proposal takes effect only once, even if the node sends it
+/// several times.
 ///
 /// @param node the proposing node
 /// @param incarnation the number of that node's session, `>= 1`

@@ -8,12 +8,14 @@ public sealed interface Outcome {
     /// @param revision the entry's new revision
     record Accepted(EntryId entry, Revision revision) implements Outcome {}
 
-    /// The entry already had a newer revision, so the proposed content became a conflict copy.
+    /// The change lost a conflict because the entry already had a newer revision. The proposed content was stored
+    /// as a conflict copy.
     record Copied(EntryId copy, Revision revision) implements Outcome {}
 
-    /// Another change won the conflict, and this change has no data that needs to be kept.
+    /// The change lost a conflict and was dropped. No conflict copy was made, because the change has no data
+    /// worth keeping.
     record Overruled(String reason) implements Outcome {}
 
-    /// The change was invalid. Nothing that a user does can cause this outcome.
+    /// The change was rejected as invalid. No user action can cause this outcome.
     record Refused(String reason) implements Outcome {}
 }

@@ -4,7 +4,7 @@ package dev.lockstep.base.model;
 public enum Precedence {
     /// The change that comes first in the log wins. The later change becomes a conflict copy.
     LOG,
-    /// The local folder wins: a file that the node has not seen before becomes the next revision at its path.
+    /// The local folder wins. A file that is new to this node replaces the cluster's version at the same path.
     OURS,
     /// The catalog wins: local changes are reverted, and the changed files are kept outside the folder.
     THEIRS

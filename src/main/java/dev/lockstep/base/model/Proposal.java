@@ -9,7 +9,8 @@ import java.util.List;
 /// @param contents the contents of the small files in the changes, without duplicates
 /// @param clockMillis the proposer's clock in milliseconds since 1970, or 0 if unknown; used for display only
 /// @param person the user who requested the changes through the API, or empty; used for display only
-/// @param opensSession whether this proposal opens a session that other members may revoke
+/// @param opensSession whether this proposal starts a new session of the proposing node; other members may later
+///     revoke that session
 public record Proposal(
         OperationId operation,
         List<Change> changes,
@@ -32,14 +33,15 @@ public record Proposal(
         this(operation, changes, contents, clockMillis, person, false);
     }
 
-    /// Returns the proposal that opens a session. The catalog grants each session number once, and afterwards
-    /// refuses the node's proposals that have a lower number.
+    /// Returns the proposal with which a node starts a new session. The catalog accepts each session number only
+    /// once. After that, the catalog rejects proposals from the node's earlier sessions.
     public static Proposal opening(NodeId node, long incarnation, long clockMillis) {
         return new Proposal(
                 new OperationId(node, incarnation, 1), List.of(Change.nothing()), List.of(), clockMillis, "", true);
     }
 
-    /// Returns the proposal that revokes another node's session by claiming that node's next session number.
+    /// Returns a proposal that ends another node's session (fencing). The proposal uses that node's next session
+    /// number, so the catalog rejects further proposals with the current number.
     public static Proposal revoking(NodeId node, long incarnation) {
         return new Proposal(new OperationId(node, incarnation + 1, 1), List.of(Change.nothing()), List.of());
     }

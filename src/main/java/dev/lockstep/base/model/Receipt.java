@@ -1,7 +1,7 @@
 package dev.lockstep.base.model;
 
-/// Identifies a proposal by its id and a checksum of its bytes. The id alone is not enough, because ids repeat
-/// after a virtual machine is restored from a snapshot that includes its memory.
+/// Identifies a proposal by its id and a checksum of its bytes. The id alone is not enough: a virtual machine
+/// that is restored from a memory snapshot uses the same ids again.
 ///
 /// @param checksum the checksum of the encoded command; [#UNKNOWN] in records that an older release has written
 public record Receipt(OperationId operation, long checksum) {

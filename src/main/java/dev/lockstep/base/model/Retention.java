@@ -5,12 +5,13 @@ import java.time.Duration;
 /// The limits of a node's history. When a limit is exceeded, the least valuable old versions are pruned.
 ///
 /// @param age how long an old version is kept after it was replaced or deleted
-/// @param isAsFolder whether the folder's peak size during the last `age` is added to `bytesMax`
-/// @param isCountAsFolder whether the folder's peak number of entries during the last `age` is added to
-///     `countMax`
+/// @param isAsFolder whether the size limit grows with the folder. If true, the limit is `bytesMax` plus the
+///     folder's peak size during the last `age`
+/// @param isCountAsFolder whether the count limit grows with the folder. If true, the limit is `countMax` plus
+///     the folder's peak number of entries during the last `age`
 public record Retention(Duration age, long bytesMax, long countMax, boolean isAsFolder, boolean isCountAsFolder) {
-    /// The number of old versions that even the smallest folder may keep. Tests lower this minimum and the
-    /// minimum size through system properties.
+    /// The default number of old versions that a node may keep even if the folder is tiny. Tests use system
+    /// properties to lower this number and the corresponding size.
     public static final int COUNT_FLOOR = Integer.getInteger("lockstep.historyCountFloor", 100_000);
 
     private static final long BYTES_FLOOR = Long.getLong("lockstep.historyBytesFloor", 10L << 30);

@@ -36,7 +36,7 @@ public record Revision(long logIndex, int position) implements Comparable<Revisi
         return logIndex + "." + position;
     }
 
-    /// Written by hand because the generated method is slow. The package description explains why.
+    /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1 compiler.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Revision that && logIndex == that.logIndex && position == that.position;

@@ -43,7 +43,7 @@ public record SavedText(String text, boolean isUtf8) {
         return ZERO_WIDTH.matcher(NO_BREAK_SPACE.matcher(text).replaceAll(" ")).replaceAll("");
     }
 
-    /// Describes the first character that [#withOrdinarySpaces] would change, such as
+    /// Finds the first no-break space or zero-width character in the text, and returns a description such as
     /// `a no-break space (U+00A0)`.
     public static Optional<String> invisibleCharacter(String text) {
         return describe("a no-break space", NO_BREAK_SPACE.matcher(text))
@@ -60,8 +60,8 @@ public record SavedText(String text, boolean isUtf8) {
     /// Removes a byte order mark, and converts UTF-16 to UTF-8. All other bytes are left unchanged, because the
     /// file may list file names in any encoding.
     ///
-    /// @param saved text without NUL characters, because zero bytes are used to detect UTF-16 without a byte
-    ///     order mark
+    /// @param saved the bytes of the file. The text must not contain NUL characters, because zero bytes are
+    ///     treated as a sign of UTF-16
     public static Bytes utf8(Bytes saved) {
         Charset wide = wide(saved);
         if (wide != null) {

@@ -2,8 +2,8 @@ package dev.lockstep.base.model;
 
 import java.util.regex.Pattern;
 
-/// Identifies a state directory (a "store"), and is never reused. The id is either random, or the digest of the
-/// key with which the node authenticates.
+/// Identifies a state directory (a "store"), and is never reused. The id is either a random number or the digest
+/// of the node's authentication key.
 ///
 /// @param value lower-case hexadecimal digits: 16 for a random id, and 32 for the digest of a key
 public record StoreId(String value) implements Comparable<StoreId> {
@@ -17,7 +17,7 @@ public record StoreId(String value) implements Comparable<StoreId> {
         }
     }
 
-    /// Whether this is the digest of a key, so that no other node can impersonate the store.
+    /// Whether this id is the digest of an authentication key. Only the node that has the key can use such an id.
     public boolean isKey() {
         return value.length() == KEY_DIGITS;
     }

@@ -1,5 +1,5 @@
-/// The value types that all packages share, mostly records and sealed interfaces, and the exception for an
-/// unusable state directory. This package does not use the clock, the disk, the network or threads.
+/// The value types that all packages share, mostly records and sealed interfaces. The package also defines the
+/// exception for an unusable state directory. It does not use the clock, the disk, the network or threads.
 ///
 /// Values that are compared many times for each file have handwritten `equals` and `hashCode` methods. The
 /// generated methods of records are slow under the JVM's quick compiler (C1), which runs them through chains of

@@ -41,8 +41,8 @@ public final class Futures {
         }
     }
 
-    /// Like [#tryAwait], but cancels the request when the wait ends. Use this if no other thread waits for the
-    /// request.
+    /// Like [#tryAwait], but also cancels the future if it has not completed when the wait ends. Use this only if
+    /// no other thread waits for the same future.
     public static <T> Optional<T> awaitOrCancel(Future<T> request, Duration timeout) throws InterruptedException {
         try {
             return tryAwait(request, timeout);

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A background loop that runs on its own thread and alternates between a round of work and a pause. Each round
-/// must handle the failures that it expects. Any other exception stops the loop and is passed to `failed` as a
-/// [Defect], so that a node never keeps running with a dead loop. Thread-safe.
+/// A background loop on a dedicated thread. The loop runs a task (one "round"), pauses, and repeats. The task
+/// must catch the exceptions that it expects. Any other exception stops the loop and is reported to the `failed`
+/// callback as a [Defect], so that the failure cannot go unnoticed. Thread-safe.
 public final class Periodic implements AutoCloseable {
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
@@ -17,13 +17,13 @@ public final class Periodic implements AutoCloseable {
     private final Thread thread;
     private volatile boolean isClosed;
 
-    /// A round of work that is always followed by the same pause.
+    /// A task that the loop runs repeatedly, with a fixed pause between the runs.
     @FunctionalInterface
     public interface Task {
         void run() throws InterruptedException;
     }
 
-    /// A round of work that chooses the length of the pause that follows it.
+    /// A task that the loop runs repeatedly. Each run returns the delay before the next run.
     @FunctionalInterface
     public interface Round {
         /// @return the pause before the next round, or empty to stop the loop
@@ -34,8 +34,8 @@ public final class Periodic implements AutoCloseable {
         this.firstPause = firstPause;
         this.round = round;
         this.failed = failed;
-        // This is a platform thread because several loops read files through native calls, which would pin the
-        // carrier of a virtual thread.
+        // A platform thread is used because several loops read files through native calls. Such calls would pin
+        // the carrier thread of a virtual thread.
         this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
     }
 
@@ -66,8 +66,8 @@ public final class Periodic implements AutoCloseable {
                 pause = round.run();
             }
         } catch (InterruptedException | RuntimeException | Error thrown) {
-            // An exception after close() is expected: closing interrupts the round, and may close resources that
-            // the round uses.
+            // An exception after close() is expected. Closing interrupts the running task, and may close
+            // resources that the task uses.
             if (!isClosed) {
                 failed.accept(new Defect(thread, thrown));
             }

@@ -20,8 +20,7 @@ public record Polling(Duration pauseMin, Duration pauseMax, Duration timeout) {
     }
 
     /// Returns a policy with exponential backoff and no timeout. Each pause is one eighth of the time waited so
-    /// far, limited to the given bounds. Within these bounds, polling therefore adds at most one eighth to the
-    /// wait.
+    /// far, but at least `pauseMin` and at most `pauseMax`.
     public static Polling backingOff(Duration pauseMin, Duration pauseMax) {
         return new Polling(pauseMin, pauseMax, Duration.ofNanos(Long.MAX_VALUE));
     }

@@ -22,8 +22,8 @@ public final class Messages {
         return Bytes.wrap(message.toByteArray());
     }
 
-    /// Encodes a message, followed by the tag and the length of one more `bytes` field. The caller has to append
-    /// the value of that field.
+    /// Encodes a message, and appends the tag and length of an additional `bytes` field. The caller must then
+    /// append the value of the additional field.
     public static Bytes encodeUpToValue(MessageLite message, int fieldNumber, int valueBytes) {
         int size = message.getSerializedSize() + CodedOutputStream.computeUInt32Size(fieldNumber, valueBytes);
         byte[] bytes = new byte[size];

@@ -1,16 +1,17 @@
 package dev.lockstep.disk.content;
 
-/// How thoroughly [ContentStore#open] verifies that the bytes it returns match their digest.
+/// Selects how thoroughly [ContentStore#open] checks the stored bytes against their digest.
 public enum ContentCheck {
-    /// Verifies nothing, because verifying a large file can take minutes. The caller must compare the digest of
-    /// all bytes that it relies on.
+    /// Verifies nothing, because verifying a large file can take minutes. The caller must hash the bytes and
+    /// compare the digest before relying on them.
     NONE,
-    /// Verifies a staged or history file unless it is unchanged since its last verification, and removes the file
-    /// if it is damaged. A file in the folder is trusted if its stat data match the folder index.
+    /// Verifies a file in the directories `staged` and `history`, and removes the file if it is damaged. The
+    /// check is skipped if the file is unchanged since the last check. A file in the replicated folder is trusted
+    /// if its stat data match the folder index.
     STORED_FILES,
-    /// Like [#STORED_FILES], but also opens a proposed file that has grown since it was scanned, as log files do.
-    /// Such a file probably still begins with the content, so the caller must compare the digest of the bytes
-    /// that it reads.
+    /// Like [#STORED_FILES], but also accepts a locally changed file that has grown since the scan, such as a log
+    /// file. Such a file probably still begins with the requested bytes. The caller must verify this by comparing
+    /// the digest.
     BY_CALLER,
     /// Reads and hashes the whole content before returning it.
     ALL_BYTES

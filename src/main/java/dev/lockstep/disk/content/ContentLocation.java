@@ -1,7 +1,7 @@
 package dev.lockstep.disk.content;
 
-/// The locations in which [ContentStore#locate] finds a content. The package description shows how a content
-/// moves between them.
+/// The locations in which [ContentStore#locate] can find file data. The package description shows how the data
+/// moves between these locations.
 public enum ContentLocation {
     /// A small content that arrived in the log or was fetched from a peer. It may not be on disk yet.
     MEMORY,
@@ -11,7 +11,7 @@ public enum ContentLocation {
     STAGED,
     /// A separate file in the directory `history`.
     HISTORY,
-    /// The beginning of a longer file in the directory `history`. The revisions of a growing file share that
-    /// file.
+    /// The first part of a longer file in the directory `history`. All revisions of a growing file, such as a log
+    /// file, are stored in one shared file.
     HISTORY_PREFIX
 }

@@ -28,8 +28,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Stores and finds the file contents of this node by digest, whether they are in memory, staged, in the folder
-/// or in the history. The package description explains these locations. Thread-safe.
+/// Stores file contents on this node and looks them up by digest. A content can be in memory, in the staging
+/// directory, in the replicated folder or in the history. The package description explains these locations.
+/// Thread-safe.
 public final class ContentStore {
     public static final RelativePath STAGED = RelativePath.ROOT.child(Name.of("staged"));
     public static final RelativePath HISTORY = RelativePath.ROOT.child(Name.of("history"));
@@ -150,7 +151,8 @@ public final class ContentStore {
 
     // --- staged ---
 
-    /// Stages a small content. The file is only durable after the next sync of the file system.
+    /// Writes a small content to the staging directory. The file becomes durable with the next sync of the file
+    /// system.
     public void stage(Digest digest, Bytes content) throws IOException {
         if (staged.has(digest)) {
             return;
@@ -172,8 +174,8 @@ public final class ContentStore {
         }
     }
 
-    /// Starts to receive a content sequentially into the directory `staged`. This may wait until the history is
-    /// pruned, so the control loop must not call it.
+    /// Returns a receiver that writes a content sequentially into the directory `staged`. If the disk is full,
+    /// this method blocks while old versions are pruned. The control loop must therefore not call this method.
     ///
     /// @throws InsufficientSpace if the disk has too little free space for the content
     public Receiver receive(Content.File content, Reservations.DataSize data) throws IOException {
@@ -190,7 +192,7 @@ public final class ContentStore {
         return receive(null, files::stagedPath, reservations.pruning());
     }
 
-    /// Resumes an interrupted transfer in its partial file. The caller continues at the offset
+    /// Resumes an interrupted download. The caller must supply the remaining bytes, starting at the offset
     /// [Receiver#received].
     ///
     /// @return null if there is no partial download of the content
@@ -265,19 +267,19 @@ public final class ContentStore {
         return reservations.room();
     }
 
-    /// Returns whether this number of bytes fits on the disk. This may prune the history, so the control loop
-    /// must not call it.
+    /// Returns whether this number of bytes fits on the disk. This method may block while old versions are
+    /// pruned, so the control loop must not call it.
     public boolean hasRoom(long bytes) throws IOException {
         return reservations.hasRoom(bytes);
     }
 
-    /// Returns whether other programs have used up most of the disk space that is kept free for the log.
+    /// Returns whether other programs have used up most of the disk space that is reserved for the Raft log.
     public boolean isLogAtRisk() throws IOException {
         return reservations.isSpareTaken();
     }
 
-    /// Returns whether this number of bytes fits on the disk without pruning, and without using the space that is
-    /// kept free for the log.
+    /// Returns whether this number of bytes fits on the disk without pruning old versions. The space reserved for
+    /// the Raft log is treated as unavailable.
     boolean fits(long bytes) throws IOException {
         try (var _ = reservations.free().add(bytes)) {
             return true;
@@ -286,8 +288,8 @@ public final class ContentStore {
         }
     }
 
-    /// Stages a durable copy of a content that this node already has. The original is not safe: a user may
-    /// overwrite a file in the folder, and a file in the history may be pruned.
+    /// Makes a durable copy of a local content in the staging directory. The copy is needed because the original
+    /// could disappear: a user may overwrite a file in the folder, and a file in the history may be pruned.
     ///
     /// @throws IOException if this node does not have the content
     public void stagePrivately(Content.File content) throws IOException {
@@ -302,7 +304,8 @@ public final class ContentStore {
         }
     }
 
-    /// Stages a content that this node already has by appending to a growing copy. See [GrowingCopies#stage].
+    /// Stores a new revision of a growing file by appending the new bytes to this node's private copy of the
+    /// file. The revision must already exist on this node. See [GrowingCopies#stage].
     public boolean stageGrown(Content.File content, RelativePath path) {
         return growing.stage(content, path, (from, to, sink) -> {
             try (OpenContent source = open(content.digest(), ContentCheck.BY_CALLER)) {
@@ -314,8 +317,8 @@ public final class ContentStore {
         });
     }
 
-    /// Copies a content that this node already has into a new receiver, as the first half of [#stagePrivately].
-    /// The caller has to finish the receiver.
+    /// Copies a local content into a new receiver. This is the first half of [#stagePrivately], and the caller
+    /// must finish the receiver.
     ///
     /// @return null if this node does not have the content
     public @Nullable Receiver receiveOwn(Content.File content) throws IOException {
@@ -368,13 +371,14 @@ public final class ContentStore {
     public boolean recheck(Digest digest) throws IOException {
         files.doubt(digest);
         RelativePath path = old.path(digest);
-        // A shared prefix file may have grown in the meantime, so that its digest differs although it is intact.
+        // A file that several revisions share may have grown in the meantime. The digest of the whole file then
+        // differs, although nothing is damaged.
         return (path.equals(files.historyPath(digest)) && state.stat(path) == null)
                 ? prefixes.has(digest)
                 : files.verifyOrRemove(path, digest);
     }
 
-    /// Starts to receive a content sequentially into the history.
+    /// Returns a receiver that writes a content sequentially into the history directory.
     public Receiver receiveHistory(Content.File content, Reservations.DataSize data) throws IOException {
         return receive(content, files::historyPath, reservations.free().of(content, 0, data));
     }
@@ -393,7 +397,8 @@ public final class ContentStore {
     }
 
     private Optional<ContentLocation> locateOnDisk(Digest digest) throws IOException {
-        // A content can move between two of these checks. Their order follows the direction of its moves.
+        // Another thread may move the content between two of these checks. The history is checked last, because
+        // contents move from the other locations into the history.
         if (inFolder.has(digest)) {
             return Optional.of(ContentLocation.FOLDER);
         }
@@ -406,9 +411,9 @@ public final class ContentStore {
         return prefixes.has(digest) ? Optional.of(ContentLocation.HISTORY_PREFIX) : Optional.empty();
     }
 
-    /// Opens a content, wherever this node has it.
+    /// Opens a content from any location on this node.
     ///
-    /// @return null if this node does not have the content, or if the check finds it damaged
+    /// @return null if this node does not have the content, or if the content is damaged
     public @Nullable OpenContent open(Digest digest, ContentCheck check) throws IOException {
         return switch (check) {
             case NONE -> openFirst(digest, (path, _) -> state.stat(path) != null);
@@ -434,8 +439,8 @@ public final class ContentStore {
         }
     }
 
-    /// Returns a reader that is faster than [#open] for many contents that are opened in the order of their
-    /// entries.
+    /// Returns a reader for opening many contents. The reader is faster than [#open] if the files are requested
+    /// in the order of their entry ids.
     public NeighbouringFiles neighbours() {
         return inFolder.neighbours(this);
     }
@@ -462,8 +467,8 @@ public final class ContentStore {
     }
 
     private @Nullable OpenContent openPossiblyGrown(Digest digest) throws IOException {
-        // A staged copy is preferable because it cannot change while it is read. Looking for the staged copy is
-        // only worth the cost for a large content.
+        // A copy in the staging directory is preferable, because no user can change that copy during the read.
+        // The extra lookup is only worthwhile for a large file.
         boolean isStagedPreferred = inFolder.proposedBytes(digest) > Staging.PROMPT_BYTES_MAX && staged.has(digest);
         OpenContent proposed = isStagedPreferred ? null : inFolder.openProposed(digest);
         OpenContent open = proposed == null ? open(digest, ContentCheck.STORED_FILES) : proposed;
@@ -489,7 +494,8 @@ public final class ContentStore {
     /// Opens a content in order to send it to a client. If the file turns out to hold different bytes, the read
     /// fails before the client gets the last byte.
     ///
-    /// @param path a file in the folder that may have grown and still begin with the content
+    /// @param path a file in the folder to use as a fallback; if that file has only grown, it still begins with
+    ///     the content
     /// @param verifies whether to read and verify the whole content first
     /// @return null if the content is missing or damaged
     public @Nullable OpenContent openToSend(Content.File content, RelativePath path, boolean verifies)

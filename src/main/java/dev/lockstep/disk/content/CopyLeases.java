@@ -9,14 +9,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Tracks leases on staged copies, for both roles that a node can have. A proposer claims a content for as long
-/// as it relies on the copies that other nodes hold. A holder keeps its copy while any proposer claims the
-/// content. The holder may end the lease on an unclaimed copy, unless a proposer has asked for the copy again in
-/// the meantime. Thread-safe.
+/// Prevents the removal of file data that a pending proposal depends on. Before a node proposes a large file, it
+/// copies the data to other nodes. The proposing node "claims" the data for as long as it needs those copies.
+///
+/// A node that stores such a copy grants a "lease" on it. That node may end the lease and remove the copy only if
+/// no node claims the data, and no node has asked for the copy again in the meantime. This class tracks both this
+/// node's claims and its leases. Thread-safe.
 public final class CopyLeases {
     private final Set<Digest> claimed = ConcurrentHashMap.newKeySet();
     /// The lock on this list also guards the state of the observers. The lock is held while a copy is moved or
-    /// deleted, because a proposer must never be told about a copy that is about to be removed.
+    /// deleted. Otherwise this node could confirm to a peer that it has a copy, and remove that copy a moment
+    /// later.
     private final List<Observer> observers = new ArrayList<>();
 
     @FunctionalInterface
@@ -24,7 +27,7 @@ public final class CopyLeases {
         void run() throws IOException;
     }
 
-    /// Claims a content that this node is about to propose, so that the holders keep their copies.
+    /// Marks a content as needed by an upcoming proposal of this node, so that other nodes keep their copies.
     public void claim(Digest content) {
         claimed.add(content);
     }
@@ -37,7 +40,8 @@ public final class CopyLeases {
         return claimed.contains(content);
     }
 
-    /// Renews the lease on a copy. Call this before telling a proposer that this node has the content.
+    /// Cancels any pending removal of this node's copy of a content. Call this before confirming to a peer that
+    /// this node has the content.
     public void renew(Digest content) {
         synchronized (observers) {
             for (Observer one : observers) {
@@ -46,7 +50,7 @@ public final class CopyLeases {
         }
     }
 
-    /// Call this once for each background loop that ends leases.
+    /// Creates an observer. Each background loop that removes unclaimed copies needs its own observer.
     public Observer newObserver() {
         synchronized (observers) {
             observers.add(new Observer());
@@ -54,16 +58,17 @@ public final class CopyLeases {
         }
     }
 
-    /// Detects whether a lease is renewed after this node has asked the members for their claims, but before it
-    /// ends the lease.
+    /// Guards against a race in the removal of copies. This node first asks the other members which copies they
+    /// still need, and later removes the rest. The observer detects if a peer requests a copy between these two
+    /// steps.
     public final class Observer {
         private final Set<Digest> unrenewed = new HashSet<>();
 
         private Observer() {}
 
-        /// Starts to watch these copies for renewals, and stops watching all other copies.
+        /// Replaces the set of copies that this observer watches for calls of `renew`.
         ///
-        /// @return the copies that were watched before this call and have not been renewed
+        /// @return the previously watched copies for which `renew` was not called
         public Set<Digest> observe(Collection<Digest> copies) {
             synchronized (observers) {
                 Set<Digest> before = new HashSet<>(unrenewed);
@@ -73,7 +78,7 @@ public final class CopyLeases {
             }
         }
 
-        /// Runs the action that ends the lease, unless the lease was renewed since [#observe].
+        /// Runs the action that removes a copy. Does nothing if `renew` was called for the copy since [#observe].
         public void end(Digest content, Ending ending) throws IOException {
             synchronized (observers) {
                 if (unrenewed.remove(content)) {

@@ -9,11 +9,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// Finds and removes the copies of a content that a [ContentStore] has in memory, staged or in the history, for
-/// an erasure. Thread-safe.
+/// Lists and removes file contents for `lockstep erase`. Covers the contents that a [ContentStore] has in memory,
+/// in the staging directory and in the history. Thread-safe.
 public final class ErasableContents {
-    /// Matches the digests in a file name. Every staged, partial or history file has the digests of its possible
-    /// contents in its name. The pattern skips digests of symlink targets, which [StagedName] prefixes with `s`.
+    /// Matches the digests in a file name. The name of each file in the staging and history directories includes
+    /// the digests of the contents that the file may hold. The pattern skips digests of symlink targets, which
+    /// [StagedName] prefixes with `s`.
     private static final Pattern DIGEST = Pattern.compile("(?<!s)01[0-9a-f]{64}");
 
     private final ContentStore store;
@@ -30,8 +31,9 @@ public final class ErasableContents {
         this.prefixes = prefixes;
     }
 
-    /// Passes each content to the action at least once, including contents that are being received or moved. The
-    /// locations are listed in the order in which a content moves through them.
+    /// Passes each content to the action at least once, including contents that are being received or moved. To
+    /// avoid missing a moving content, the locations are searched in the order in which contents move through
+    /// them.
     ///
     /// @return false if the listing may be incomplete, because a deleted directory is still being moved to the
     ///     history
@@ -56,13 +58,15 @@ public final class ErasableContents {
         return isComplete.get();
     }
 
-    /// Returns whether a proposer may have counted this node's copy towards its write quorum.
+    /// Returns whether a pending proposal may depend on this node's copy of the content, as one of the copies in
+    /// the write quorum.
     public boolean mayBeLeased(Digest digest) throws IOException {
         return staged.root().stat(store.files().stagedPath(digest)) != null || prefixes.has(digest);
     }
 
-    /// Removes all copies of a content, except files that are being received or moved. [#forEach] still finds
-    /// those files. The removal is durable after the next sync point.
+    /// Removes all copies of a content. Files that are currently being received or moved are skipped, and
+    /// [#forEach] continues to report them. The removal becomes durable with the next periodic sync of the file
+    /// system.
     public void erase(Digest digest) throws IOException {
         store.inline().erase(digest);
         store.partialDownloads().drop(digest);
@@ -71,8 +75,8 @@ public final class ErasableContents {
         prefixes.unlink(digest);
     }
 
-    /// Truncates the files that the revisions of a growing file share, to remove bytes that belonged only to
-    /// erased revisions.
+    /// Removes the bytes of erased revisions from the end of shared files. A shared file stores all revisions of
+    /// one growing file.
     public void trimSharedFiles() throws IOException {
         store.growing().trim();
     }

@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Erases the copies of reverted files (see [UndoneFiles]). A copy can outlive its record in the catalog, so
-/// copies are selected by their paths. Thread-safe.
+/// Erases the backup copies that were saved before local changes were reverted (see [UndoneFiles]). The copies
+/// are selected by path, because the catalog may already have dropped the history record for a copy. Thread-safe.
 public final class ErasableCopies {
     private final FolderRoot state;
     private final UndoneIndex index;
@@ -24,8 +24,10 @@ public final class ErasableCopies {
         /// Returns whether the catalog still refers to the content at the time of this call.
         boolean isRecorded(Digest content);
 
-        /// Returns whether an erasure covers a copy that was made from the path `origin` at the given time, in
-        /// nanoseconds since 1970.
+        /// Returns whether an erase request applies to a copy.
+        ///
+        /// @param origin the path in the folder from which the copy was made
+        /// @param writtenNanos the time at which the copy was made, in nanoseconds since 1970
         boolean covers(RelativePath origin, long writtenNanos);
     }
 
@@ -36,11 +38,11 @@ public final class ErasableCopies {
         this.use = use;
     }
 
-    /// Removes the copies that an erasure covers and that the catalog does not refer to. No new copy can be made
-    /// while this method runs.
+    /// Removes the copies that match an erase request, except those that the catalog still refers to. No new copy
+    /// can be made while this method runs.
     ///
-    /// @return false if the call has to be repeated, because the records of some copies have not reached the
-    ///     catalog yet, or because the thread was interrupted
+    /// @return false if the call must be repeated later. This happens if the history records for some copies are
+    ///     not committed yet, or if the thread was interrupted
     public boolean erase(Choice choice, Workspace.Scope scope) throws IOException {
         synchronized (index) {
             if (unsent.count() > 0) {
@@ -61,8 +63,8 @@ public final class ErasableCopies {
         }
     }
 
-    /// Passes the base of each remaining copy that stores only appended bytes. Such a copy is unreadable without
-    /// its base.
+    /// Passes to the action each base revision that a remaining copy depends on. Some copies store only the bytes
+    /// that were appended to a base revision, and are unreadable without that revision.
     public void forEachBase(Consumer<Content.File> action) throws IOException {
         forEach(copy -> Optional.ofNullable(copy.base()).ifPresent(action));
     }

@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Finds contents in the files of the folder, either through the folder index or among the files whose changes
-/// are being proposed. Thread-safe.
+/// Finds file contents by digest in the replicated folder. Committed files are found through the folder index.
+/// Files with a pending proposal are tracked in memory. Thread-safe.
 public final class FolderContents {
     private static final int CANDIDATES_MAX = 8;
 
@@ -41,8 +41,8 @@ public final class FolderContents {
         this.inline = inline;
     }
 
-    /// Opens a file that holds the content. Returns null if there is no such file, or if all such files have
-    /// changed.
+    /// Opens a file in the folder that has this digest. Returns null if no such file is known, or if all known
+    /// files have been modified since.
     @Nullable
     OpenContent open(Digest digest) throws IOException {
         OpenContent pending = openProposed(digest);
@@ -58,15 +58,15 @@ public final class FolderContents {
         return null;
     }
 
-    /// Opens the file that is being proposed with this content. Returns null if there is no such file, or if the
-    /// file has changed.
+    /// Opens the local file from which this content was proposed. Returns null if there is no such file, or if
+    /// the file has been modified since.
     @Nullable
     OpenContent openProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
         return own == null ? null : openAt(own.path(), own.stamp());
     }
 
-    /// Opens the file that is being proposed with this content, even if the file has grown since it was scanned.
+    /// Opens the local file from which this content was proposed, even if the file has grown since the scan.
     @Nullable
     OpenContent openGrown(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
@@ -82,8 +82,8 @@ public final class FolderContents {
         return null;
     }
 
-    /// Opens the file at a path for sending (see [OpenFile#toSend]) if the file begins with the content, as a log
-    /// file does after it has grown. Returns null otherwise.
+    /// Opens an earlier revision of a file that has only grown, such as a log file, for sending (see
+    /// [OpenFile#toSend]). Returns null unless the file at `path` begins with the bytes of `content`.
     @Nullable
     OpenContent openBeginning(RelativePath path, Content.File content) throws IOException {
         Stamp stamp = folder.stat(path);
@@ -92,12 +92,13 @@ public final class FolderContents {
                 : new OpenFile(folder.openRead(path), content.sizeBytes(), stamp).toSend(content, true);
     }
 
-    /// Registers a file whose change is being proposed, so that its content can be found before it is in the
-    /// folder index.
+    /// Registers a locally changed file for a pending proposal. The content can then be found by digest, although
+    /// the folder index does not list it yet.
     ///
-    /// @param stamp the stat data of the file; the file holds this content only while they are unchanged
-    /// @param grownAt if the file has grown, the path of its previous revision; this differs from `path` after a
-    ///     rename
+    /// @param stamp the stat data of the file; if the stat data change, the file is no longer assumed to have
+    ///     this content
+    /// @param grownAt the path of the previous revision if the file has grown, and empty otherwise. After a
+    ///     rename, this path differs from `path`
     public void propose(Digest digest, RelativePath path, Stamp stamp, Optional<RelativePath> grownAt) {
         proposed.put(digest, new ProposedFile(path, stamp, grownAt));
     }
@@ -110,14 +111,15 @@ public final class FolderContents {
         return folder.stay();
     }
 
-    /// Returns whether the content is being proposed for a file that has grown. Peers then need only the appended
-    /// bytes.
+    /// Returns whether this content belongs to a pending proposal that only appends to a file. Peers then need
+    /// only the appended bytes.
     public boolean isGrown(Digest digest) {
         ProposedFile own = proposed.get(digest);
         return own != null && own.grownAt().isPresent();
     }
 
-    /// Flushes the file that is being proposed with this content to disk, if there is such a file.
+    /// Flushes to disk the local file from which this content was proposed. Does nothing if there is no such
+    /// file.
     public void syncProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
         if (own == null) {
@@ -133,7 +135,7 @@ public final class FolderContents {
         }
     }
 
-    /// Returns the size of the file that is being proposed with this content, or 0 if there is no such file.
+    /// Returns the size of the local file from which this content was proposed, or 0 if there is no such file.
     long proposedBytes(Digest digest) {
         ProposedFile own = proposed.get(digest);
         return own == null ? 0 : own.stamp().sizeBytes();
@@ -148,14 +150,14 @@ public final class FolderContents {
         proposed.remove(digest);
     }
 
-    /// Returns the path at which peers have the previous revision of a proposed file that has grown. For any
-    /// other proposed file, returns its own path.
+    /// Returns the path of the local file from which this content was proposed. If the file has grown, returns
+    /// the path of the previous revision instead, because peers know the file by that path.
     public Optional<RelativePath> proposedPath(Digest digest) {
         return Optional.ofNullable(proposed.get(digest))
                 .map(own -> own.grownAt().orElse(own.path()));
     }
 
-    /// Returns the mode and mtime of the file that is being proposed with this content.
+    /// Returns the mode and mtime of the local file from which this content was proposed.
     public Optional<Attributes> proposedAttributes(Digest digest) {
         return Optional.ofNullable(proposed.get(digest)).map(own -> own.stamp().attributes());
     }
@@ -171,7 +173,7 @@ public final class FolderContents {
         return record != null && record.content().equals(content);
     }
 
-    /// Returns the file entries for which the folder index records a different content, or no content at all.
+    /// Returns the given file entries whose content is missing from the folder index or differs from the index.
     public List<Entry> unrecorded(List<Entry> entries) {
         Map<EntryId, IndexRecord> records =
                 index.mains(entries.stream().map(Entry::id).toList());
@@ -184,7 +186,7 @@ public final class FolderContents {
                 .toList();
     }
 
-    /// Returns whether the file of this entry holds the entry's content and is unchanged on disk.
+    /// Returns whether the local file for this catalog entry is up to date and has not been modified on disk.
     public boolean holds(Entry entry) {
         IndexRecord record = index.main(entry.id());
         try {

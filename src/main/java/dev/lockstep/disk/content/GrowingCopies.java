@@ -28,16 +28,18 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps private copies of files that grow by appending, such as log files, once they are too large to be sent in
-/// the Raft log. The next revision is staged by appending its new bytes to the copy, and is verified by
-/// continuing the hash of the previous revision. Every revision is a prefix of the copy (see [Prefixes]), so an
-/// application that changes the file in the folder cannot destroy a revision. After a restart, the node makes new
-/// copies. Thread-safe.
+/// Keeps private copies of files that grow by appending, such as log files. This applies only to files that are
+/// too large to be embedded in the Raft log.
+///
+/// A new revision is stored by appending the new bytes to the copy. Only the new bytes have to be hashed, because
+/// the hash state of the previous revision is saved. Every revision is a prefix of the copy (see [Prefixes]), so
+/// the revisions survive even if an application overwrites the file in the folder. After a restart, the node
+/// makes new copies. Thread-safe.
 public final class GrowingCopies {
     /// The maximum number of bytes that are appended to a file in the folder in one step.
     private static final int STEP_BYTES = 4 << 20;
-    /// The maximum number of saved hash states per copy. This limits memory use when the file in the folder lags
-    /// behind its copy.
+    /// The maximum number of saved hash states per copy. This limits memory use when many bytes of the copy have
+    /// not been appended to the file in the folder yet.
     private static final int STOPS_MAX = 4096;
     /// The maximum number of copies that can be extended. Beyond this number, the least recently used copy is no
     /// longer extended, and remains in the history.
@@ -57,7 +59,7 @@ public final class GrowingCopies {
     /// The read lock is held while a copy grows, and the write lock is held while copies are truncated.
     private final ReadWriteLock resizing = new ReentrantReadWriteLock();
 
-    /// Reads ranges of the content that is to be staged.
+    /// Reads byte ranges of the new revision.
     @FunctionalInterface
     public interface Source {
         void read(long from, long to, OpenContent.Sink sink) throws IOException;
@@ -70,8 +72,8 @@ public final class GrowingCopies {
 
     /// The private copy of one growing file.
     ///
-    /// @param stops the saved hash state for each size that the file in the folder may have next; the map is not
-    ///     modified once the copy is visible to readers
+    /// @param stops maps a length to the hash state after that many bytes. The file in the folder grows from one
+    ///     of these lengths to the next. The map is not modified once other threads can see the copy
     private record Copy(RelativePath file, NavigableMap<Long, MessageDigest> stops) {
         boolean has(Content.File content) {
             MessageDigest stop = stops.get(content.sizeBytes());
@@ -79,8 +81,8 @@ public final class GrowingCopies {
         }
     }
 
-    /// Holds the current copy of one entry. Its monitor lets only one thread stage at a time. Readers do not
-    /// lock.
+    /// A reference to the current private copy of one file. Threads that extend the copy synchronize on this
+    /// object. Threads that only read the copy do not lock.
     private static final class Growing {
         private volatile @Nullable Copy copy;
     }
@@ -102,18 +104,17 @@ public final class GrowingCopies {
 
     // --- staging ---
 
-    /// Returns whether the content was staged in the growing copy of the file at this path.
+    /// Returns whether the private copy of the file at this path already contains this revision.
     public boolean has(Content.File content, RelativePath path) throws IOException {
         IndexRecord record = index.at(path);
         Copy copy = record == null ? null : copy(record.id());
         return copy != null && copy.has(content) && prefixes.has(content.digest());
     }
 
-    /// Stores a content durably if it consists of the revision at this path of the folder plus appended bytes.
-    /// This can take a long time.
+    /// Durably stores a new revision that only appends bytes to the file at `path`. This can take a long time.
     ///
-    /// @return false if the content is not such an extension, or if any step fails; the caller then has to stage
-    ///     the whole content
+    /// @return false if the new revision does not begin with the current revision, or if any step fails. The
+    ///     caller must then store the whole content in the usual way
     public boolean stage(Content.File content, RelativePath path, Source source) {
         IndexRecord record = content.sizeBytes() > Limits.INLINE_BYTES_MAX ? index.at(path) : null;
         if (record == null
@@ -141,7 +142,8 @@ public final class GrowingCopies {
         }
     }
 
-    /// Removes the bytes that no longer belong to any content. Waits until no copy is being extended.
+    /// Truncates the private copies, to remove trailing bytes that no remaining revision needs. First waits until
+    /// no copy is being extended.
     void trim() throws IOException {
         resizing.writeLock().lock();
         try {
@@ -151,7 +153,8 @@ public final class GrowingCopies {
         }
     }
 
-    /// Appends the new bytes to an existing copy. Returns null if the content does not begin with that copy.
+    /// Appends the new bytes to an existing copy. Returns null if the new revision does not begin with the bytes
+    /// of the copy.
     private @Nullable Copy extend(Copy copy, Content.File base, Content.File content, Source source)
             throws IOException {
         Copy longer = new Copy(copy.file(), new TreeMap<>(copy.stops().tailMap(base.sizeBytes(), true)));
@@ -196,8 +199,8 @@ public final class GrowingCopies {
         }
     }
 
-    /// Checks cheaply whether the source begins with the file, by comparing samples at the start and at the end
-    /// of the file. Most edits other than appends change one of these samples.
+    /// Quickly estimates whether `source` begins with the bytes of `file`. Only a sample at the start and a
+    /// sample at the end of the file are compared. Most edits other than appends change one of these samples.
     private static boolean seemsContinued(FileHandle file, long sizeBytes, Source source) throws IOException {
         int length = (int) Math.min(SAMPLE_BYTES, sizeBytes);
         for (long from : new long[] {sizeBytes - length, 0}) {
@@ -251,10 +254,11 @@ public final class GrowingCopies {
 
     // --- placing ---
 
-    /// Returns the next verified bytes that have to be appended to a file to get from the content `from` to the
-    /// longer content `to`.
+    /// Returns the next batch of bytes to append to a file in the folder. The bytes are verified.
     ///
-    /// @return null unless the growing copy of the entry has both contents
+    /// @param from the revision that the file has now
+    /// @param to the longer revision that the file should eventually have
+    /// @return null if the private copy of the file lacks either revision
     public @Nullable Tail next(EntryId entry, Content.File from, Content.File to) throws IOException {
         Copy copy = copy(entry);
         if (copy == null || !copy.has(from) || !copy.has(to)) {

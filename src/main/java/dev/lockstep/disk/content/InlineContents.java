@@ -9,22 +9,24 @@ import java.util.Map;
 import java.util.Map.Entry;
 import org.jspecify.annotations.Nullable;
 
-/// An in-memory cache of the small contents that have arrived since the last sync point, oldest first. Until the
-/// next sync point, a content from the log is durable only in the log. Thread-safe.
+/// An in-memory cache of the small file contents that arrived since the last sync point (a periodic sync of the
+/// file system). The contents are ordered from oldest to newest. Until the next sync point, the Raft log may have
+/// the only durable copy. Thread-safe.
 public final class InlineContents {
     private static final long BYTES_MAX = 12L << 20;
     /// The estimated memory overhead of each cached content, in bytes.
     private static final int BYTES_EACH = 256;
 
     private final Map<Digest, InlineContent> waiting = new LinkedHashMap<>();
-    /// Contents that have been placed in the folder.
+    /// The cached contents that have already been written to the folder.
     private final Map<Digest, InlineContent> placed = new LinkedHashMap<>();
 
     private long bytes;
 
     /// One cached content.
     ///
-    /// @param file the file that the content was placed in, or null if it has not been placed yet
+    /// @param file the file in the folder to which the content was written, or null if it has not been written
+    ///     yet
     private record InlineContent(
             Bytes content, long logIndex, @Nullable Inode file) {}
 
@@ -48,7 +50,7 @@ public final class InlineContents {
         remove(digest);
     }
 
-    /// Records the file that a content was placed in.
+    /// Records that a content was written to the given file in the folder.
     public synchronized void placed(Digest digest, Inode file) {
         InlineContent before = waiting.remove(digest);
         if (before != null) {
@@ -56,18 +58,18 @@ public final class InlineContents {
         }
     }
 
-    /// Returns the file that a content was placed in, or null if the content has not been placed or is not
-    /// cached.
+    /// Returns the file in the folder to which a content was written. Returns null if the content has not been
+    /// written yet or is not cached.
     public synchronized @Nullable Inode placedIn(Digest digest) {
         InlineContent carried = placed.get(digest);
         return carried == null ? null : carried.file();
     }
 
-    /// Evicts contents until the cache is within its memory limit. Contents that were placed are evicted first,
-    /// and then the oldest of the other contents.
+    /// Evicts contents until the cache is within its memory limit. Contents that were already written to the
+    /// folder are evicted first, and then the oldest remaining contents.
     ///
-    /// @return the next evicted content that was not placed, which the caller has to save; null once the cache is
-    ///     within its limit
+    /// @return the next evicted content that is not in the folder, which the caller must save; null once the
+    ///     cache is within its limit
     public synchronized @Nullable Entry<Digest, Bytes> takeSurplus() {
         while (bytes > BYTES_MAX) {
             boolean isWaiting = placed.isEmpty();

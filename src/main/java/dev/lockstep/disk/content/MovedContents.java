@@ -13,8 +13,9 @@ import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Moves staged or history files by copying them, for a target that rename(2) cannot reach, such as a directory
-/// in another btrfs subvolume. The move is idempotent, so it can be repeated after a crash.
+/// Moves the files of the staging or history directory by copying them. This is needed if rename(2) cannot reach
+/// the target, for example in another btrfs subvolume. The move is idempotent, so it can be repeated after a
+/// crash.
 public final class MovedContents {
     private static final int PERMISSIONS = 0777;
 

@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Opens the contents of one request, with read-ahead in the folder index. A node that is catching up asks for
-/// contents in the order of their entries. So after one lookup by digest, this class loads the records of the
-/// following entries. In a large index, that is several times faster than one lookup per content. Not
-/// thread-safe.
+/// Opens the many file contents that a peer asks for in one request. A peer that is catching up usually asks for
+/// files in the order of their entry ids. After one lookup by digest, this class therefore prefetches the folder
+/// index records for the next ids. In a large index, prefetching is several times faster than one lookup per
+/// file. Not thread-safe.
 public final class NeighbouringFiles {
     private static final int READ_AHEAD = 320;
-    /// The maximum number of read-aheads per request. Read-ahead is wasted on requests whose contents do not
-    /// belong to consecutive entries.
+    /// The maximum number of prefetches per request. Prefetching is wasted if the requested files do not have
+    /// consecutive entry ids.
     private static final int READS_MAX = 3;
 
     private final ContentStore store;
@@ -33,7 +33,7 @@ public final class NeighbouringFiles {
         this.index = index;
     }
 
-    /// Opens a content like [ContentStore#open], but tries the records that were read ahead first.
+    /// Opens a content like [ContentStore#open], but first searches the prefetched index records.
     public @Nullable OpenContent open(Digest digest) throws IOException {
         if (!ahead.containsKey(digest) && reads < READS_MAX) {
             reads++;

@@ -6,8 +6,8 @@ import dev.lockstep.base.model.Digest;
 ///
 /// @param diskBytes the disk space that the content occupies
 /// @param sinceNanos the time at which the content entered the history, in nanoseconds since 1970
-/// @param wasPlaced whether the content is known to have been in the folder; if not, a pending proposal may need
-///     it
+/// @param wasPlaced whether the content is known to have been in the folder at some time. If false, a pending
+///     proposal may still need the content
 public record OldContent(Digest digest, long diskBytes, long sinceNanos, boolean wasPlaced) {
     private static final long BLOCK_BYTES = 4096;
 

@@ -30,8 +30,8 @@ public final class OldContents {
     private final RelativePath history;
     private final Prefixes prefixes;
     private final long openedNanos;
-    /// The contents that recently entered the history without having been in the folder, oldest first. Each value
-    /// is the [System#nanoTime] of the move. Guarded by this object.
+    /// The contents that were recently moved from the staging directory straight to the history, oldest first.
+    /// Each value is the [System#nanoTime] of the move. Guarded by `this`.
     private final Map<Digest, Long> unplaced = new LinkedHashMap<>();
 
     OldContents(FolderRoot state, RelativePath history, Prefixes prefixes, InstantSource clock) {
@@ -104,8 +104,8 @@ public final class OldContents {
         }
     }
 
-    /// Returns the path of the file that holds exactly this content. If there is no such file, the returned path
-    /// does not exist.
+    /// Returns the path of a file whose entire data equals this content. If there is no such file, returns a path
+    /// that does not exist.
     RelativePath path(Digest digest) throws IOException {
         RelativePath own = history.child(Name.of(digest.toString()));
         return state.stat(own) != null ? own : Objects.requireNonNullElse(prefixes.whole(digest), own);

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/// Keeps the received part of a large content whose transfer was interrupted, so that the next transfer can
-/// resume it. Thread-safe.
+/// Keeps the bytes of interrupted large downloads, so that the next attempt can continue where the last one
+/// stopped. Thread-safe.
 public final class PartialDownloads {
     static final long BYTES_MIN = 1 << 20;
     private static final Duration KEPT_MAX = Duration.ofDays(7);
@@ -55,8 +55,8 @@ public final class PartialDownloads {
         state.unlinkIfThere(path(digest));
     }
 
-    /// Keeps the file `part` as the partial download of a content if it has at least [#BYTES_MIN] bytes and is
-    /// not shorter than an existing partial download. Otherwise removes the file.
+    /// Saves the file `part` as the partial download of a content. The file is deleted instead if it is smaller
+    /// than [#BYTES_MIN] bytes, or smaller than an existing partial download.
     void keep(Digest digest, RelativePath part) throws IOException {
         Stamp stamp = state.stat(part);
         Stamp before = state.stat(path(digest));

@@ -24,9 +24,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the revisions of a growing file in one shared file in the history, where each revision is a prefix of
-/// that file. A revision is recorded as a symlink named `DIGEST.prefix`, whose target text consists of the name
-/// of the shared file and the length of the prefix. Thread-safe.
+/// Stores all revisions of a growing file, such as a log file, in one shared file in the history. Each revision
+/// is a prefix of the shared file. A symlink named `DIGEST.prefix` records each revision. The target text of the
+/// symlink contains the name of the shared file and the length of the revision. Thread-safe.
 final class Prefixes {
     private static final String SHARED = "grown-";
     private static final String SUFFIX = ".prefix";
@@ -34,7 +34,8 @@ final class Prefixes {
 
     private final FolderRoot state;
     private final RelativePath history;
-    /// Maps the longest content of each shared file to the stat data of that file, as of the last [#forEach].
+    /// The stat data of each shared file as of the last [#forEach], keyed by the digest of the longest revision
+    /// in the file.
     private final Map<Digest, Stamp> longest = new HashMap<>();
 
     private record Prefix(Digest digest, RelativePath file, long sizeBytes) {}
@@ -44,8 +45,8 @@ final class Prefixes {
         this.history = history;
     }
 
-    /// Records the given contents as prefixes of a file that is already durable. The records are durable when
-    /// this method returns.
+    /// Creates a symlink for each given revision, recording that the revision is a prefix of `file`. The file
+    /// must already be durable. The symlinks are durable when this method returns.
     ///
     /// @param file the shared file; it is moved into the history if it is not there yet
     /// @return the path of the shared file in the history
@@ -76,7 +77,7 @@ final class Prefixes {
         return prefix == null ? null : new OpenFile(state.openRead(prefix.file()), prefix.sizeBytes(), null);
     }
 
-    /// Returns the shared file if the content is that whole file, and null otherwise.
+    /// Returns the path of the shared file if this revision spans the entire file. Returns null otherwise.
     @Nullable
     RelativePath whole(Digest digest) throws IOException {
         Prefix prefix = find(digest);
@@ -98,9 +99,9 @@ final class Prefixes {
         return file != null && file.sizeBytes() >= prefix.sizeBytes() ? prefix : null;
     }
 
-    /// Passes each content to the action once. The disk space of a shared file is attributed to its longest
-    /// content. Also removes dangling symlinks, and shared files that no symlink refers to. Memory use grows with
-    /// the number of shared files, not with the number of contents.
+    /// Passes each stored revision to the action once. All disk space of a shared file is attributed to the
+    /// longest revision in that file. This method also removes dangling symlinks and unreferenced shared files.
+    /// Memory use grows with the number of shared files, not with the number of revisions.
     synchronized void forEach(Consumer<OldContent> action) throws IOException {
         Set<RelativePath> files = new HashSet<>();
         Map<RelativePath, Prefix> longestOfFile = new HashMap<>();
@@ -146,8 +147,8 @@ final class Prefixes {
         }
     }
 
-    /// Removes a content. If it is the longest content of its shared file, the shared file is removed too, unless
-    /// the file has grown since [#forEach].
+    /// Removes a revision. Removing the longest revision of a shared file also deletes that file, unless the file
+    /// has grown since [#forEach].
     synchronized void remove(Digest digest) throws IOException {
         Prefix prefix = find(digest);
         Stamp listed = longest.remove(digest);
@@ -157,13 +158,14 @@ final class Prefixes {
         state.unlinkIfThere(link(digest));
     }
 
-    /// Removes only the symlink of a content. Its bytes remain in the shared file until [#trim] is called.
+    /// Removes only the symlink that records a revision. The data remains in the shared file until [#trim] is
+    /// called.
     synchronized void unlink(Digest digest) throws IOException {
         state.unlinkIfThere(link(digest));
     }
 
-    /// Truncates each shared file to its longest content, and removes the shared files that have no content left.
-    /// The caller must ensure that no shared file grows during this call.
+    /// Truncates each shared file to the length of its longest remaining revision. Shared files without any
+    /// revision are deleted. The caller must ensure that no shared file grows during this call.
     synchronized void trim() throws IOException {
         forEach(_ -> {});
         for (Map.Entry<Digest, Stamp> one : new TreeMap<>(longest).entrySet()) {

@@ -67,7 +67,8 @@ public final class Receiver implements AutoCloseable {
         void as(Digest digest) throws IOException;
     }
 
-    /// The stores in which a failed transfer leaves its partial file and its write error for the next attempt.
+    /// Where a failed download saves its state for the next attempt: the bytes received so far, and the write
+    /// error.
     record Remains(PartialDownloads partialDownloads, RefusedContents refusals) {}
 
     @FunctionalInterface
@@ -97,8 +98,8 @@ public final class Receiver implements AutoCloseable {
         this.expected = expected;
     }
 
-    /// Fills the file with a copy of an earlier revision, as a reflink if the file system supports that. Call
-    /// this before the first [#write].
+    /// Prefills the target file with an earlier revision, so that unchanged bytes need not be written. Uses a
+    /// reflink if the file system supports reflinks. Call this before the first [#write].
     ///
     /// @return the copied revision, which can be read until this receiver is closed
     public OpenContent beginWith(OpenContent earlier) throws IOException {
@@ -198,9 +199,10 @@ public final class Receiver implements AutoCloseable {
         return content;
     }
 
-    /// Like [#finish] for several contents, but needs only one write to the journal of the file system.
+    /// Like [#finish] for several downloads, but needs only one write to the file system's journal.
     ///
-    /// @param all receivers of the same store and the same target directory, on which [#verify] has been called
+    /// @param all receivers that belong to the same `ContentStore` and write to the same directory. [#verify]
+    ///     must have been called on each
     public static void finishTogether(List<Receiver> all) throws IOException {
         if (all.isEmpty()) {
             return;
@@ -211,8 +213,8 @@ public final class Receiver implements AutoCloseable {
             }
         }
         for (Receiver one : all) {
-            // After a failed sync, the page cache may have bytes that are not on the disk, so the file must not
-            // be resumed.
+            // After a failed sync, the page cache may have bytes that are not on the disk. The download must
+            // therefore not be resumed from this file.
             one.isWorthless = true;
             one.onDisk(one.file::datasync);
             one.isWorthless = false;
@@ -248,11 +250,11 @@ public final class Receiver implements AutoCloseable {
         return target.apply(verified());
     }
 
-    /// Sets the mode and mtime that the file will probably have in the folder. This saves system calls when the
-    /// file is placed. Call this after [#verify].
+    /// Sets the mode and mtime that the file will probably need in the folder. This saves system calls later,
+    /// when the file is moved into the folder. Call this after [#verify].
     public void prepare(Attributes attributes) throws IOException {
-        // The owner must keep read and write permission: this node still has to read the file, and to open it for
-        // writing so that file watchers are notified.
+        // The owner must keep read and write permission. This node still has to read the file. It also opens the
+        // file for writing later, to trigger an event for file watchers.
         if ((attributes.mode() & OWNER_READS_AND_WRITES) == OWNER_READS_AND_WRITES) {
             file.setMode(attributes.mode());
         }
@@ -264,8 +266,8 @@ public final class Receiver implements AutoCloseable {
         onDisk(file::beginToSync);
     }
 
-    /// Verifies the content, unlinks its file, and returns the file still open. Closing the result frees the disk
-    /// space.
+    /// Verifies the received bytes, unlinks the temporary file, and returns an open handle to the data. Closing
+    /// the handle frees the disk space.
     ///
     /// @throws IOException if the received bytes are not the expected content
     public OpenContent finishUnnamed() throws IOException {

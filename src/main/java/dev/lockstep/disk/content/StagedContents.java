@@ -41,8 +41,8 @@ public final class StagedContents {
         return files.verifyOrRemove(files.stagedPath(digest), digest);
     }
 
-    /// Returns whether a content is staged, and if so makes it durable. The sync is necessary because another
-    /// thread may just have renamed the file and not yet synced the directory.
+    /// Returns whether a content is in the staging directory. If so, also fsyncs the file and the directory,
+    /// because another thread may just have renamed the file without syncing the directory yet.
     public boolean syncIfPresent(Digest digest) throws IOException {
         leases.renew(digest);
         if (!has(digest)) {
@@ -78,15 +78,16 @@ public final class StagedContents {
         }
     }
 
-    /// Moves a file in the state directory back to the staged contents. The file must hold this content.
+    /// Moves a file from elsewhere in the state directory back into the staging directory. The file must match
+    /// the digest.
     public void restage(Digest digest, RelativePath source) throws IOException {
         state.chmod(source, 0600);
         state.rename(source, state, files.stagedPath(digest), RenameMode.REPLACE);
     }
 
-    /// Records that a staged content was copied to the folder rather than renamed, for example to another disk.
-    /// The staged file must be kept until the copy is durable, because the cluster relies on this node having the
-    /// content.
+    /// Records that a staged file was copied into the folder instead of being renamed, for example because the
+    /// target is on another disk. The staged file must be kept until the new copy is durable, because the cluster
+    /// relies on this node to have the data.
     public void markCopied(Digest digest) {
         copied.add(digest);
     }
@@ -102,7 +103,8 @@ public final class StagedContents {
         state.unlinkIfThere(files.stagedPath(digest));
     }
 
-    /// Removes a staged copy if the folder holds the same content. Otherwise moves the copy to the history.
+    /// Clears a content out of the staging directory. The staged file is deleted if the folder has the same
+    /// content, and is moved to the history otherwise.
     public void settle(Digest digest) throws IOException {
         if (state.stat(files.stagedPath(digest)) == null) {
             return;
@@ -114,8 +116,8 @@ public final class StagedContents {
         }
     }
 
-    /// Moves a content that was never placed from the directory `staged` to the history. Does nothing if the
-    /// content is not staged.
+    /// Moves a content that was never written to the folder from the staging directory to the history. Does
+    /// nothing if the staging directory does not have the content.
     public void moveToHistory(Digest digest) throws IOException {
         if (state.stat(files.stagedPath(digest)) == null) {
             return;

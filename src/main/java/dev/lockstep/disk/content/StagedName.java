@@ -12,13 +12,13 @@ import java.util.Optional;
 
 /// The temporary name of a file that is being moved between the folder and the state directory. The name lists
 /// the contents that the file may hold. After a crash, the node can therefore tell whether the file is the new
-/// revision, the displaced revision or a local edit.
+/// revision, the replaced revision or a local edit.
 ///
 /// @param base the revision that is in the folder, or [Revision#NONE] if there is none
-/// @param expected the [#print] of the content of `base`, or [#NOTHING] if there is no content or any content is
-///     accepted
-/// @param revision the revision to be placed, or [Revision#NONE] if there is none
-/// @param placed the [#print] of the content of `revision`, or [#NOTHING] if there is none
+/// @param expected the fingerprint (see [#print]) of the content of `base`, or [#NOTHING] if there is no content
+///     or any content is accepted
+/// @param revision the revision to be written to the folder, or [Revision#NONE] if there is none
+/// @param placed the fingerprint of the content of `revision`, or [#NOTHING] if there is none
 /// @param unique makes this name different from all earlier names
 public record StagedName(
         Use use, EntryId entry, Revision base, String expected, Revision revision, String placed, Unique unique) {
@@ -29,8 +29,8 @@ public record StagedName(
     private static final int LENGTH_MAX = 225;
 
     public enum Use {
-        /// The file holds a revision to be placed. After it is exchanged with the file in the folder, it holds
-        /// the displaced content.
+        /// The file holds a new revision that is about to be moved into the folder. After the atomic swap with
+        /// the existing file, this name refers to the old content.
         PLACE,
         /// The file holds the content of a deleted entry.
         GONE,
@@ -53,8 +53,8 @@ public record StagedName(
         return new StagedName(Use.GONE, entry, base, expected, Revision.NONE, NOTHING, unique);
     }
 
-    /// Returns whether the name belongs to a revision that does not replace an existing file. This is much faster
-    /// than [#parse].
+    /// Returns whether this is the temporary name of a new file, as opposed to a replacement for an existing
+    /// file. This check is much faster than [#parse].
     public static boolean isOfNewEntry(Name name) {
         String text = new String(name.bytes().unsafeArray(), StandardCharsets.ISO_8859_1);
         return text.startsWith("place-")

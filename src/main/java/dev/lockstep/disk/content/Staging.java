@@ -25,8 +25,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Prepares the next revision of an entry as a complete file with its attributes, on the same disk as its target.
-/// Placing the revision then takes a single rename. Only the control loop uses this class.
+/// Prepares the next revision of a file in a staging directory on the same disk as the target. The prepared file
+/// is complete and has its final attributes, so a single rename moves it into the folder. Only the control loop
+/// uses this class.
 public final class Staging {
     /// Prefix for the names of files that are being written.
     public static final String PART = "place.part-";
@@ -47,12 +48,12 @@ public final class Staging {
     private final Map<EntryId, Content.File> copied = new HashMap<>();
     private @Nullable Copy wanted;
     private long count;
-    /// The stat data of the first file that this object created. All later new files start with the same owner,
-    /// group and ACLs, so these are read only once.
+    /// The stat data of the first file that this object created. All later files are created with the same owner,
+    /// group and ACLs, so these values are read only once.
     private @Nullable Stamp made;
 
-    /// The stat data of the directory of the last new file. The SELinux label of that directory is cached in
-    /// `label`.
+    /// The stat data of the directory whose SELinux label is cached in `label`. This is the target directory of
+    /// the most recent new file.
     private @Nullable Stamp labelling;
 
     private KeptAttributes label = KeptAttributes.NONE;
@@ -73,10 +74,11 @@ public final class Staging {
 
     /// A file that is ready to be renamed into the folder.
     ///
-    /// @param stamp the stat data, whose size and mtime the file must still have after it is placed
-    /// @param isTaken whether the file is the received content itself, so that this node has no other copy
-    /// @param open the handle of the file if it is still open for writing, or null. Closing the file under its
-    ///     final name sends file watchers the same event as saving a file
+    /// @param stamp the stat data; the size and mtime must still be the same after the rename
+    /// @param isTaken whether this is the downloaded file itself instead of a copy, so that this node has the
+    ///     data only once
+    /// @param open the handle of the file if the file is still open for writing, or null. The handle is closed
+    ///     after the rename, so that file watchers get the same event as when a program saves the file
     public record Staged(
             Location at,
             Stamp stamp,
@@ -91,7 +93,7 @@ public final class Staging {
     ///
     /// @param to the target location in the folder
     /// @param replaced the content that is at the target, or null if the target does not exist
-    /// @param like the stat data whose owner is used if the committed owner cannot be set
+    /// @param like supplies the fallback owner, which is used if the replicated owner cannot be set
     /// @return null if the content must be fetched or copied first; see [#takeWanted]
     public @Nullable Staged stage(Entry entry, Location to, @Nullable Content replaced, Revision base, Stamp like)
             throws IOException {
@@ -100,8 +102,8 @@ public final class Staging {
         if (staged == null || staged.isTaken() || !isNumberKnown(staged.stamp())) {
             return staged;
         }
-        // The file has reused the inode of a deleted file. A second file gets a different inode number, because
-        // the first file still exists.
+        // The new file got the inode number of a deleted file that is still in the folder index. Create a second
+        // file while the first still exists, which guarantees a different inode number.
         Staged other = stageOnce(entry, to, replaced, base, like);
         giveBack(entry.content(), staged);
         return other;
@@ -115,8 +117,8 @@ public final class Staging {
         return label;
     }
 
-    /// Returns whether a new file has the inode number and birth time of a deleted file that is still in the
-    /// folder index.
+    /// Returns whether a new file could be mistaken for a deleted file in the folder index, because both have the
+    /// same inode number and birth time.
     private boolean isNumberKnown(Stamp made) {
         return index.record(new Inode(made.device(), made.inode(), made.birthNanos(), 0)) != null;
     }
@@ -137,9 +139,11 @@ public final class Staging {
         };
     }
 
-    /// Creates a marker symlink which records that a directory is about to be created. The caller removes the
-    /// marker once the directory is in the folder index. A directory is not staged like a file, because it
-    /// inherits the set-group-ID bit, quota, encryption and other flags from the parent in which it is created.
+    /// Creates a marker symlink to record that this node is about to create a directory. The caller removes the
+    /// marker once the directory is in the folder index.
+    ///
+    /// Unlike a file, a directory cannot be prepared elsewhere and then renamed. A new directory must inherit the
+    /// set-group-ID bit, quota, encryption and other flags from its real parent.
     ///
     /// @return null if the marker cannot be created; after a crash, the directory may then be mistaken for a new
     ///     local directory
@@ -163,7 +167,7 @@ public final class Staging {
         }
     }
 
-    /// Returns an unused location for a file that is about to be moved out of the folder.
+    /// Returns an unused temporary path to which a file can be moved when it is removed from the folder.
     public Location removed(Content content, IndexRecord old, Location from) throws IOException {
         String print = StagedName.print(content);
         return directory(from, old.inode().device())
@@ -171,8 +175,8 @@ public final class Staging {
                         .toName());
     }
 
-    /// Returns an unused location for a directory that is about to be moved out of the folder with all its files.
-    /// The directory must be on the same disk as the root of the folder.
+    /// Returns an unused temporary path to which a whole directory tree can be moved when it is removed from the
+    /// folder. The directory must be on the same disk as the root of the folder.
     public Location removedTree(IndexRecord directory) {
         return beside.child(Name.of(TREE + directory.id().value() + "-" + incarnation + "." + ++count));
     }
@@ -187,7 +191,7 @@ public final class Staging {
                         false);
     }
 
-    /// Returns another unused location for a staged file, or for the file that it replaces.
+    /// Returns a second unused temporary path, to hold either the staged file or the file that is being replaced.
     public Location another(Location staged) {
         StagedName name = StagedName.parse(staged.path().name()).orElseThrow();
         return staged.directory().child(name.with(nextUnique()).toName());
@@ -210,8 +214,8 @@ public final class Staging {
         }
         boolean isOutsideLog = inline == null && file.sizeBytes() > Limits.INLINE_BYTES_MAX;
         if (isBeside && (isLarge || (isOutsideLog && !contents.fits(file.sizeBytes())))) {
-            // The caller fetches the content outside the control loop. The fetch also finds a copy elsewhere on
-            // this node, and frees disk space if necessary.
+            // Returning null makes the caller fetch the content outside the control loop. The fetch can use an
+            // existing copy on this node, and frees disk space if necessary.
             return null;
         }
         if (isLarge) {
@@ -231,8 +235,9 @@ public final class Staging {
         if (inline != null && staysOpen(entry, isExchanged)) {
             return writeOpen(entry, inline, at, like);
         }
-        // After the exchange, the name `at` may hold a user's edit. An incomplete file could be mistaken for such
-        // an edit, so the file is written under another name first.
+        // When the staged file is swapped with the file in the folder, a user's edit may end up under the name
+        // `at`. After a crash, a half-written file under that name would look like such an edit. The file is
+        // therefore written under another name first.
         Location part = isExchanged ? at.directory().child(Name.of(PART + incarnation + "." + count)) : at;
         Stamp stamp = write(entry, file, inline, part, like);
         if (stamp != null && isExchanged) {
@@ -245,7 +250,7 @@ public final class Staging {
         return stamp == null ? null : new Staged(at, stamp, false);
     }
 
-    /// A task that copies a content of this node to another disk.
+    /// A task that copies local file data to a staging directory on another disk.
     public final class Copy {
         private final EntryId entry;
         private final Content.File content;
@@ -257,7 +262,7 @@ public final class Staging {
             this.to = to;
         }
 
-        /// Copies the content. This can take a long time, and any thread may call it.
+        /// Performs the copy, which can take a long time. Any thread may call this method.
         public void make() throws IOException {
             if (to.root().stat(to.path()) != null) {
                 to.root().unlink(to.path());
@@ -275,8 +280,8 @@ public final class Staging {
         }
     }
 
-    /// Returns the copy that has to be made before the last call of [#stage] can succeed. Returns null if no copy
-    /// is needed, or if this node does not have the content.
+    /// Returns the copy task that the last call of [#stage] is waiting for. Run the task, and then retry that
+    /// call. Returns null if no copy is needed, or if this node does not have the content.
     public @Nullable Copy takeWanted() {
         Copy taken = wanted;
         wanted = null;
@@ -302,8 +307,8 @@ public final class Staging {
         }
     }
 
-    /// Returns whether the file is kept open until it is placed. An executable file is never kept open, because
-    /// it cannot be run while it is open for writing.
+    /// Returns whether the staged file should stay open until it has been renamed into the folder. An executable
+    /// is never kept open, because Linux refuses to run a file that is open for writing.
     private static boolean staysOpen(Entry entry, boolean isExchanged) {
         return !isExchanged && (entry.attributes().mode() & EXECUTABLE) == 0;
     }
@@ -320,7 +325,7 @@ public final class Staging {
         }
     }
 
-    /// Sets the attributes of the entry on a received file, unless the file already has them.
+    /// Applies the replicated attributes to a downloaded file, unless the file already has these attributes.
     private Staged adopt(Entry entry, Location at, boolean isExchanged, Stamp like) throws IOException {
         FileHandle file = staysOpen(entry, isExchanged) ? openOrNull(at) : null;
         if (file == null) {
@@ -346,13 +351,13 @@ public final class Staging {
         }
     }
 
-    /// Sets the attributes of the entry on a file that this node has just written.
+    /// Applies the replicated attributes to a file that this node has just written.
     private Stamp finish(Entry entry, FileHandle target, Stamp like) throws IOException {
         made = made == null ? target.stampWithLists() : made;
         return finish(entry, target, made, like);
     }
 
-    /// Sets the attributes of the entry on an open file, and returns its new stat data.
+    /// Applies the replicated attributes to an open file, and returns the new stat data.
     ///
     /// @param now the current owner, group and ACLs of the file
     private Stamp finish(Entry entry, FileHandle target, Stamp now, Stamp like) throws IOException {
@@ -385,8 +390,8 @@ public final class Staging {
         return stamp;
     }
 
-    /// Reverts [#stage] for a file that was not placed. A received content is moved back to the staged contents,
-    /// and a copy is removed.
+    /// Undoes [#stage] for a file that was not moved into the folder after all. A downloaded file is moved back
+    /// to the directory `staged`. A file that was only a copy is deleted.
     public void giveBack(Content content, Staged staged) throws IOException {
         if (staged.open() != null) {
             staged.open().close();

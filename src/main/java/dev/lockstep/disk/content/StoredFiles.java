@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Names the files in the directories `staged` and `history`, verifies them against their digests, and caches the
-/// results. Thread-safe.
+/// Manages the files in the directories `staged` and `history`. This class maps digests to file names, verifies
+/// files against their digests, and caches the results of the verification. Thread-safe.
 public final class StoredFiles {
     private static final int SET_ID = 06000;
     private static final String PART = ".part-";
@@ -40,8 +40,8 @@ public final class StoredFiles {
     private final AtomicLong parts = new AtomicLong();
     /// The stat data of the files that are known to match their digests.
     private final VerifiedStamps checked = new VerifiedStamps();
-    /// The large contents that a thread is currently verifying. Other threads wait for that result instead of
-    /// reading the file too, because peers repeat a request that takes long.
+    /// The verifications of large files that are in progress. Other threads wait for the running verification
+    /// instead of reading the same file again. This matters because peers retry slow requests.
     private final Map<Digest, CompletableFuture<Void>> reading = new ConcurrentHashMap<>();
     /// The contents in the history that were found to be damaged since the last call of [#takeLost].
     private final Set<Digest> lost = ConcurrentHashMap.newKeySet();
@@ -53,13 +53,13 @@ public final class StoredFiles {
         this.partialDownloads = partialDownloads;
     }
 
-    /// Forgets that a content was verified, so that the next check reads its file again.
+    /// Drops the cached verification result for a content, so that the next check reads the file again.
     void doubt(Digest digest) {
         checked.remove(digest);
     }
 
-    /// Returns whether a staged content was verified since its file last changed. If so, [StagedContents#take]
-    /// does not have to read the file.
+    /// Returns whether a file in the staging directory has been verified and is unchanged since then. If so,
+    /// [StagedContents#take] does not have to read the file.
     boolean isStagedAndRead(Digest digest) throws IOException {
         Stamp stamp = state.stat(stagedPath(digest));
         return stamp != null && checked.contains(digest, stamp);
@@ -80,10 +80,10 @@ public final class StoredFiles {
                 });
     }
 
-    /// Verifies a file that was moved out of the folder. If the history has a hard link to the file, that link is
-    /// marked as verified too.
+    /// Verifies the digest of a file that was moved out of the folder. If the history has a hard link to the same
+    /// file, the result is cached for that link too.
     ///
-    /// @return whether the file holds the content
+    /// @return whether the file matches `content`
     public boolean verifyDisplaced(FileHandle file, Stamp stamp, Content.File content) throws IOException {
         Reading read = () -> {
             boolean isRight =
@@ -174,11 +174,11 @@ public final class StoredFiles {
 
     // --- files that were moved out of the folder ---
 
-    /// Moves a file that was displaced from the folder to the history.
+    /// Moves a replaced or deleted file to the history.
     ///
-    /// @param displaced a file with this content that has no other hard link, and that no process has open for
-    ///     writing
-    /// @param stamp the stat data that prove that the file holds the content
+    /// @param displaced the file, which has already been moved out of the folder. The file must have no other
+    ///     hard link, and no process may have it open for writing
+    /// @param stamp the stat data that the file had when it was known to match the digest
     public void keepDisplaced(Digest digest, RelativePath displaced, Stamp stamp) throws IOException {
         removeSetIdBits(displaced, stamp);
         RelativePath path = historyPath(digest);
@@ -208,8 +208,8 @@ public final class StoredFiles {
         }
     }
 
-    /// Marks a link from [#linkUnverified] as verified, so that the file is not read again. Call this once the
-    /// file is known to hold the content and its other hard link has been removed.
+    /// Marks a hard link created by [#linkUnverified] as verified, so that the file is not read again. Call this
+    /// after the digest has been checked and the file's other hard link has been removed.
     public void markVerified(Digest digest, Stamp displaced) throws IOException {
         Stamp linked = state.stat(historyPath(digest));
         if (linked != null && linked.isSameInode(displaced)) {
@@ -217,8 +217,8 @@ public final class StoredFiles {
         }
     }
 
-    /// Removes the link from [#linkUnverified] if the file turns out to hold a different content. The content is
-    /// reported as lost, because peers may have counted this copy.
+    /// Removes the hard link created by [#linkUnverified], for a file that turned out not to match the digest.
+    /// The content is then reported as lost, because peers may have relied on this node's copy.
     public void unlinkUnverified(Digest digest, Stamp displaced) throws IOException {
         Stamp linked = state.stat(historyPath(digest));
         if (linked != null && linked.isSameInode(displaced)) {

@@ -9,7 +9,7 @@ import dev.lockstep.disk.folder.FolderRoot;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the copies of reverted files (see [UndoneFiles]) readable by digest through the [ContentStore].
+/// Lets the [ContentStore] look up, by digest, the backup copies of reverted local changes (see [UndoneFiles]).
 /// Thread-safe.
 public final class UndoneContents {
     private final ContentStore store;
@@ -21,14 +21,15 @@ public final class UndoneContents {
         this.store = store;
     }
 
-    /// Connects this object to the index of the copies. Before this call, no copy is found.
+    /// Supplies the index in which the backup copies are looked up. Until this method is called, lookups find
+    /// nothing.
     void readFrom(FolderRoot state, UndoneIndex index) {
         source = new Source(state, index);
     }
 
-    /// Returns the part of a displaced file that the history has to keep. That is the whole content if there is
-    /// no copy of it among the reverted files. If the copy has only the appended bytes, it is the base of the
-    /// copy, unless another file on this node has that base.
+    /// Decides how much of a replaced file must be saved in the history. If there is no backup copy of the file
+    /// among the reverted files, returns the whole content. If the backup copy stores only appended bytes,
+    /// returns the base revision that precedes those bytes.
     ///
     /// @return null if this node already has all the bytes elsewhere
     public Content.@Nullable File toKeep(Content.File displaced) throws IOException {
@@ -41,7 +42,8 @@ public final class UndoneContents {
         return base == null || store.isOnDisk(base.digest()) ? null : base;
     }
 
-    /// Opens a reverted content without verifying it. Returns null if the copy or its base is missing.
+    /// Opens the backup copy of a reverted file without verifying it. Returns null if the copy is missing, or if
+    /// the copy stores only appended bytes and the base revision is missing.
     @Nullable
     OpenContent open(Digest digest) throws IOException {
         Source from = source;

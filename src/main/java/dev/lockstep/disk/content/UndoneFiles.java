@@ -26,14 +26,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Saves a copy of a file before its local change is reverted ("undone"). The copy is stored as
-/// `undone/TIME/PATH` in the state directory, and a new `TIME` directory is started when the same path is saved a
-/// second time. Copies are only removed at an administrator's request: by hand, through the setting `undone-age`,
-/// or by an erasure.
+/// Saves a backup copy of a locally changed file before the change is reverted ("undone"). The copy is stored as
+/// `undone/TIME/PATH` in the state directory. If the same path is saved a second time, a new `TIME` directory is
+/// started. Copies are only removed at an administrator's request: by hand, through the setting `undone-age`, or
+/// by `lockstep erase`.
 ///
-/// If a large file begins with its base revision, only the appended bytes are copied. They are stored as
-/// `PATH.added-after-N`, where N is the size of the base. If a large file grows further before it is reverted,
-/// its existing copy is extended. Thread-safe.
+/// If the change only appended to a large file, only the appended bytes are copied. The committed revision that
+/// precedes these bytes is called the "base". Such a copy is named `PATH.added-after-N`, where N is the size of
+/// the base. If a large file grows further before it is reverted, the existing copy is extended. Thread-safe.
 public final class UndoneFiles {
     public static final RelativePath DIRECTORY = RelativePath.of("undone");
 
@@ -55,11 +55,11 @@ public final class UndoneFiles {
 
     /// A file or symlink that an application has written.
     ///
-    /// @param path its current path in the folder
-    /// @param historyPath the path under which it is recorded in the history, and under which its copy is stored
-    /// @param base the committed revision that it was derived from, or null if there is none
-    /// @param earlier the most recently copied version of the same file if that version has not been reverted
-    ///     yet, or null
+    /// @param path the current path of the file in the folder
+    /// @param historyPath the path to use for the history record and for the backup copy
+    /// @param base the committed revision that the application modified, or null if there is none
+    /// @param earlier the previous version of the file, if that version was copied but has not been reverted yet;
+    ///     otherwise null
     public record Written(
             RelativePath path,
             RelativePath historyPath,
@@ -90,8 +90,8 @@ public final class UndoneFiles {
         return use;
     }
 
-    /// Like [#keep(Written)], and also queues the history record for the copy. An erasure sees either both the
-    /// copy and the record, or neither.
+    /// Like [#keep(Written)], but also queues the history record for the copy. Both steps happen under one lock,
+    /// so a concurrent `lockstep erase` never sees the copy without the record.
     public boolean keep(Written written, Bytes line) throws IOException {
         synchronized (index) {
             boolean isKept = keep(written);
@@ -106,8 +106,8 @@ public final class UndoneFiles {
         return new ErasableCopies(state, index, unsent, use);
     }
 
-    /// Returns the paths in the folder from which a copy may have been made. There are two candidates if the name
-    /// contains `.added-after-`: the path with that suffix and the path without it.
+    /// Returns the possible original paths of a backup copy. If the name contains `.added-after-`, there are two
+    /// candidates, because the suffix may have been added for the copy or may be part of the original name.
     static Stream<RelativePath> origins(RelativePath copy) {
         RelativePath path = new RelativePath(copy.names().subList(Math.min(2, copy.depth()), copy.depth()));
         Bytes name = copy.name().bytes();
@@ -193,8 +193,8 @@ public final class UndoneFiles {
                 && FileDigests.of(to, content.sizeBytes()).equals(content.digest());
     }
 
-    /// Returns the copy of the earlier version if new bytes can be appended to it, and null otherwise. The copy
-    /// must be large, must belong to the same path, and must be writable.
+    /// Returns the backup copy of the file's previous version, if that copy can be extended with the new bytes.
+    /// Returns null otherwise. The copy must be large, must belong to the same path, and must be writable.
     private UndoneIndex.@Nullable Copy continuable(Written written) throws IOException {
         UndoneIndex.Copy copy = written.earlier() instanceof Content.File earlier && earlier.inlineBytes() == 0
                 ? index.find(earlier.digest())
@@ -240,12 +240,12 @@ public final class UndoneFiles {
         index.add(copy);
     }
 
-    /// The bytes that were appended to a file after an earlier content, `beginning`.
+    /// The bytes that were appended to a file since an earlier version, `beginning`.
     ///
     /// @param digester the hash state after the bytes of `beginning`
     private record Rest(Content.File beginning, Content.File content, OpenContent source, MessageDigest digester) {
-        /// Returns the appended bytes, or null if the file does not start with `beginning` or is not longer than
-        /// it.
+        /// Returns the bytes of the file that follow `beginning`. Returns null if the file does not start with
+        /// `beginning`, or if no bytes follow.
         static @Nullable Rest after(Content.File beginning, Content.File content, FileHandle file) throws IOException {
             if (beginning.sizeBytes() == 0 || beginning.sizeBytes() >= content.sizeBytes()) {
                 return null;

@@ -17,10 +17,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the copies of reverted files (see [UndoneFiles]) by digest. The record `undone-index/XX/DIGEST` in the
-/// state directory contains the path of the copy and its base. Users may delete or modify a copy at any time, so
-/// callers have to verify the digest of the bytes that they read. Any thread may read the index. Writers
-/// synchronize on this object.
+/// Finds the backup copies of reverted files (see [UndoneFiles]) by digest. For each copy, the file
+/// `undone-index/XX/DIGEST` in the state directory records the path of the copy and any base revision that the
+/// copy depends on. Users may delete or modify a copy at any time, so callers must verify the digest of the bytes
+/// that they read. Any thread may read the index. Writers synchronize on this object.
 final class UndoneIndex {
     static final RelativePath DIRECTORY = RelativePath.of("undone-index");
 
@@ -35,7 +35,8 @@ final class UndoneIndex {
     /// The copy of one reverted version.
     ///
     /// @param path the path of the copy in the state directory; the file may be longer than this version
-    /// @param base the beginning of the content, which is not stored in the copy; null if the copy is complete
+    /// @param base the earlier revision to which bytes were appended, if the copy stores only the appended bytes;
+    ///     null if the copy is complete
     record Copy(Content.File content, RelativePath path, Content.@Nullable File base) {
         long ownBytes() {
             return content.sizeBytes() - (base == null ? 0 : base.sizeBytes());
@@ -78,7 +79,7 @@ final class UndoneIndex {
                 : null;
     }
 
-    /// Removes the record for a digest if its copy was deleted.
+    /// Removes the index record for a digest if the backup copy no longer exists.
     void removeIfStale(Digest digest) throws IOException {
         if (find(digest) == null) {
             state.unlinkIfThere(recordPath(digest));
@@ -108,8 +109,9 @@ final class UndoneIndex {
         return DIRECTORY.child(Name.of(name.substring(name.length() - 2))).child(Name.of(name));
     }
 
-    /// Encodes a record: the size of the content, the size of the base (0 without a base), the digest of the base
-    /// if there is a base, and the path of the copy.
+    /// Encodes an index record. The fields are the size of the content, the size of the base revision, the digest
+    /// of the base revision, and the path of the copy. Without a base revision, its size is 0 and its digest is
+    /// omitted.
     private static ByteBuffer encode(Copy copy) {
         Bytes path = copy.path().toBytes();
         Content.File base = copy.base();

@@ -20,11 +20,11 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the changes that this node has reverted, measures the disk usage of their copies (see [UndoneFiles]),
-/// and prunes copies on request. Thread-safe. Files are removed under the lock of the index, which [UndoneFiles]
-/// also holds while it writes.
+/// Counts the local changes that this node has reverted, and measures the disk usage of the backup copies (see
+/// [UndoneFiles]). Also deletes backup copies on request. Thread-safe. Deletions hold the lock of the
+/// `UndoneIndex`, so they never overlap with a write by [UndoneFiles].
 public final class UndoneUsage {
-    /// The maximum number of missing bases that one call of [#review] reports.
+    /// The maximum number of missing base revisions that one call of [#review] reports.
     private static final int BASES_MAX = 256;
 
     private final FolderRoot state;
@@ -54,7 +54,8 @@ public final class UndoneUsage {
         this.store = store;
     }
 
-    /// Returns the size found by the last [#measure], plus the copies that were made since then.
+    /// Returns the number and size of the backup copies: the result of the last [#measure], plus the copies made
+    /// since then.
     public Size size() {
         return size.get();
     }
@@ -147,11 +148,11 @@ public final class UndoneUsage {
         }
     }
 
-    /// Removes the index records of deleted copies, and finds the bases that the remaining copies need but this
-    /// node does not have.
+    /// Removes the index records of deleted backup copies, and looks for missing base revisions. A copy that
+    /// stores only appended bytes is unreadable without the base revision that precedes those bytes.
     ///
-    /// @param isWanted selects the bases that may be reported
-    /// @return a limited number of the selected bases that are missing on this node
+    /// @param isWanted selects the base revisions that may be reported
+    /// @return a limited number of the selected base revisions that this node does not have
     public Set<Content.File> review(Predicate<Content.File> isWanted) throws IOException {
         Set<Content.File> lacking = new HashSet<>();
         for (RelativePath shard : index.shards()) {

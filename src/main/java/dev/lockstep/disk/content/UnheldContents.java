@@ -5,8 +5,8 @@ import dev.lockstep.base.model.Digest;
 import java.util.Collection;
 import java.util.Set;
 
-/// The contents of current entries that no server has, according to the most recent count of holders.
-/// Thread-safe.
+/// The digests of current files whose data is not available on any server, according to the most recent count of
+/// copies. Thread-safe.
 public final class UnheldContents {
     private volatile Set<Digest> lost = Set.of();
 

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// A durable queue (outbox) for the history records of reverted versions that have not been committed to the log
-/// yet. The code calls such a history record a "line". The queue is the file `undone-index/unsent` in the state
-/// directory, and only the batch that is being sent is held in memory.
+/// A durable queue (outbox) of history records that are waiting to be committed. Each record describes a local
+/// change that this node has reverted. The code calls such a history record a "line". The queue is the file
+/// `undone-index/unsent` in the state directory, and only the batch that is being sent is held in memory.
 ///
 /// The file is append-only, and is deleted once the queue is empty. Each frame in the file consists of a length,
 /// a checksum, the offset of the first unsent frame at the time of writing, and one history record. A frame

@@ -4,9 +4,10 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import java.nio.ByteBuffer;
 
-/// Remembers the stat data that files had when they were verified against their digests, as 64-bit fingerprints.
-/// This is a set-associative cache for at most 262,144 files in 4 MB. When a set is full, one file is evicted and
-/// has to be verified again on its next use. Thread-safe.
+/// Caches which files have been verified against their digests. For each file, the cache stores a 64-bit
+/// fingerprint of the stat data at the time of the verification. The cache is set-associative, and holds at most
+/// 262,144 files in 4 MB. When a set is full, one file is evicted and must be verified again on its next use.
+/// Thread-safe.
 final class VerifiedStamps {
     private static final int WAYS = 8;
     private static final int SETS_MIN = 1 << 7;

@@ -65,10 +65,10 @@
 ///    The other nodes move their copies to their history when they place that change.
 ///
 /// 4. **History** (`OldContents`, `history/DIGEST`). Contents arrive from the three locations above. In addition,
-///    `Redundancy` fetches old contents that too few servers hold, and `UndoneKeeper` fetches the bases that
-///    copies of reverted files need. `Pruner` deletes contents that are older than `history-age`, and deletes
-///    more if the history exceeds `history-bytes` or `history-count`, or if the disk is low on free space. It
-///    never deletes a content that this node still has to place.
+///    `Redundancy` fetches old contents that too few servers hold. `UndoneKeeper` fetches missing base revisions,
+///    without which some copies of reverted files cannot be read (see location 6). `Pruner` deletes contents that
+///    are older than `history-age`. It deletes more if the history exceeds `history-bytes` or `history-count`, or
+///    if the disk is low on free space. It never deletes a content that this node still has to place.
 ///
 /// 5. **Shared prefix files** (`Prefixes`, `history/grown-*` and `history/DIGEST.prefix`). For a file that grows
 ///    by appending, such as a log file, `GrowingCopies` keeps one growing copy in the history and appends each
@@ -82,6 +82,11 @@
 ///    `AfterPowerLoss` saves a copy before it restores a file that was written just before a power loss. These
 ///    may be the only copies of that data, so they are kept until an administrator deletes them. `UndoneKeeper`
 ///    only deletes them if `undone-age` is set.
+///
+///    If the reverted change only appended to a large file, the copy stores only the appended bytes. The
+///    committed revision that precedes those bytes is the **base** of the copy. To read the reverted version, the
+///    node joins the base and the appended bytes (`JoinedContent`). If the base is no longer on this node's disk,
+///    `UndoneKeeper` fetches it from a peer into the history.
 ///
 /// A **partial download** (`PartialDownloads`, `staged/DIGEST.begun`) is not a location, because it cannot be
 /// read as a content. It is kept when a transfer is interrupted after at least 1 MiB, so that the next transfer

@@ -30,8 +30,8 @@ final class ClockTick {
         return file.stamp().ctimeNanos() - before;
     }
 
-    /// Returns twice the longer of two successive ticks. The margin is needed because the first tick may have
-    /// begun before the measurement, and the rate of the clock may vary.
+    /// Measures two successive clock ticks, and returns twice the longer duration. The safety margin is needed
+    /// because the first tick may have begun before the measurement, and because the rate of the clock may vary.
     private static long tick(FileHandle file) throws FolderException {
         long longest = 0;
         int ticks = 0;

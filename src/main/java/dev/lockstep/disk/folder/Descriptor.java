@@ -5,8 +5,8 @@ import dev.lockstep.disk.linux.Scratch;
 import dev.lockstep.disk.linux.ScratchPool;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A reference-counted file descriptor that is closed only after its last use has ended. If it were closed
-/// earlier, the kernel could reuse the same number for another file. Thread-safe.
+/// A reference-counted file descriptor. Closing is deferred until no thread uses the descriptor. Otherwise the
+/// kernel could assign the same number to another file while a thread still uses that number. Thread-safe.
 final class Descriptor {
     private final int number;
     private final Object what;

@@ -8,9 +8,9 @@ import dev.lockstep.disk.linux.SystemCall;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/// Handles the directory quotas (project quotas) of xfs and ext4, see ioctl_xfs_fsgetxattr(2). A directory with a
-/// quota has a project number, which new files inherit. A file with a different project number cannot be renamed
-/// into that directory.
+/// Reads and sets the project quota ids of xfs and ext4, see ioctl_xfs_fsgetxattr(2). A directory with a quota
+/// has a project number, which new files inherit. A file with a different project number cannot be renamed into
+/// that directory.
 final class DirectoryQuota {
     private static final long GET_ATTRIBUTES = 0x801c581fL;
     private static final long SET_ATTRIBUTES = 0x401c5820L;

@@ -8,12 +8,14 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Assigns stable numbers to the file systems in a folder, see [Stamp#device]. The kernel's device number can
 /// change with every mount, but the number assigned here does not. Thread-safe.
 final class DiskNumbers {
-    /// The lowest of the numbers that are derived from properties of a file system. A smaller number is the
-    /// difference between the file system's device number and the folder's. Such differences are used for parts
-    /// of the folder's own mount, such as subvolumes, and on kernels before 5.8.
+    /// The boundary between the two schemes for numbering file systems. A number from this value upwards is a
+    /// hash of stable properties of the file system. A smaller number is the file system's device number minus
+    /// the folder's device number. The second scheme is used for subvolumes and other parts of the folder's own
+    /// mount, and on kernels before 5.8.
     static final long MADE = 1L << 62;
 
-    /// The base of the numbers for unknown mounts. It is higher than any difference between two device numbers.
+    /// The offset that is added to the id of an unknown mount to get its disk number. The offset exceeds any
+    /// difference between two device numbers, so the two kinds of disk number cannot collide.
     private static final long UNKNOWN = 1L << 61;
 
     /// The mount id and the device number that the kernel currently uses for a file system.
@@ -37,8 +39,7 @@ final class DiskNumbers {
         return new Mount(Statx.mount(statx), Statx.device(statx));
     }
 
-    /// Whether the stat data belongs to the root of a mounted file system that has not been assigned a number
-    /// yet.
+    /// Whether the stat data describes the root directory of a mounted file system that has no disk number yet.
     boolean isNew(MemorySegment statx) {
         if (!Statx.isTopOfMount(statx) || mount(statx).equals(own)) {
             return false;
@@ -84,7 +85,7 @@ final class DiskNumbers {
         return Statx.stamp(statx, number == 0 ? 0 : kept.getOrDefault(number, number));
     }
 
-    /// Makes the file system that was assigned the number `now` keep its previous number, `before`.
+    /// Maps the newly assigned disk number `now` to the number `before`, which the same file system had earlier.
     void keep(long now, long before) {
         kept.put(now, before);
     }

@@ -19,13 +19,13 @@ import org.slf4j.LoggerFactory;
 /// Makes a node's writes to its folder and its state directory durable.
 ///
 /// The kernel reports a failed write only once, see syncfs(2). The next sync succeeds even though the data is
-/// lost, and the page cache still returns the lost data. After one failure, this class therefore treats nothing
-/// as durable any more. The process must exit, and the next process checks all writes since the last successful
-/// sync.
+/// lost, and the page cache still returns the lost data. After one failure, this class therefore reports every
+/// later sync as failed too. The process must exit, and the next process checks all writes since the last
+/// successful sync.
 ///
-/// Some disks (thin pools, NFS) report that they are full only during a sync. In that case the process keeps
-/// running until the disk has had free space for ten minutes, because a new process would have the same problem.
-/// Not thread-safe.
+/// Some disks (thin pools, NFS) report that they are full only during a sync. Restarting immediately would not
+/// help in that case. The process therefore exits only after the disk has had free space for ten minutes. Not
+/// thread-safe.
 public final class Durability {
     private static final long FREE_SPACE_WAIT_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final Set<Errno> LOSSES =
@@ -42,7 +42,7 @@ public final class Durability {
 
     /// @param roots directories that cover all the file systems that the node writes to
     /// @param clock a monotonic clock in nanoseconds
-    /// @param inDoubt called first after every failure that may have lost data
+    /// @param inDoubt called immediately after any failure that may have lost data
     /// @param mustEnd called when the process has to exit
     public Durability(List<FolderRoot> roots, LongSupplier clock, Runnable inDoubt, Consumer<IOException> mustEnd) {
         this.roots = List.copyOf(roots);

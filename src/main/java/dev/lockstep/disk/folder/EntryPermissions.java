@@ -24,15 +24,15 @@ public interface EntryPermissions {
     ///     lists
     boolean setLists(int mode, String lists) throws FolderException;
 
-    /// Sets the setgid and sticky bits of a directory. Call this last, because the kernel clears the setgid bit
-    /// at every change of the mode unless the process has `CAP_FSETID` or is in the directory's group.
+    /// Sets the setgid and sticky bits of a directory. Call this last, because changing the mode can clear the
+    /// setgid bit. The kernel clears the bit unless the process has `CAP_FSETID` or is in the directory's group.
     ///
     /// @return the setgid and sticky bits that are actually set afterwards; 0 for a file
     default int setDirectoryBits(int bits) throws FolderException {
         return 0;
     }
 
-    /// Adds the extended attributes that the process is permitted to set. Call this first, because the new owner
-    /// and mode may no longer permit it.
+    /// Sets the given extended attributes, and skips any that this process may not set. Call this before changing
+    /// the owner or mode, because the process may lack the permission afterwards.
     default void setKept(KeptAttributes attributes) throws FolderException {}
 }

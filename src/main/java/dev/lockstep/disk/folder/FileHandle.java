@@ -12,7 +12,7 @@ import java.util.List;
 /// Every operation can throw [FolderException], for example with [Errno#DEVICE_FAILED] if the disk fails or with
 /// [Errno#NO_SPACE]. After [#close()], every operation throws [IllegalStateException].
 public interface FileHandle extends EntryPermissions, AutoCloseable {
-    /// The path the file was opened at.
+    /// Returns the path that was used to open the file.
     RelativePath path();
 
     /// Returns the current stat data of the open file. The link count is zero if the file has been deleted.
@@ -56,14 +56,14 @@ public interface FileHandle extends EntryPermissions, AutoCloseable {
     /// Starts writing to the disk, so that a later [#datasync] is faster.
     default void beginToSync() throws FolderException {}
 
-    /// Waits until the content has been written to the disk, without making it durable. If several files are
-    /// written out this way first, their [#datasync] calls need only one commit of the file system's journal.
+    /// Waits until the data has been sent to the disk, but does not make the data durable. Call this on several
+    /// files before calling [#datasync] on each. The syncs then share one commit of the file system's journal.
     default void awaitWritten() throws FolderException {}
 
     /// Checks whether any process, including this one, has the file open for writing or has a shared writable
     /// mapping of it. The check takes a kernel lease and releases it immediately. A program that opens the file
-    /// for writing during the check has to wait for the release. If the kernel does not grant a lease, the open
-    /// files of all processes are searched, which takes milliseconds.
+    /// for writing during the check has to wait for the release. If the kernel does not grant a lease, this
+    /// method searches the open files of all processes instead, which takes milliseconds.
     ///
     /// @throws FolderException [Errno#PERMISSION] for a file of another user; [Errno#UNSUPPORTED] if leases are
     ///     not available and some processes cannot be searched
@@ -81,16 +81,16 @@ public interface FileHandle extends EntryPermissions, AutoCloseable {
     /// @return false if a program has the file open for writing
     boolean tryToHoldOffWriters() throws FolderException;
 
-    /// Whether [#tryToHoldOffWriters] obtained a kernel lease. Without a lease, a program in another container or
-    /// of another user may have the file open without being detected.
+    /// Whether [#tryToHoldOffWriters] obtained a kernel lease. Without a lease, a writer may go undetected if it
+    /// runs in another container or as another user.
     boolean isLeased();
 
     /// Whether a program has tried to open the file for writing since [#tryToHoldOffWriters], and is now blocked.
     boolean isAwaited() throws FolderException;
 
-    /// Ensures that the next write to this range through a shared mapping updates the file's timestamps. The
-    /// kernel updates the timestamps only on the first write to a mapped page after that page was written to
-    /// disk, so this method writes the pages to disk. It has no effect on in-memory file systems.
+    /// Ensures that the next write to this range through a shared memory mapping updates the file's timestamps.
+    /// The kernel updates the timestamps only when a clean page becomes dirty. This method therefore writes the
+    /// dirty pages to disk. It has no effect on in-memory file systems.
     default void exposeMappedWrites(long offset, long bytes) throws FolderException {}
 
     /// Drops the file from the page cache, so that the next read comes from the disk if the system allows it.

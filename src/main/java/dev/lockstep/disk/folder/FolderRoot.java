@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every operation can throw [FolderException] with the kernel's reason. The reason is [Errno#NOT_FOUND] if the
 /// entry or a parent is missing, and [Errno#NOT_DIRECTORY] or [Errno#LOOP] if a parent is not a directory or is a
-/// symlink. Operations throw [IllegalStateException] after [#close()], and if they need a named entry but are
-/// given the root.
+/// symlink. Operations throw [IllegalStateException] after [#close()]. They also throw it if the root path is
+/// passed where an entry below the root is required.
 public interface FolderRoot extends AutoCloseable {
-    /// The path in the folder that is reserved for the node's own files. It is either a directory, or a file that
-    /// contains the folder marker, see [#isMarked].
+    /// The path in the folder that is reserved for the node's own files. The path is either a directory or a
+    /// marker file that identifies the node, see [#isMarked].
     RelativePath HIDDEN = RelativePath.of(".lockstep");
 
     /// The path of a temporary test file or directory that exists briefly while a node starts, see
@@ -51,7 +51,8 @@ public interface FolderRoot extends AutoCloseable {
     /// @throws IOException if this cannot be determined
     boolean isInPlace() throws IOException;
 
-    /// Reads the folder marker, an extended attribute of the root that identifies the node that owns the folder.
+    /// Reads the folder marker. The marker is an extended attribute of the root directory, and identifies the
+    /// node to which the folder belongs.
     ///
     /// @return null if there is no marker, or the file system does not support extended attributes
     @Nullable
@@ -63,14 +64,16 @@ public interface FolderRoot extends AutoCloseable {
     ///     attributes or has no space for the marker
     void setMarker(Bytes text) throws FolderException;
 
-    /// Reads the age note, an extended attribute that lets the node detect that a disk was restored to an older
-    /// state. The note is stored on the root of the folder and on the top directory of each disk in the folder.
+    /// Reads the "age note" of a directory. The node uses this extended attribute to detect that a disk was
+    /// restored to an older state. The note is stored on the root of the folder, and on the top directory of each
+    /// disk that is mounted in the folder.
     ///
     /// @return null if there is no note, or the file system does not support extended attributes
     @Nullable
     Bytes ageNote(RelativePath directory) throws FolderException;
 
-    /// Writes the age note of a directory. The note becomes durable with the next sync of the file system.
+    /// Writes the extended attribute that reveals whether a disk was restored to an older state, see [#ageNote].
+    /// The attribute becomes durable with the next sync of the file system.
     void setAgeNote(RelativePath directory, Bytes text) throws FolderException;
 
     /// Checks whether the root has a folder marker. The marker is normally an extended attribute. Without
@@ -115,7 +118,7 @@ public interface FolderRoot extends AutoCloseable {
     @Nullable
     Stamp statWithLists(RelativePath path) throws FolderException;
 
-    /// Returns the extended attributes that the next revision written to `path` should get.
+    /// Returns the extended attributes to set on the file that will be written to `path` next.
     ///
     /// @param isNew true if no entry exists at the path yet
     default KeptAttributes keptAttributes(RelativePath path, boolean isNew) throws FolderException {
@@ -174,9 +177,9 @@ public interface FolderRoot extends AutoCloseable {
     /// @throws FolderException [Errno#LOOP] for a symlink, [Errno#IS_DIRECTORY], [Errno#NOT_REGULAR]
     FileHandle openRead(RelativePath path) throws FolderException;
 
-    /// Like [#openRead], but needs only a quarter of the system calls. Use it for a path at which a regular file
-    /// has just been found. Another file may have replaced that file since, so the caller has to compare the stat
-    /// data.
+    /// Like [#openRead], but needs only a quarter of the system calls. Use this method only if a regular file has
+    /// just been seen at the path. The file may have been replaced since then, so the caller must compare the
+    /// stat data.
     default FileHandle openFound(RelativePath path) throws FolderException {
         return openRead(path);
     }
@@ -242,7 +245,7 @@ public interface FolderRoot extends AutoCloseable {
     }
 
     /// Opens a regular file for writing and closes it again, so that programs that watch the folder get an event.
-    /// Does nothing if permission is denied. Skips executables, because they cannot be started while they are
+    /// Does nothing if permission is denied. Executables are skipped, because Linux refuses to run a file that is
     /// open for writing.
     default void announce(RelativePath path) throws FolderException {}
 
@@ -270,8 +273,8 @@ public interface FolderRoot extends AutoCloseable {
     /// @param mtimeNanos nanoseconds since 1970; the file system may round the value
     void setMtime(RelativePath path, long mtimeNanos) throws FolderException;
 
-    /// Measures how far apart two changes of a file must be to get different values of [Stamp#ctimeNanos],
-    /// provided that the file is stat'ed between the changes.
+    /// Measures the resolution of [Stamp#ctimeNanos]. Two changes that are further apart than the result get
+    /// different ctimes, provided that stat(2) is called on the file between the changes.
     ///
     /// @param directory the directory in which a temporary test file is created
     /// @return the interval in nanoseconds; 0 if two changes always get different times

@@ -36,7 +36,8 @@ public final class MountedDisks {
     private final Queue<RelativePath> found = new ConcurrentLinkedQueue<>();
 
     private final Map<RelativePath, MountChange> away = new ConcurrentSkipListMap<>();
-    /// The missing disks whose loss an administrator has accepted. They are remembered until the process exits.
+    /// The missing disks that an administrator has confirmed as permanently lost. This set is kept only until the
+    /// process exits.
     private final Set<Map.Entry<RelativePath, MountChange>> accepted = ConcurrentHashMap.newKeySet();
     /// The staging directories that this process has used.
     private final Set<RelativePath> used = ConcurrentHashMap.newKeySet();
@@ -98,7 +99,8 @@ public final class MountedDisks {
         Stamp now = root.stat(path);
         if (now != null && isRenumbered(recorded, now)) {
             if (recorded.device() == around) {
-                // This is a bind mount from the parent's disk, which was recorded without a separate disk number.
+                // The directory is a bind mount from the same disk as its parent. The folder index recorded the
+                // directory with the parent's disk number, so the new number does not indicate a missing disk.
                 accepted.add(Map.entry(path, new MountChange(around, now.device(), around)));
             } else if (numbers != null) {
                 numbers.keep(now.device(), recorded.device());
@@ -107,8 +109,8 @@ public final class MountedDisks {
         }
         MountChange change = new MountChange(recorded.device(), now == null ? around : now.device(), around);
         if (isNone(change, now) || !holdsAny.getAsBoolean() || isAccepted(path, change)) {
-            // If a disk whose loss was accepted is mounted here again, withdraw the acceptance, so that its next
-            // unmount is detected.
+            // A disk that was confirmed as lost may be mounted here again. In that case, forget the confirmation,
+            // so that the next unmount is detected.
             accepted.removeIf(one -> one.getKey().equals(path)
                     && one.getValue().before() == change.now()
                     && change.before() != change.now());
@@ -123,8 +125,8 @@ public final class MountedDisks {
         throw FolderException.of(Errno.OTHER_DEVICE, "scan", path);
     }
 
-    /// Whether both stamps describe the same directory, and only the numbering scheme of its disk has changed.
-    /// See [DiskNumbers#MADE] for the two schemes.
+    /// Whether both sets of stat data describe the same directory, and the disk numbers differ only because they
+    /// come from different numbering schemes. [DiskNumbers#MADE] describes the two schemes.
     private static boolean isRenumbered(Stamp recorded, Stamp now) {
         return now.device() != recorded.device()
                 && now.inode() == recorded.inode()
@@ -133,9 +135,9 @@ public final class MountedDisks {
                 && (now.device() < DiskNumbers.MADE || recorded.device() < DiskNumbers.MADE);
     }
 
-    /// Whether the change is harmless, that is, not caused by an unmounted disk. Unmounting leaves an empty
-    /// directory behind, except on some file systems that remove the directory. Overlayfs reports different
-    /// device numbers for files, but not for directories.
+    /// Returns true if the disk number of a path gives no sign of an unmounted disk. This includes two special
+    /// cases. A deleted directory on a subvolume of the folder's own mount is not a missing disk. A file whose
+    /// device number differs from that of its parent directory, as on overlayfs, is not a missing disk either.
     private static boolean isNone(MountChange change, @Nullable Stamp now) {
         return change.before() == change.now()
                 || (now == null && change.before() < DiskNumbers.MADE)
@@ -149,10 +151,11 @@ public final class MountedDisks {
                         && one.getValue().now() == change.now());
     }
 
-    /// Decides whether missing entries were deleted, as opposed to being on a disk that is not mounted.
+    /// Returns true if missing entries were really deleted, and false if their disk is only unmounted.
     ///
     /// @param path the outermost missing directory on one file system
-    /// @param change the change from that file system to the file system of the nearest existing ancestor
+    /// @param change the disk number that the directory had, and the disk number of the nearest ancestor that
+    ///     still exists
     public boolean treatAsDeletion(FolderRoot root, RelativePath path, MountChange change) throws FolderException {
         boolean isDeletion = change.before() == change.now()
                 || isAccepted(path, change)
@@ -163,7 +166,8 @@ public final class MountedDisks {
         return isDeletion;
     }
 
-    /// Accepts the loss of the missing disks at or below a directory, after an administrator has confirmed it.
+    /// Marks the missing disks at or below a directory as permanently lost. Call this after an administrator has
+    /// confirmed the loss.
     public void accept(RelativePath directory) {
         away.forEach((path, change) -> {
             if (path.startsWith(directory)) {
@@ -175,7 +179,8 @@ public final class MountedDisks {
 
     // --- Lockstep's own files on each disk ---
 
-    /// Whether the path is reserved for Lockstep, in the root of the folder or of a disk in it.
+    /// Whether the path is reserved for Lockstep's own files. Such paths exist in the root of the folder, and in
+    /// the root of each disk that is mounted in the folder.
     public boolean isReserved(FolderRoot root, RelativePath path) {
         return FolderRoot.isReserved(path)
                 || (path.depth() > 1 && path.name().equals(HIDDEN) && isTop(root, path.parent()));
@@ -192,8 +197,8 @@ public final class MountedDisks {
         }
     }
 
-    /// Returns the staging directory for a directory that is on a different disk than the folder. The staging
-    /// directory is in the root of that disk, and is created if it is missing.
+    /// Returns the staging directory to use for files in `directory`, which is on a separately mounted disk. The
+    /// staging directory is in the root of that disk, and is created if necessary.
     ///
     /// @param device the disk number of `directory`
     public RelativePath staging(FolderRoot root, RelativePath directory, long device) throws FolderException {
@@ -223,8 +228,8 @@ public final class MountedDisks {
         DirectoryHandle open(RelativePath point) throws FolderException;
     }
 
-    /// Makes the writes to all mounted disks durable. Skips disks that cannot be opened, because any user can
-    /// mount a FUSE file system that other users may not enter or whose daemon has exited, see mount.fuse3(8).
+    /// Makes the writes to all mounted disks durable. Disks that cannot be opened are skipped. Any user can
+    /// create such a disk, by mounting a private FUSE file system or by stopping its daemon, see mount.fuse3(8).
     ///
     /// @throws FolderException if a sync fails, or if a disk has failed after this node wrote to it
     void sync(Opener opener) throws FolderException {

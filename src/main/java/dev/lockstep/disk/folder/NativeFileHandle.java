@@ -32,8 +32,8 @@ final class NativeFileHandle implements FileHandle {
 
     private static final int SEEK_DATA = 3;
     private static final int SEEK_HOLE = 4;
-    /// The errno ENXIO, by which lseek(2) reports that there is no more data. It means something else for other
-    /// calls.
+    /// The errno ENXIO, which lseek(2) returns if the file has no more data. For other system calls, ENXIO has a
+    /// different meaning.
     private static final int NO_MORE_DATA = 6;
     private static final int DO_NOT_NEED = 4;
 

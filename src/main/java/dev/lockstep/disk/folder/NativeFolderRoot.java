@@ -185,7 +185,8 @@ public final class NativeFolderRoot implements FolderRoot {
         });
     }
 
-    /// Returns the id of the file system that contains a directory, or 0 if that id is merely its device number.
+    /// Returns the id of the file system that contains a directory. Returns 0 if the file system just reports its
+    /// device number as the id.
     private long fileSystemId(RelativePath path) throws FolderException {
         return within(scratch -> {
             int place = open(scratch, path, OpenFlags.PLACE, 0);
@@ -453,8 +454,8 @@ public final class NativeFolderRoot implements FolderRoot {
         other.renamed(target);
     }
 
-    /// Closes the calling thread's cached descriptors at and below `path`, which may now lead to a different
-    /// directory.
+    /// Closes the calling thread's cached directory descriptors at and below `path`. After a rename, the path may
+    /// lead to a different directory.
     private void renamed(RelativePath path) {
         OpenDirectories open = kept.get(Thread.currentThread());
         if (open != null) {
@@ -480,8 +481,8 @@ public final class NativeFolderRoot implements FolderRoot {
         });
     }
 
-    /// Whether the entry is a regular file and not a script or an ELF program. The first bytes of the file
-    /// decide, because Samba marks ordinary documents as executable.
+    /// Whether the entry is a regular file other than a script or an ELF program. The check reads the first bytes
+    /// of the file. The execute bit alone is unreliable, because Samba sets it on ordinary documents.
     private boolean isFileButNoProgram(Stamp stamp, RelativePath path) {
         if (stamp.kind() != Kind.FILE || (stamp.mode() & 0111) == 0) {
             return stamp.kind() == Kind.FILE;
@@ -542,7 +543,8 @@ public final class NativeFolderRoot implements FolderRoot {
         T on(Scratch scratch, int place, Stamp stamp) throws FolderException;
     }
 
-    /// Opens an entry of any type with `O_PATH`, which gives no access to its content, and runs an action on it.
+    /// Opens an entry of any type with `O_PATH`, and passes the descriptor to the action. Such a descriptor gives
+    /// no access to the file's data.
     ///
     /// @param expected the inode that the path must lead to, or null to accept any inode
     <T> T atPlace(String operation, RelativePath path, @Nullable Stamp expected, AtName<T> action)

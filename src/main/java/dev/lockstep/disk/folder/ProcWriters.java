@@ -74,8 +74,8 @@ final class ProcWriters {
         } catch (AccessDeniedException foreign) {
             return Found.UNKNOWN;
         } catch (IOException | java.nio.file.DirectoryIteratorException unreadable) {
-            // Reading a process that has just exited fails with the same error as reading a process without
-            // permission.
+            // A process that has just exited causes the same error as a process that this user may not inspect.
+            // The extra check distinguishes the two cases.
             return Files.exists(process.resolve("exe")) ? Found.UNKNOWN : Found.NONE;
         }
     }

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// Changes entries in directories that are read-only even for their owner, such as module caches with mode 0555.
-/// A node that runs as the owner makes such a directory writable for the duration of the change.
+/// Creates, removes and renames entries in directories that are read-only even for their owner, such as module
+/// caches with mode 0555. If the node runs as the owner, it makes the directory writable for the duration of the
+/// operation.
 final class ReadOnlyDirectories {
     private static final int WRITE_AND_SEARCH = 0300;
 

@@ -11,8 +11,8 @@ public enum RenameSupport {
     FULL,
     /// Only a plain rename(2) works, as on most FUSE and network file systems.
     PLAIN,
-    /// No rename works, although both directories are on the same mount. They are in different btrfs subvolumes,
-    /// or the folder has its own quota.
+    /// No rename works, although both directories are on the same mount. Either the directories are in different
+    /// btrfs subvolumes, or the folder has a project quota.
     OTHER_PART,
     /// No rename works, because the two directories are on different mounts.
     OTHER_DEVICE;
@@ -21,13 +21,14 @@ public enum RenameSupport {
         return this == FULL || this == PLAIN;
     }
 
-    /// Determines the support by renaming two temporary files to the reserved name [FolderRoot#PROBE] in
-    /// `folder`. Real files are needed because btrfs, xfs and ext4 look up the file before they refuse a rename.
+    /// Tests which rename modes work, by renaming two temporary files to the reserved name [FolderRoot#PROBE] in
+    /// `folder`. The files must really exist. For a missing file, btrfs, xfs and ext4 report "not found" before
+    /// they check whether the rename is allowed.
     public static RenameSupport of(FolderRoot state, RelativePath staging, FolderRoot folder) throws FolderException {
         return of(state, staging, folder, FolderRoot.PROBE);
     }
 
-    /// Determines the support for renames inside a directory that has no staging directory yet. The test uses a
+    /// Tests which rename modes work inside a directory that has no staging directory yet. The test uses a
     /// temporary subdirectory.
     ///
     /// @throws FolderException if files cannot be created in the directory

@@ -7,14 +7,14 @@ import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 
 /// Renames files into the folder and within it, using the modes of renameat2(2). Most FUSE and network file
-/// systems do not support these modes, and there the closest alternative calls are used.
+/// systems do not support these modes, so this class falls back to the closest alternative calls.
 ///
-/// A "private" file is a file outside the folder whose name only this node uses. A plain rename to or from a
-/// private name therefore cannot replace another program's file.
+/// A "private" name is a path outside the folder that only this node uses, and a "private" file is a file with
+/// such a name. A plain rename to or from a private name therefore cannot replace another program's file.
 public final class Renames {
     private Renames() {}
 
-    /// Finds an unused private name that can hold a file temporarily.
+    /// Finds an unused path outside the folder, to which a file can be moved temporarily.
     public interface Between {
         Location find() throws IOException;
     }
@@ -24,7 +24,7 @@ public final class Renames {
         void giveBack(Location file, RelativePath path) throws IOException;
     }
 
-    /// Moves a private file to an unused name in the folder.
+    /// Moves one of the node's temporary files to an unused name in the folder.
     ///
     /// @return false if the file system does not support `NO_REPLACE`, so that a fallback was used
     /// @throws FolderException [Errno#EXISTS] if the name is taken
@@ -45,8 +45,8 @@ public final class Renames {
         }
     }
 
-    /// Moves a file with link(2), which never replaces the target. The file has both names until the private name
-    /// is removed.
+    /// Moves a file by calling link(2), which never replaces the target, and then removing the temporary name. In
+    /// between, the file has both names.
     private static void link(Location hidden, Location to) throws FolderException {
         try {
             hidden.root().link(hidden.path(), to.root(), to.path());
@@ -54,16 +54,17 @@ public final class Renames {
             if (refused.errno() != Errno.PERMISSION && refused.errno() != Errno.UNSUPPORTED) {
                 throw refused;
             }
-            // The file system has no hard links, like exFAT. This fallback has a race: a file that a program
-            // creates between its stat and its rename is replaced.
+            // The file system does not support hard links (exFAT, for example). This fallback has a race: if a
+            // program creates the target between the existence check and the rename, that program's file is
+            // overwritten.
             overNothing(hidden, to);
             return;
         }
         hidden.root().unlink(hidden.path());
     }
 
-    /// Renames an entry after checking that the target does not exist. A directory that is created at the target
-    /// in between is replaced only if it is still empty.
+    /// Renames an entry after checking that the target does not exist. If a program creates a directory at the
+    /// target after the check, that directory is replaced only if it is still empty.
     private static void overNothing(Location from, Location to) throws FolderException {
         if (to.root().stat(to.path()) != null) {
             throw FolderException.of(Errno.EXISTS, "rename to", to.path());
@@ -71,7 +72,7 @@ public final class Renames {
         from.root().rename(from.path(), to.root(), to.path(), RenameMode.REPLACE);
     }
 
-    /// Moves an entry of the folder to an unused path, which may be a private name.
+    /// Moves an entry of the folder to an unused path, which may be inside or outside the folder.
     ///
     /// @throws FolderException [Errno#EXISTS] if the path is taken
     public static void move(Location from, Location to, Between between) throws IOException {
@@ -86,8 +87,8 @@ public final class Renames {
             } else if (!to.isInFolder() || kind(from) == Kind.DIRECTORY) {
                 overNothing(from, to);
             } else {
-                // The file moves through a private name. If it were hard-linked to the target instead, unlinking
-                // the old name could remove a file that a program has just saved there.
+                // Move the file to a temporary name first. Linking the file directly to the target would be
+                // unsafe: a program could save a new file under the old name just before that name is unlinked.
                 Location hidden = between.find();
                 from.root().rename(from.path(), hidden.root(), hidden.path(), RenameMode.REPLACE);
                 try {
@@ -100,12 +101,13 @@ public final class Renames {
         }
     }
 
-    /// Swaps a file in the folder with a private file. If the file system cannot swap atomically, the name in the
-    /// folder briefly does not exist. A plain rename over the old file would avoid that gap, but could destroy a
-    /// file that a program has just saved there.
+    /// Swaps a file in the folder with one of the node's temporary files. If the file system cannot swap
+    /// atomically, the name in the folder briefly does not exist. A plain rename over the old file would avoid
+    /// that gap, but could destroy a file that a program has just saved there.
     ///
-    /// @param between an unused private name
-    /// @param owner moves the old file back into the folder if a program takes the name during the gap
+    /// @param between an unused temporary path outside the folder
+    /// @param owner moves the old file back into the folder if a program creates a file with the same name during
+    ///     the gap
     public static void exchange(Location shown, Location hidden, Location between, Owner owner) throws IOException {
         try {
             // With this order of arguments, the last inotify event for the name is MOVED_TO and not MOVED_FROM.
@@ -147,8 +149,8 @@ public final class Renames {
         }
     }
 
-    /// Assigns the file to the quota of the target directory if the rename may have failed because of that quota.
-    /// Returns whether the file's quota has changed, so that a retry can succeed.
+    /// Assigns the file to the project quota of the target directory, if that quota may have caused the rename to
+    /// fail. Returns true if the file's quota has changed, so that a retry can succeed.
     private static boolean joinsQuota(FolderException refused, Location hidden, Location to) throws FolderException {
         return refused.errno() == Errno.OTHER_DEVICE
                 && hidden.root().joinQuota(hidden.path(), to.root(), to.path().parent());

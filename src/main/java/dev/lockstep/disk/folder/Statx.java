@@ -41,8 +41,8 @@ final class Statx {
                 0);
     }
 
-    /// Reads the stat data of an open descriptor into [Scratch#struct()]. Overwrites the path buffer of the
-    /// scratch.
+    /// Reads the stat data of an open descriptor into [Scratch#struct()]. This also overwrites the path buffer of
+    /// `scratch`.
     static int readOpen(Scratch scratch, int descriptor) {
         return (int) NativeCalls.call(
                 scratch,
@@ -75,7 +75,8 @@ final class Statx {
                 | Integer.toUnsignedLong(statx.get(ValueLayout.JAVA_INT, 140));
     }
 
-    /// Converts a `struct statx` to a stamp that has the kernel's device number.
+    /// Converts a `struct statx` to a `Stamp`. The result has the kernel's device number, not Lockstep's stable
+    /// disk number.
     static Stamp stamp(MemorySegment statx) {
         return stamp(statx, device(statx));
     }

@@ -82,9 +82,9 @@ public final class IgnoreRules implements IgnoredPaths {
             return Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
         }
 
-        /// Returns a copy of this rule without trailing no-break spaces or invisible characters, or empty if
-        /// there are none. Such characters are ignored like trailing spaces. The original rule also remains in
-        /// effect, because a file name may really end with such a character.
+        /// Returns a copy of this rule without trailing no-break spaces or invisible characters. Returns empty if
+        /// the rule does not end with such characters. Both the copy and the original rule are applied, because
+        /// the character may be either a pasting mistake or a real part of a file name.
         Optional<Rule> withoutInvisibleEnd() {
             String decoded = bytes().toUtf8();
             int end = decoded.length();
@@ -216,8 +216,8 @@ public final class IgnoreRules implements IgnoredPaths {
     }
 
     /// Decides whether a path is ignored. As in git, a `!` rule cannot re-include anything below an ignored
-    /// directory. A conflict copy is ignored if and only if its original is ignored. Otherwise, the conflict
-    /// copies of a re-included file would be lost.
+    /// directory. A conflict copy is ignored if and only if its original is ignored. Without this special case, a
+    /// `!` rule could re-include a file but not its conflict copies, and those copies would be lost.
     @Override
     public boolean isIgnored(RelativePath path, boolean isDirectory) {
         Rule rule = deciding(path, isDirectory);

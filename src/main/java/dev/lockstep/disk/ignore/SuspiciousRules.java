@@ -53,7 +53,7 @@ public final class SuspiciousRules {
     /// @param reason why the line does not match the files that it seems to name
     /// @param right the suggested replacement lines
     /// @param meant rules that match the files that the author probably meant
-    /// @param isClear whether the syntax alone proves the mistake; otherwise the line is reported only if `meant`
+    /// @param isClear whether the syntax alone proves the mistake. If false, the line is reported only if `meant`
     ///     matches a file
     private record Doubt(Rule rule, String reason, List<String> right, List<Rule> meant, boolean isClear) {
         static Doubt of(Rule rule, String reason, List<String> right, boolean isClear) {
@@ -150,8 +150,8 @@ public final class SuspiciousRules {
         return new Doubt(doubt.rule(), doubt.reason(), right, doubt.meant(), doubt.isClear());
     }
 
-    /// Detects invisible characters in a rule. File names can contain such characters but rarely begin with one,
-    /// so only a leading invisible character proves a mistake.
+    /// Detects invisible characters in a rule. Only an invisible character at the start of the rule proves a
+    /// mistake. File names can contain such characters, but rarely begin with one.
     private static Optional<Doubt> invisible(Rule rule, String text) {
         String ordinary = SavedText.withOrdinarySpaces(text).strip();
         boolean isFirst = SavedText.invisibleCharacter(text.substring(0, Math.min(1, text.length())))
@@ -261,9 +261,9 @@ public final class SuspiciousRules {
         private final FolderRoot root;
         private final List<Doubt> doubts;
         private final long deadlineNanos;
-        /// One bit for each suspicious rule, which is set if the rule matches a file as it is written.
+        /// Has one bit per suspicious rule. The bit is set if the uncorrected rule matches a file.
         private final BitSet matching = new BitSet();
-        /// One bit for each suspicious rule, which is set if a file exists that the author probably meant.
+        /// Has one bit per suspicious rule. The bit is set if the corrected rule would match a file.
         private final BitSet missing = new BitSet();
         private boolean isWhole;
 

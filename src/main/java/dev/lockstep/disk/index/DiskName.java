@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 public record DiskName(Inode directory, Name name) {
     private static final String ASIDE = "lockstep-moving-";
 
-    /// Returns a temporary name for an entry whose current name is needed by another entry. The temporary name is
-    /// inside the folder, so that changes that programs make to the entry are still detected.
+    /// Returns a temporary name to which an entry can be moved when another entry needs its name. The temporary
+    /// name is inside the folder, so the node still detects edits to the moved entry.
     public static DiskName aside(Inode directory, EntryId entry, Predicate<DiskName> isFree) {
         return IntStream.iterate(1, number -> number + 1)
                 .mapToObj(number ->

@@ -26,8 +26,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The folder index, which has one record for each file. A record holds the last state in which the folder and
-/// the catalog agreed. Only the folder's control loop writes to the index, but any thread may read it.
+/// The folder index, a local database with one record for each file. A record describes the file as it was when
+/// it last matched the cluster's catalog. Only the folder's control loop writes to the index, but any thread may
+/// read the index.
 public final class FolderIndex implements AutoCloseable {
     private static final byte BY_INODE = 'i';
     private static final byte BY_DISK_NAME = 'p';
@@ -35,9 +36,9 @@ public final class FolderIndex implements AutoCloseable {
     private static final byte BY_CONTENT = 'c';
     private static final byte SPARE = 's';
     private static final byte PROPOSAL = 'o';
-    /// The key under which a clean shutdown stores the number of records and the total size of their files. The
-    /// key is not written if the index has spare records or hard links. Release 1.0.0 writes and reads only the
-    /// first number, and removes the key at startup.
+    /// The key under which a clean shutdown stores two totals: the number of records and the size of the recorded
+    /// files. The key is not written if the index has hard links, or several files for one entry (spare records).
+    /// Release 1.0.0 writes and reads only the first total, and removes the key at startup.
     private static final byte[] RECORD_COUNT = {'n'};
     private static final byte[] NOTHING = {};
     /// The kinds of proposed change. Each kind is stored as its index in this list.
@@ -46,7 +47,7 @@ public final class FolderIndex implements AutoCloseable {
             ProposalRecord.Effect.MOVE,
             ProposalRecord.Effect.ATTRIBUTES,
             ProposalRecord.Effect.DELETE);
-    /// The maximum depth of a path. It stops the search for a path if damaged records form a cycle of
+    /// The maximum depth of a path. This limit prevents an endless loop if damaged records form a cycle of
     /// directories.
     private static final int DEPTH_MAX = 4096;
 
@@ -68,8 +69,8 @@ public final class FolderIndex implements AutoCloseable {
     private long fileBytes;
     private long writes;
     private final AtomicLong directoryChanges = new AtomicLong();
-    /// Whether the index may contain spare records. Most folders have none, and the search for them is then
-    /// skipped.
+    /// Whether the index may contain spare records, which describe additional local files for the same catalog
+    /// entry. Most folders have no spare records, so the search for them can usually be skipped.
     private volatile boolean hasSpares;
     private volatile boolean hasLinks;
 
@@ -108,8 +109,8 @@ public final class FolderIndex implements AutoCloseable {
         hasLinks |= inode.name() != 0;
     }
 
-    /// Returns the space for temporary collections. The first call removes the temporary records of the previous
-    /// run.
+    /// Returns the on-disk storage for large temporary collections. The first call removes the temporary records
+    /// that the previous run has left.
     public synchronized Workspace workspace() {
         if (workspace == null) {
             workspace = new Workspace(store);
@@ -143,8 +144,8 @@ public final class FolderIndex implements AutoCloseable {
         return record.content() instanceof Content.File file ? file.sizeBytes() : 0;
     }
 
-    /// Returns the number of writes to the index so far. A sync of the file system makes all the writes durable
-    /// that were counted before the sync began.
+    /// Returns the number of writes to the index so far. Read this number before a sync of the file system, to
+    /// know how many writes the sync makes durable.
     public synchronized long writes() {
         return writes;
     }
@@ -183,7 +184,8 @@ public final class FolderIndex implements AutoCloseable {
         return record;
     }
 
-    /// Returns the main record of an entry, as opposed to its spare records, or null if there is none.
+    /// Returns the index record of the file that represents a catalog entry, or null if there is none. Records of
+    /// additional files for the same entry (spare records) are ignored.
     public synchronized @Nullable IndexRecord main(EntryId id) {
         Inode inode = mains.get(id);
         return inode == null ? null : records.get(inode);
@@ -199,8 +201,8 @@ public final class FolderIndex implements AutoCloseable {
         return value == null ? null : inode(value, 0);
     }
 
-    /// Reads a value from the store. Pending writes are flushed first if a cache might soon evict one of their
-    /// values.
+    /// Reads a value from the database. Each read can evict a cached value, so buffered writes are flushed after
+    /// many reads. Otherwise a value could leave the cache before it is in the database.
     private byte @Nullable [] read(byte[] key) {
         if (++readSinceWrite > LruCache.KEPT_MAX - 2 * PENDING_MAX) {
             write();
@@ -224,8 +226,8 @@ public final class FolderIndex implements AutoCloseable {
         return found;
     }
 
-    /// Returns all records of an entry: its main record, and the spare records of other files that hold the same
-    /// entry.
+    /// Returns all index records for a catalog entry. These are the main record, and a spare record for each
+    /// additional local file that represents the same entry.
     public List<IndexRecord> of(EntryId id) {
         List<IndexRecord> all =
                 new ArrayList<>(hasSpares ? found(key(SPARE, id.value()), Integer.MAX_VALUE) : List.of());
@@ -281,7 +283,8 @@ public final class FolderIndex implements AutoCloseable {
         });
     }
 
-    /// Like [#at(DiskName)], but sees only records that have been written to the store. Does not fill the caches.
+    /// Like [#at(DiskName)], but reads the database directly and does not see buffered writes. Does not fill the
+    /// caches.
     public @Nullable IndexRecord storedAt(DiskName diskName) {
         byte[] inode = store.get(diskNameKey(diskName));
         byte[] value = inode == null ? null : store.get(key(BY_INODE, inode(inode, 0)));
@@ -368,7 +371,8 @@ public final class FolderIndex implements AutoCloseable {
         return found;
     }
 
-    /// Returns the path that the file had when the folder and the catalog last agreed.
+    /// Returns the path of a file according to the index. The file may have been moved on disk since it was
+    /// recorded.
     ///
     /// @return null if one of the file's ancestor directories has no record
     public @Nullable RelativePath path(IndexRecord record) {
@@ -388,15 +392,15 @@ public final class FolderIndex implements AutoCloseable {
 
     // --- writing ---
 
-    /// Writes or replaces the record of one file. If another file was recorded under the same name, that file
-    /// keeps its record, but [#at] no longer finds it.
+    /// Writes or replaces the record of one file. If a different file was recorded under the same name, the
+    /// record of that other file is kept, but [#at] no longer returns it.
     public void put(IndexRecord record) {
         putLater(record);
         write();
     }
 
-    /// Like [#put], but keeps the record in memory until the next write. Use this if the next scan would rebuild
-    /// the record after a crash, or if several records must be written together.
+    /// Like [#put], but buffers the record in memory until the next write to the database. Use this if several
+    /// records must be written together, or if a scan could rebuild the record after a crash.
     public synchronized void putLater(IndexRecord record) {
         IndexRecord before = records.get(record.inode());
         removeKeys(before, record);
@@ -432,9 +436,11 @@ public final class FolderIndex implements AutoCloseable {
         }
     }
 
-    /// Records that the file of `record` has replaced the file `old` as the holder of an entry. If the new file
-    /// held a different entry before, that entry is assigned to the old file. If the files are directories, the
+    /// Records that a new file has replaced the file `old`, and now represents the same catalog entry. If the new
+    /// file represented a different entry before, the two files swap entries. If the files are directories, the
     /// children of the old directory become children of the new directory.
+    ///
+    /// @param record the index record for the new file
     public synchronized void replace(Inode old, IndexRecord record) {
         List<IndexRecord> below = record.content().isDirectory() ? moveMostChildren(old, record.inode()) : List.of();
         take(old);
@@ -452,8 +458,8 @@ public final class FolderIndex implements AutoCloseable {
         write();
     }
 
-    /// Moves the children of a large directory to a new parent, in several writes. If the node crashes between
-    /// these writes, the replacement of the directory is repeated.
+    /// Moves the child records of a large directory to a new parent, in several batches. If the node crashes
+    /// between two batches, it repeats the whole operation after the restart.
     ///
     /// @return the last batch of children, which the caller still has to move
     private List<IndexRecord> moveMostChildren(Inode from, Inode to) {
@@ -492,8 +498,8 @@ public final class FolderIndex implements AutoCloseable {
         updateFlags(file, record.isSpare());
         count(record);
         fileBytes += sizeBytes(record) - (before == null ? 0 : sizeBytes(before));
-        // Cache the record exactly as it would be read back from the store: if the stamp has no access control
-        // lists, the attributes have none either.
+        // The cached record must equal the record that would be read back from the database. If the stat data has
+        // no access control lists, the database omits the lists from the attributes too.
         records.put(
                 file, record.stamp().lists() == null ? record.with(Owners.withoutLists(record.attributes())) : record);
         RecordBytes.put(encoding.clear(), record);
@@ -526,14 +532,15 @@ public final class FolderIndex implements AutoCloseable {
         return before;
     }
 
-    /// Removes the secondary keys that point to the old record of a file and do not apply to its new record.
+    /// Removes the outdated lookup keys when the record of a file is replaced. Keys that are also valid for the
+    /// new record are kept.
     private void removeKeys(@Nullable IndexRecord before, @Nullable IndexRecord next) {
         if (before == null) {
             return;
         }
         Inode file = before.inode();
         count(before);
-        // The name may already point to another file, and is then left unchanged.
+        // Remove the lookup key for the old name, unless that key already refers to another file.
         if ((next == null || !next.diskName().equals(before.diskName()))
                 && file.equals(diskNames.get(before.diskName()))) {
             diskNames.put(before.diskName(), null);
@@ -555,8 +562,8 @@ public final class FolderIndex implements AutoCloseable {
 
     // --- proposals ---
 
-    /// Stores a proposal. Call this before sending the proposal. Access control lists are omitted, because the
-    /// first release would misread them.
+    /// Saves a proposal in the index. Call this before sending the proposal. Access control lists are omitted,
+    /// because release 1.0.0 would misread them.
     public void propose(ProposalRecord proposal) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(PROPOSAL_BYTES);
         out.writeBytes(ByteBuffer.allocate(2)
@@ -607,7 +614,7 @@ public final class FolderIndex implements AutoCloseable {
         return parts;
     }
 
-    /// Removes a stored proposal after its outcome has been written to the records.
+    /// Removes a saved proposal. Call this after the index records have been updated with the proposal's outcome.
     public void decided(OperationId operation) {
         write(List.of(new Write(proposalKey(operation), null)));
     }

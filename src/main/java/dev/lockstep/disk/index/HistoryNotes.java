@@ -4,12 +4,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Stores named numbers that describe this node's history and must survive restarts. A power loss may discard the
-/// most recent updates. Thread-safe.
+/// A small persistent map from names to numbers, for the bookkeeping of this node's file history. The values
+/// survive restarts, but a power loss may discard the most recent updates. Thread-safe.
 public final class HistoryNotes {
     private static final byte PREFIX = 'y';
 
-    /// The name of the note that holds the log index up to which this node has completed all erasures.
+    /// The key for the log index up to which this node has carried out all erase requests.
     public static final String ERASED = "erased";
 
     private final IndexStore store;

@@ -8,18 +8,18 @@ import dev.lockstep.disk.folder.metadata.Stamp;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The base of an entry, which is its state when this folder and the catalog last agreed. Any difference between
-/// this record and the disk is a user's change.
+/// Describes a local file as it was when it last matched the cluster's catalog. If the file on disk differs from
+/// this record, a user has changed the file.
 ///
-/// @param revision the commit that produced `content`, which is the base revision of the next edit
-/// @param isSpare whether another file also holds the same entry, because two directories were merged or a file
-///     was saved twice
+/// @param revision the commit that produced `content`; the next edit is based on this revision
+/// @param isSpare whether this file is an additional file for an entry that already has one. This happens if two
+///     directories were merged or a file was saved twice
 /// @param intent the next change that this node will make to the file. It is recorded in advance, so that the
 ///     change is not mistaken for a user's change after a crash
 /// @param stamp the stat data of the file when this node last read or wrote it
 /// @param isSettled whether the file system's clock ticked between the file's last change and the reading of
-///     `stamp`. With a coarse clock, unchanged stat data proves that the content is unchanged only if this is
-///     true
+///     `stamp`. If false, the file could have changed again within the same tick, so unchanged stat data does not
+///     prove that the content is unchanged
 public record IndexRecord(
         EntryId id,
         Inode inode,
@@ -49,12 +49,13 @@ public record IndexRecord(
 
     /// The name and the attributes that this node is about to give the file.
     ///
-    /// @param longer the content that the file will have once this node has appended to it; empty if it is not
-    ///     appending
+    /// @param longer the content that the file will have after this node has appended to it; empty if no append
+    ///     is planned
     public record Intent(DiskName diskName, Attributes attributes, Optional<Content> longer) {}
 
-    /// Returns the record without its intent, for example after a crash. The intended name and the intended
-    /// attributes are each adopted if the file on disk already has them.
+    /// Resolves a change that this node announced in the record (the intent) but may not have completed, for
+    /// example because of a crash. The returned record has no intent. It gets the intended name if the file on
+    /// disk has that name, and the intended attributes if the file has those attributes.
     public IndexRecord resumed(DiskName seenAt, Attributes seen) {
         if (intent.isEmpty()) {
             return this;
@@ -106,13 +107,14 @@ public record IndexRecord(
                 id, inode, diskName, content, revision, attributes, becomesSpare, intent, stamp, isSettled, writer);
     }
 
-    /// Returns a record with the intent to rename the file or change its attributes. Write the record to the
-    /// index before changing the file.
+    /// Returns a record which announces that this node is about to rename the file or change its attributes.
+    /// Write the record to the index before changing the file.
     public IndexRecord intending(DiskName to, Attributes then) {
         return with(Optional.of(new Intent(to, then, Optional.empty())));
     }
 
-    /// Returns a record with the intent to append to the file. Write the record to the index before appending.
+    /// Returns a record which announces that this node is about to append to the file. Write the record to the
+    /// index before appending.
     public IndexRecord appending(Content longer) {
         return with(Optional.of(new Intent(diskName, attributes, Optional.of(longer))));
     }
@@ -122,7 +124,7 @@ public record IndexRecord(
                 id, inode, diskName, content, revision, attributes, isSpare, next, stamp, isSettled, writer);
     }
 
-    /// Written by hand because the generated method is slow, see [dev.lockstep.base.model].
+    /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1 compiler.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof IndexRecord that

@@ -26,7 +26,8 @@ public interface IndexStore extends AutoCloseable {
         return found;
     }
 
-    /// Passes the records whose key begins with `prefix` to the visitor, in key order, until it returns false.
+    /// Passes each record whose key begins with `prefix` to the visitor, in key order. Stops when the visitor
+    /// returns false.
     default void scan(byte[] prefix, BiPredicate<byte[], byte[]> visitor) {
         scan(prefix, prefix, visitor);
     }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 public record Inode(long device, long number, long birthNanos, long name) implements Comparable<Inode> {
     /// The root directory of the folder.
     public static final Inode ROOT = new Inode(0, 0, 0, 0);
-    /// A placeholder for the staging directory. Older releases kept files there until their new name was free.
+    /// A pseudo-inode that represents the staging directory. Older releases moved a file to that directory while
+    /// the file's new name was still in use.
     public static final Inode ASIDE = new Inode(0, 0, 0, 1);
 
     static final int BYTES = 4 * Long.BYTES;
@@ -45,8 +46,8 @@ public record Inode(long device, long number, long birthNanos, long name) implem
         return digest | 2;
     }
 
-    /// Written by hand, as in [DiskName], because the generated methods are too slow for keys that each edit
-    /// looks up many times.
+    /// Overridden for speed, as in [DiskName]. Each edit looks up these keys many times, and the methods that
+    /// Java generates for records are slow.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Inode inode

@@ -4,8 +4,8 @@ import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.Receipt;
 import java.util.List;
 
-/// A proposal of this node. It is stored before it is sent, because the node may miss the outcome, for example in
-/// a crash.
+/// The locally saved copy of a proposal from this node. The copy is saved before the proposal is sent, because
+/// the node may miss the outcome, for example in a crash.
 public record ProposalRecord(Receipt receipt, List<RecordedChange> changes) {
     public ProposalRecord {
         changes = List.copyOf(changes);
@@ -17,14 +17,15 @@ public record ProposalRecord(Receipt receipt, List<RecordedChange> changes) {
 
     /// One change of the stored proposal.
     ///
-    /// @param agreed the index records that are valid once the change is decided, regardless of its outcome
+    /// @param agreed the records to store in the folder index once the cluster has decided on the change,
+    ///     whatever the outcome is
     public record RecordedChange(Effect kind, List<IndexRecord> agreed) {
         public RecordedChange {
             agreed = List.copyOf(agreed);
         }
     }
 
-    /// Describes how the outcome of a change modifies its index records before they are written.
+    /// Describes how the folder index is updated when the outcome of a proposed change is known.
     public enum Effect {
         /// The records get the entry id and the revision from the outcome.
         PUT,

@@ -22,8 +22,8 @@ final class RecordBytes {
     private static final byte IS_SETTLED = 2;
     private static final byte HAS_INTENT = 4;
     private static final byte HAS_LISTS = 8;
-    /// Set if the node is appending to the file. The expected content is then stored at the end of the record, so
-    /// that older releases ignore it.
+    /// A flag that is set while the node is appending to the file. The content that the file will have after the
+    /// append is then stored at the end of the record, where older releases ignore it.
     private static final byte IS_APPENDING = 16;
 
     private static final byte IS_MIDWAY = 32;

@@ -20,17 +20,17 @@ public final class SpillingMap<K extends Comparable<K>, V> {
     private final Codec<K> keys;
     private final Codec<V> values;
     private final int memoryMax;
-    /// The writes that are not in the store yet. An empty value represents a removal.
+    /// The buffered writes that are not in the database yet. An empty value represents a removal.
     private final NavigableMap<K, Optional<V>> memory = new TreeMap<>();
-    /// The key range of this map in the store, or null while the map has not spilled.
+    /// The range of database keys that this map uses, or null while the whole map is on the heap.
     private @Nullable Range range;
-    /// A lower bound of all keys. Reading starts at this key, because the store would otherwise have to skip
-    /// removed records one by one.
+    /// A lower bound of all keys. Iteration starts at this key, because the database would otherwise have to skip
+    /// the tombstones of removed keys one by one.
     private @Nullable K floor;
 
     private long size;
 
-    /// The keys of one map in the store.
+    /// The range of database keys that belongs to one map.
     private static final class Range {
         private final byte[] prefix;
         private final ByteBuffer buffer = ByteBuffer.allocate(Codec.BYTES_MAX);
@@ -150,8 +150,8 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         return page;
     }
 
-    /// Returns a cursor over the entries after a key. The cursor does not see changes before its position or
-    /// within the page that it has already read.
+    /// Returns a cursor over the entries after a key. The cursor reads one page of entries at a time, and does
+    /// not see later changes in the current page or in earlier pages.
     ///
     /// @param start the key after which the cursor starts, or null to include all entries
     public Cursor<Map.Entry<K, V>> cursor(@Nullable K start) {

@@ -42,8 +42,8 @@ public final class SpillingSet<K extends Comparable<K>> {
         return map.after(last, limit).stream().map(Map.Entry::getKey).toList();
     }
 
-    /// Returns a cursor over the elements. The cursor does not see elements that are added before its position or
-    /// within the page that it has already read.
+    /// Returns a cursor over the elements. The cursor reads one page of elements at a time, and does not see
+    /// elements that are later added to the current page or to earlier pages.
     public Cursor<K> cursor() {
         return new Cursor<>(this::after);
     }

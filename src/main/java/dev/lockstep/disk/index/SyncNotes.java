@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// The additional data that each sync point (a periodic sync of the file system) stores in the folder index.
-/// Unlike writing a record, writing these notes does not make another sync point necessary. Thread-safe.
+/// Bookkeeping data that is saved in the folder index at each sync point (a periodic sync of the file system).
+/// Writing a file's record makes another sync point necessary, but writing this data does not. Thread-safe.
 public final class SyncNotes {
     private static final byte GENERATION = 'g';
     private static final byte[] WAITING = {'u'};
@@ -20,11 +20,11 @@ public final class SyncNotes {
         this.store = store;
     }
 
-    /// Returns the minimum generation that a disk of the folder must have, or 0 if the disk does not need a
-    /// generation. A disk with a lower generation has been restored to an older state.
+    /// Returns the lowest acceptable value of a disk's generation counter, or 0 if the disk needs no counter. If
+    /// the counter on the disk is lower, the disk has been restored to an older state.
     ///
     /// @param device the number of the disk, see [dev.lockstep.disk.folder.metadata.Stamp#device]
-    /// @return empty if this index has never had a sync point on that disk
+    /// @return empty if no periodic sync has been recorded for that disk yet
     public OptionalLong generation(long device) {
         byte[] value = store.get(key(device));
         return value == null
@@ -52,7 +52,8 @@ public final class SyncNotes {
                 .array();
     }
 
-    /// Returns the checksums of the local changes that were still waiting to be committed at the last sync point.
+    /// Returns the checksums of the local changes that were still uncommitted at the last periodic sync of the
+    /// file system.
     public Set<Long> waiting() {
         Set<Long> checksums = new HashSet<>();
         byte[] value = store.get(WAITING);

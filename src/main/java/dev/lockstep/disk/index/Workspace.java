@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Temporary space in the store of the folder index, for collections that may be as large as the number of files.
-/// The records are discarded when the node restarts. Thread-safe.
+/// On-disk storage for temporary collections, which may have one element for every file in the folder. The
+/// elements are kept in the database of the folder index, and are discarded when the node restarts. Thread-safe.
 public final class Workspace {
     private static final byte PREFIX = 'w';
     private static final Codec<Boolean> PRESENT = new Codec<>((_, _) -> {}, _ -> true);

@@ -1,11 +1,11 @@
 package dev.lockstep.disk.index;
 
-/// Describes how a program that has a file open for writing affects the file's index record.
+/// Flags for the folder index record of a file that a program has open for writing.
 ///
 /// @param isMidway whether the recorded content was read while the program was writing, and may be incomplete
-/// @param isOvertaken whether this node has appended to the file since the program opened it. The program may
-///     have read the shorter content, so its edit counts as based on the recorded revision only if the edit keeps
-///     the appended bytes
+/// @param isOvertaken whether this node has appended replicated bytes to the file since the program opened it.
+///     The program may not have seen those bytes. If the program's edit drops them, the edit is treated as a
+///     conflict
 public record Writer(boolean isMidway, boolean isOvertaken) {
     public static final Writer NONE = new Writer(false, false);
     public static final Writer MIDWAY = new Writer(true, false);

@@ -1,7 +1,7 @@
-/// The folder index, which records for each local file the last state in which the folder and the catalog agreed.
-/// A record is written when the two agree, or when this node changes a file. Records can be looked up by inode,
-/// name, entry and content. The package also has temporary collections that spill from the heap into the index's
-/// store.
+/// The folder index, a local database that describes each file as it was when it last matched the cluster's
+/// catalog. A record is written when a file matches the catalog, or when this node changes the file. Records can
+/// be looked up by inode, name, entry and content. The package also has temporary collections that spill from the
+/// heap into the same database.
 ///
 /// May use `folder.metadata` and `owners`.
 @NullMarked

@@ -24,8 +24,8 @@ public final class NativeCalls {
 
     private NativeCalls() {}
 
-    /// Holds the handle of `syscall(2)`, which is linked on first use. A command that needs only a [#function]
-    /// therefore does not wait for the linking.
+    /// Holds the method handle for `syscall(2)`, which is linked lazily on first use. Commands that only call a C
+    /// library [#function] thus avoid the cost of linking this handle.
     private static final class Kernel {
         static final MethodHandle SYSCALL = function(
                 "syscall",
@@ -101,8 +101,8 @@ public final class NativeCalls {
     }
 
     public static void close(Scratch scratch, int descriptor) {
-        // The result is ignored. An error from close(2) concerns earlier writes, and only fsync has to report
-        // such errors.
+        // The result is ignored. close(2) only fails because of an earlier write, and fsync already reports such
+        // errors wherever durability matters.
         long _ = call(scratch, SystemCall.CLOSE, descriptor);
     }
 

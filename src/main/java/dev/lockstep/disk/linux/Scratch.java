@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Native memory for the arguments of a system call. One thread owns a scratch from [ScratchPool#take] until
-/// [ScratchPool#give]. The garbage collector frees the memory.
+/// Native memory for the arguments of a system call. A thread has exclusive use of an instance from
+/// [ScratchPool#take] until [ScratchPool#give]. The garbage collector frees the memory.
 public final class Scratch {
     /// The maximum length of a path, including the terminating zero byte (`PATH_MAX`).
     public static final int PATH_BYTES_MAX = Limits.PATH_BYTES_MAX + 1;
@@ -64,7 +64,8 @@ public final class Scratch {
         return path.address();
     }
 
-    /// Returns the end index of the longest run of names that starts at `from` and fits into one system call.
+    /// Splits an overlong path for several system calls. Starting at the index `from`, takes as many names as fit
+    /// into one path argument, and returns the end index.
     public static int chunkEnd(List<Name> names, int from) {
         int bytes = 0;
         int end = from;

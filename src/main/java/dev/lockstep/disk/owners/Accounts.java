@@ -13,9 +13,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Looks up the users or groups of this machine through the C library, so that directory services work. Results
-/// are cached for [#AGE_NANOS]. This class gives root no name, because root's files on one node must never become
-/// root's files on another node. Thread-safe. A lookup blocks for as long as the directory service takes.
+/// Looks up the users or groups of this machine through the C library, so that directory services such as LDAP
+/// work. Results are cached for [#AGE_NANOS]. This class deliberately returns no name for root. A file that root
+/// owns on one node must not become a root-owned file on another node. Thread-safe. A lookup blocks for as long
+/// as the directory service takes.
 ///
 /// An id without a name is replicated as `+1001`, a form that chown(1) also accepts. No account can have such a
 /// name, because a plus sign begins a special line in `/etc/passwd`. A bare number would be ambiguous, because
@@ -90,7 +91,8 @@ final class Accounts {
     /// Returns the name under which an id is replicated. An id without a name is replicated as a number, such as
     /// `+1001`.
     ///
-    /// @return the name; if owners are replicated by name, it is empty for root and if the lookup fails
+    /// @return the name. If the cluster replicates owners by name, the result is empty for root and after a
+    ///     failed lookup
     String agreedName(int id) {
         if (id != UNKNOWN && isByNumber.getAsBoolean()) {
             return NUMBER + Integer.toUnsignedString(id);
@@ -102,9 +104,11 @@ final class Accounts {
         return account.isNameless() ? NUMBER + Integer.toUnsignedString(id) : account.name();
     }
 
-    /// Returns the local id for a replicated name. If owners are replicated by name, a replicated number is
-    /// rejected if it has a name on this node. That account belongs to a different person, who must not get
-    /// access.
+    /// Returns the local id for a replicated user or group name.
+    ///
+    /// A name such as `+1001` means that the id had no name on the original node. If the same id has a name on
+    /// this node, the id belongs to a different person, who must not get access. The id is then rejected, unless
+    /// the cluster replicates all owners by number.
     ///
     /// @return [#UNKNOWN] for the name of root and for unknown or empty names
     int id(String name) {

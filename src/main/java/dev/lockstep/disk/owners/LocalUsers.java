@@ -134,12 +134,12 @@ public final class LocalUsers {
         Stamp made = new Stamp(kind, 0, 0, 0, 0, 0, 0, access.mode() | (directory.mode() & SET_GROUP), 1, user, group);
         Attributes agreed = owners.attributesOf(made.having(lists.besideMode().toString()), null, null);
         if (owners.isByNumber()) {
-            // An API request with a credential counts as a request by root. Its files get the owner of the
-            // directory.
+            // An API request that is authenticated with a credential runs as root. Leave the owner empty, so that
+            // files created by such a request get the owner of their directory.
             return user == 0 ? agreed.ownedBy("", agreed.group()) : agreed;
         }
-        // Name the group root explicitly. With an empty group, the file would get the group of a symlink that it
-        // replaces.
+        // Store the group name "root" explicitly instead of leaving the group empty. With an empty group, a file
+        // that replaces a symlink would get the symlink's group.
         boolean isGiven = user != 0 && group == 0 && Attributes.isName(Owners.ROOT + agreed.group());
         return isGiven ? agreed.ownedBy(agreed.owner(), Owners.ROOT + agreed.group()) : agreed;
     }
@@ -170,9 +170,11 @@ public final class LocalUsers {
         return rights == LIST ? IntStream.of(READ, SEARCH) : IntStream.of(rights);
     }
 
-    /// Checks whether any user other than root has the permission `has` on the entry `open`, but does not have
-    /// the permission `lacks` on the entry `closed`. The check covers the users that the two entries name, and
-    /// hypothetical other users who belong to at most two of the groups that the entries name.
+    /// Checks whether some user has the permission `has` on the entry `open`, but lacks the permission `lacks` on
+    /// the entry `closed`. Root is excluded.
+    ///
+    /// The check covers the owners of both entries and the users in their ACLs. It also covers a hypothetical
+    /// other user, for every combination of up to two groups that the entries mention.
     ///
     /// @param open the stat data of the first entry, including its access control lists
     /// @param closed the stat data of the second entry, including its access control lists
@@ -193,8 +195,8 @@ public final class LocalUsers {
                         .anyMatch(both -> isOnlyIn.test(STRANGER, both));
     }
 
-    /// Copies the permission bits and access control lists of `like` to another entry. On a file system without
-    /// access control lists, sets a mode that grants nobody more than the lists do.
+    /// Copies the permission bits and access control lists (ACLs) of `like` to another entry. On a file system
+    /// without ACLs, this method sets a mode that grants nobody more access than the ACLs would.
     ///
     /// @param like the stat data to copy from, including its access control lists
     /// @return false if `like` has an access list that could not be set

@@ -20,18 +20,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Translates owners and permissions between the cluster and the local disk. The cluster agrees on names, but the
-/// disk stores ids, and a node may not know a name or may not be permitted to set it. The folder index therefore
-/// stores both the agreed (replicated) attributes and the attributes that this node was able to set. As long as
-/// the disk still has the latter, nobody has changed the owner. Thread-safe.
+/// Translates owners and permissions between the cluster and the local disk. The cluster replicates user and
+/// group names, but the disk stores ids. A node may not know a name, or may not be permitted to set the owner.
+/// The folder index therefore stores both the replicated ("agreed") attributes and the attributes that this node
+/// actually set. A local change is detected by comparing the disk with the attributes that were actually set.
+/// Thread-safe.
 ///
-/// An empty name lets each node choose the owner. It is used for a file that root created, and for a file whose
-/// owner had no name under an older release. Such a file gets a name only when somebody changes its owner on
-/// disk.
+/// An empty name lets each node choose the owner. The name is empty for a file that root created, and for a file
+/// whose owner had no name under an older release. Such a file gets an owner name only when somebody changes its
+/// owner on disk.
 ///
-/// A cluster can switch to replicating owners by number. This includes root, and the setgid and sticky bits of
-/// directories. The switch itself changes no entry: each owner, group and bit keeps its agreed value until it
-/// changes on a disk.
+/// A cluster can switch to replicating numeric ids instead of names. It then also replicates root as an owner,
+/// and the setgid and sticky bits of directories. The switch itself changes no entry. Each owner, group and bit
+/// keeps its replicated value until somebody changes it on a disk.
 public final class Owners {
     /// The maximum number of problems with owners that the status lists.
     private static final int UNSET_MAX = 10;
@@ -39,8 +40,8 @@ public final class Owners {
     private static final int GROUP_READS = 040;
     private static final int OTHERS_READ = 04;
 
-    /// The replicated owner of a file whose owner was changed to root. Another node makes root the owner only if
-    /// root owns the file's directory on that node.
+    /// The owner name that is replicated after `chown root`. Another node makes root the owner only if root also
+    /// owns the file's parent directory on that node.
     static final String ROOT = "root";
 
     private final BooleanSupplier isByNumber;
@@ -62,10 +63,10 @@ public final class Owners {
         return isByNumber.getAsBoolean();
     }
 
-    /// Returns the attributes to replicate for an entry on disk. If the attributes on disk have not changed since
-    /// this node set them, returns the agreed attributes.
+    /// Returns the attributes to replicate for an entry on disk. If nobody has changed the attributes on disk
+    /// since this node set them, the result equals `agreed`.
     ///
-    /// @param agreed the attributes on which the folder and the catalog last agreed; null for a new entry
+    /// @param agreed the last replicated attributes; null for a new entry
     /// @param left the stat data from when this node last set or recorded the attributes
     public Attributes attributesOf(Stamp now, @Nullable Attributes agreed, @Nullable Stamp left) {
         int bits = isByNumber() ? now.directoryBits() : 0;
@@ -74,8 +75,8 @@ public final class Owners {
             return allowing(owned, lists(now), AccessLists.NONE, AccessLists.NONE)
                     .withDirectoryBits(bits);
         }
-        // If the inode was replaced, the setgid and sticky bits count as changed: a new directory has its own
-        // bits, and a file has none.
+        // If the entry has a new inode, treat the setgid and sticky bits as changed. A new directory does not
+        // keep the bits of the old entry, and a file never has these bits.
         int changed =
                 !now.isSameInode(left) ? Attributes.DIRECTORY_BITS : isByNumber() ? bits ^ left.directoryBits() : 0;
         return edited(now, agreed, left).withDirectoryBits((agreed.directoryBits() & ~changed) | (bits & changed));
@@ -105,16 +106,18 @@ public final class Owners {
         return allowing(owned, now.lists() == null ? lists(left) : lists(now), lists, lists(left));
     }
 
-    /// Whether an id on disk is unchanged and still represents the agreed name. There is one exception if owners
-    /// are replicated by number: a new file of root counts as root's when it replaces a file that had no agreed
-    /// owner.
+    /// Whether the user or group id on disk is unchanged, so that the replicated name remains valid.
+    ///
+    /// There is one exception if the cluster replicates numeric ids. Suppose that root replaces a file that has
+    /// no replicated owner. Root is then treated as a new owner, even if the id on disk was already 0.
     private boolean isLeft(int id, int left, String agreed, boolean isSameFile) {
         return id == left && (isSameFile || id != 0 || !agreed.isEmpty() || !isByNumber());
     }
 
     /// Returns the name to replicate for an owner or group that a program has set.
     ///
-    /// @param isSameFile false if the file was replaced; for a new file of root, the other nodes choose the owner
+    /// @param isSameFile false if the file was replaced by a new file. If root owns the new file, the result is
+    ///     empty, so that the other nodes choose the owner
     private String given(Accounts accounts, int id, String agreed, boolean isSameFile) {
         if (isByNumber()) {
             return accounts.agreedName(id);
@@ -125,18 +128,18 @@ public final class Owners {
         return id == 0 && isSameFile ? ROOT : accounts.agreedName(id);
     }
 
-    /// Whether the agreed owner is root or a number, and the id on disk matches it. It does not matter whether
-    /// the number has a name on this node.
+    /// Whether the replicated owner is `root` or a numeric id, and equals the id on disk. Any local name of that
+    /// id is ignored.
     private static boolean isSet(String agreed, int id) {
         return id == 0 ? agreed.equals(ROOT) : id != Accounts.UNKNOWN && Accounts.number(agreed) == id;
     }
 
-    /// Converts agreed attributes to numeric form, using the ids that the entry has on this node. The entry's
-    /// local setgid and sticky bits are added, and no agreed bit is removed.
+    /// Replaces the user and group names in the replicated attributes with the numeric ids that the entry has on
+    /// this node. Any setgid and sticky bits that are set locally are added to the replicated bits.
     ///
-    /// @param left the stat data that was recorded with the agreed attributes
-    /// @return empty if this node could not set all agreed attributes, because its ids would then change who has
-    ///     access
+    /// @param left the stat data that was recorded together with the replicated attributes
+    /// @return empty if this node could not set all replicated attributes. Replicating the local ids would then
+    ///     change who has access
     public Optional<Attributes> inNumbers(Attributes agreed, Stamp left) {
         String group = AccessLists.groupIn(agreed.group());
         AccessLists lists = AccessLists.in(agreed.group());
@@ -160,8 +163,8 @@ public final class Owners {
                 && AccessLists.in(agreed.group()).named().stream().allMatch(who -> Accounts.isNumber(who.substring(2)));
     }
 
-    /// Returns the attributes without access control lists, as a release that does not support them would have
-    /// set them.
+    /// Returns the attributes without access control lists. This is what an older release without ACL support
+    /// would have set on disk.
     public static Attributes withoutLists(Attributes attributes) {
         return attributes.ownedBy(attributes.owner(), AccessLists.groupIn(attributes.group()));
     }
@@ -170,8 +173,8 @@ public final class Owners {
         return stamp.lists() == null ? AccessLists.NONE : AccessLists.parse(stamp.lists());
     }
 
-    /// Returns the attributes with the permissions to replicate. Access control lists that cannot be replicated
-    /// are omitted.
+    /// Adds the local access control lists to the attributes, in their replicated form. Lists that cannot be
+    /// replicated are omitted.
     ///
     /// @param seen attributes that have the mode on disk, and the group's name without lists
     private Attributes allowing(Attributes seen, AccessLists now, AccessLists agreed, AccessLists left) {
@@ -194,8 +197,9 @@ public final class Owners {
     /// @param who a user or group given by id, such as `u:5`
     /// @return the same user or group by name, such as `u:games`; empty if it cannot be replicated
     private String name(String who, AccessLists agreed) {
-        // Keep a name that was agreed before the switch to numeric owners. Otherwise the name would count as
-        // missing on this node, and could never be removed from the list.
+        // If the replicated ACL already has a name for this id, keep that name, even though the cluster has
+        // switched to numeric ids. Otherwise the named entry would appear to be missing on this node, and could
+        // never be removed from the ACL.
         for (String known : isByNumber() ? agreed.named() : List.<String>of()) {
             if (id(known).equals(who)) {
                 return known;
@@ -216,9 +220,9 @@ public final class Owners {
         return who.startsWith("u") ? users : groups;
     }
 
-    /// Whether a file may have access control lists that its index record does not contain. Older releases did
-    /// not record the lists. For their records, the lists are read from disk until the whole folder has been
-    /// compared once.
+    /// Whether a file may have access control lists that are missing from its folder index record. Older releases
+    /// did not record the lists. For such an old record, this method checks the file on disk. The check is no
+    /// longer needed once the whole folder has been compared with the catalog.
     ///
     /// @param recorded the recorded stat data, which still matches the file
     public boolean mayMissLists(FolderRoot root, RelativePath path, Stamp recorded) {
@@ -235,8 +239,8 @@ public final class Owners {
 
     // --- setting owners and permissions ---
 
-    /// Returns the stat data whose owner and group an existing entry falls back to if the wanted ones cannot be
-    /// set. The entry normally keeps its current owner. If the wanted owner is root and root owns the parent
+    /// Chooses the fallback owner and group for an existing entry, for the case that the wanted values cannot be
+    /// set. The fallback is normally the current owner. If the wanted owner is root and root owns the parent
     /// directory, the fallback is root. The same rule applies to the group.
     ///
     /// @return the `like` argument for [#give]
@@ -251,8 +255,8 @@ public final class Owners {
                         isGroup && directory.group() == 0 ? 0 : now.group());
     }
 
-    /// Returns the attributes to set on an existing entry, which preserve the setgid and sticky bits that exist
-    /// only on this node.
+    /// Returns the attributes to set on an existing entry: `wanted`, plus any setgid and sticky bits that are set
+    /// locally but were never replicated.
     ///
     /// @param before the previous replicated attributes of the entry
     public static Attributes keepingOwnBits(Attributes wanted, Attributes before, Stamp now) {
@@ -304,8 +308,9 @@ public final class Owners {
                 && owned(wanted, now, like).equals(now);
     }
 
-    /// Whether a file already has these numeric owners and permissions, as it does after a conversion to numeric
-    /// owners. Calling [#give] would then change nothing except for clearing the file's setuid and setgid bits.
+    /// Whether a file already has the wanted numeric owner, group and permissions. This is the usual case after
+    /// names were converted to numeric ids. Callers can then skip [#give], which would only clear the file's
+    /// setuid and setgid bits.
     public boolean hasNumbersOf(Attributes wanted, Stamp now) {
         return isByNumber()
                 && now.kind() == Kind.FILE
@@ -345,8 +350,8 @@ public final class Owners {
 
     // --- owners that could not be set ---
 
-    /// Compares the owner, group and access control lists on disk with the agreed values, and records any
-    /// differences for the status.
+    /// Compares the owner, group and access control lists on disk with the replicated values. Any differences are
+    /// recorded for `lockstep status`.
     ///
     /// @param file the name of the file, for the message
     public void compare(Attributes agreed, Stamp left, Name file) {
@@ -379,8 +384,9 @@ public final class Owners {
         }
     }
 
-    /// Returns the local user or group that can read a file which root has made private on another node. This can
-    /// happen because such a file gets the owner and group of its directory on this node.
+    /// Returns the local user or group that can unintentionally read a private file of root. Such a file was
+    /// created by root on another node. On this node, the file gets the owner and group of its parent directory
+    /// instead.
     private Optional<String> privateFileReader(Attributes agreed, Stamp left) {
         if ((agreed.mode() & OTHERS_READ) != 0) {
             return Optional.empty();
@@ -399,7 +405,8 @@ public final class Owners {
         return name.isEmpty() ? Integer.toUnsignedString(id) : name;
     }
 
-    /// Adds a message unless one with the same start exists, so that each kind of difference names only one file.
+    /// Adds a message, unless another message with the same prefix exists. Each kind of problem is thus reported
+    /// for only one file.
     private void addOnce(String start, String end) {
         if (unset.stream().noneMatch(line -> line.startsWith(start))) {
             unset.add(start + end);
@@ -429,8 +436,8 @@ public final class Owners {
         return Integer.toUnsignedString(number) + (other.isEmpty() ? " is not set here" : " is " + other + " here");
     }
 
-    /// Call this after each comparison of the whole folder. It discards the recorded differences that this
-    /// comparison did not find again.
+    /// Call this each time the whole folder has been compared with the catalog. Discards the recorded owner
+    /// problems that this comparison did not find again.
     public void wereCompared() {
         wereCompared = true;
         unsetBefore = unset;

@@ -21,8 +21,8 @@ public final class ApiSocket {
 
     private ApiSocket() {}
 
-    /// Returns the socket of a node that is not the packaged service. Only the node's user and root can connect
-    /// to it.
+    /// Returns the socket path for a node that does not run as the packaged systemd service. Only the node's user
+    /// and root can connect to this socket.
     public static Path in(Path state) {
         return state.resolve("api.sock");
     }

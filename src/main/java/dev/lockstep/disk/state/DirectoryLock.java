@@ -8,9 +8,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /// Locks a directory by calling `flock(2)` on the directory itself. The lock needs no lock file, applies to every
-/// path that leads to the directory, and is released when the process exits. Unlike the JDK's file locks, it also
-/// excludes other threads of this process. It is not lost when the process opens and closes the directory
-/// elsewhere.
+/// path that leads to the directory, and is released when the process exits.
+///
+/// Unlike the JDK's file locks, this lock also excludes other threads of the same process. The lock also survives
+/// if other code in the process opens and closes the directory.
 final class DirectoryLock implements AutoCloseable {
     private static final int CURRENT_DIRECTORY = -100;
     private static final int READ_ONLY_CLOSE_ON_EXEC = 0x80000;

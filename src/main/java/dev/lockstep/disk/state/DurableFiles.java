@@ -36,7 +36,7 @@ public class DurableFiles {
     /// symlink to it.
     ///
     /// @return false if the file cannot be replaced and was left unchanged. This happens if the file is a mount
-    ///     point, or if this process may not write to its directory or set its owner
+    ///     point, if the parent directory is not writable, or if the file's owner cannot be preserved
     public boolean tryRewrite(Path file, Bytes bytes) throws IOException {
         boolean exists = Files.exists(file);
         Path target = exists ? file.toRealPath() : file.toAbsolutePath();
@@ -64,7 +64,8 @@ public class DurableFiles {
         }
     }
 
-    /// Like [#stage], but writes in place, so an existing file keeps its name and its attributes throughout.
+    /// Like [#stage], but overwrites an existing file in place. The file keeps its attributes, and never
+    /// disappears temporarily.
     public void overwrite(Path staged, Bytes bytes) throws IOException {
         try (FileChannel out = FileChannel.open(
                 staged, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {

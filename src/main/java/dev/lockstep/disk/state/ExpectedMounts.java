@@ -12,9 +12,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Distinguishes a disk that is not mounted from a disk that is lost. A member whose disk is not mounted looks
-/// like a machine with an empty disk, and would be replaced. To prevent this, the mount points of the folder and
-/// the state directory are recorded next to the settings file. `/etc/fstab` is checked as well. Stateless.
+/// Distinguishes an unmounted disk from a lost disk. Without this check, a node with an unmounted disk would
+/// appear to have lost its data, and would be replaced in the cluster. To prevent this, the mount points of the
+/// folder and the state directory are recorded next to the settings file. `/etc/fstab` is checked as well.
+/// Stateless.
 ///
 /// @param record the file that lists the mount points, one per line
 public record ExpectedMounts(Machine machine, Path record, Path fstab) {
@@ -25,8 +26,8 @@ public record ExpectedMounts(Machine machine, Path record, Path fstab) {
                 Path.of("/etc/fstab"));
     }
 
-    /// Durably records the mount points on which a member's folder and state directory currently are. Does
-    /// nothing if the settings are on a read-only file system.
+    /// Durably records the current mount points of the node's folder and state directory. Does nothing if the
+    /// settings file is on a read-only file system.
     public void remember(NodeHome home) {
         List<Path> mounted = machine.mountPoints();
         String text = directories(home)
@@ -51,7 +52,8 @@ public record ExpectedMounts(Machine machine, Path record, Path fstab) {
         }
     }
 
-    /// Checks for a missing mount on a machine that appears to have no state.
+    /// Checks whether a required disk is unmounted. Call this if the node's state directory appears to be missing
+    /// or empty.
     ///
     /// @return a message for the administrator if the disk of the folder or of the state directory is not mounted
     public Optional<String> obstacle(NodeHome home) {

@@ -60,10 +60,11 @@ public record Machine(Path proc, String fileNameEncoding) {
                 String.valueOf(Files.getAttribute(directory, "unix:ino")));
     }
 
-    /// Identifies the mount that contains a directory, in the form `namespace/others/number`. Every start of a
-    /// container or service creates a new mount namespace, and the kernel reuses the ids of namespaces and
-    /// mounts. `others` is a hash of the other mounts, which distinguishes two namespaces that have the same id.
-    /// Mount numbers from different namespaces cannot be compared.
+    /// Identifies the mount that contains a directory. The result has the form `namespace/others/number`, where
+    /// `number` is the mount id. Mount ids can only be compared within one mount namespace.
+    ///
+    /// Every start of a container or service creates a new namespace, and the kernel reuses namespace ids. To
+    /// distinguish two namespaces with the same id, `others` is a hash of the ids of all other mounts.
     String mount(Path directory) {
         String table;
         List<String> mounts;

@@ -13,14 +13,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A record of the node's last run, from which the next start learns whether recent writes may have been lost.
+/// Describes the node's last run. At the next start, the node uses this record to decide whether recent writes
+/// may have been lost.
 ///
 /// @param boot the boot id of the machine, see [Machine#bootId]
 /// @param folder the mount that contained the folder
 /// @param state the mount that contained the state directory
 /// @param isClean whether the node was shut down cleanly, with all its writes durable
 /// @param isRecovering whether the node was still checking for damage from an earlier loss of writes
-/// @param syncedIndex the log index of the last sync point, or 0 if there has been none
+/// @param syncedIndex the log index at the last sync point (a periodic sync of the file system), or 0 if there
+///     has been none
 /// @param syncedMillis the time of the last sync point, in milliseconds since 1970
 public record RunRecord(
         String boot,
@@ -52,9 +54,9 @@ public record RunRecord(
                     machine.mount(directory) + (top == 0 || own == 0 ? "" : "+" + top + "+" + own));
         }
 
-        /// Whether both ids may describe the same mount. Mounts can only be compared within one mount namespace,
-        /// and each container has its own. The kernel reuses mount numbers, so only a unique id reveals that a
-        /// disk was mounted again at the same path.
+        /// Whether both ids may describe the same mount. For ids from different mount namespaces, such as two
+        /// containers, only the devices are compared. A remount at the same path is only detected reliably if the
+        /// kernel provides unique mount ids, because ordinary mount ids are reused.
         boolean isSame(MountId other) {
             boolean areUnique = mount.contains("+") && other.mount.contains("+");
             List<String> own = tableAndMount(areUnique);
@@ -96,20 +98,21 @@ public record RunRecord(
                 now.syncedMillis);
     }
 
-    /// Whether the writes that the previous run made after its last sync point may be lost. A crash of only the
-    /// process loses nothing.
+    /// Whether the previous run may have lost writes that it had not synced to disk yet. No writes are lost if
+    /// only the process crashed and the machine kept running.
     private boolean isAfterLossOf(RunRecord before) {
         boolean isSameMachine = before.boot.equals(boot) && before.folder.isSame(folder) && before.state.isSame(state);
         return before.isRecovering || (!before.isClean && !isSameMachine);
     }
 
-    /// Returns the record after a sync point. `isClean` is preserved, because a sync point that was in progress
-    /// during a clean shutdown may finish after the shutdown was recorded.
+    /// Returns an updated record after a periodic sync of the file system. `isClean` is preserved, because a sync
+    /// that is in progress may finish after a clean shutdown has been recorded.
     public RunRecord synced(long logIndex, long nowMillis) {
         return new RunRecord(boot, folder, state, isClean, false, logIndex, nowMillis);
     }
 
-    /// Returns the record after a disk failure, which says that writes since the last sync point may be lost.
+    /// Returns an updated record after a disk failure. The new record tells the next run that all writes since
+    /// the last successful sync may be lost.
     public RunRecord doubted() {
         return new RunRecord(boot, folder, state, false, true, syncedIndex, syncedMillis);
     }
@@ -127,8 +130,8 @@ public record RunRecord(
         CheckedFile.write(files, directory, FILE, text);
     }
 
-    /// @return empty if no node has run in this directory. If a node has run but its record is missing or
-    ///     damaged, returns a record that assumes that writes were lost
+    /// @return the saved record, or empty if no node has ever run in this directory. If the record is missing or
+    ///     damaged although a node has run, the result is a record that reports lost writes
     public static Optional<RunRecord> read(Path directory) throws IOException {
         Optional<String> text;
         try {
@@ -157,8 +160,8 @@ public record RunRecord(
         return last;
     }
 
-    /// Sets the file's modification time, which [#writtenNanos] returns. The next run then assumes the same time
-    /// for the loss of writes as this run did.
+    /// Sets the modification time of the record's file, which [#writtenNanos] returns. This passes the estimated
+    /// time of a power loss on to the next run, in case the recovery is interrupted.
     public static void date(Path directory, long nanos) throws IOException {
         Files.setLastModifiedTime(directory.resolve(FILE), FileTime.from(nanos, TimeUnit.NANOSECONDS));
     }

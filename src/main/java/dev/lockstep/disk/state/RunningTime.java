@@ -14,18 +14,18 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts how long this node has been running, summed over all its runs. An age that is measured with this
-/// counter does not jump when the wall clock is set, or when the wall clock is wrong during one run. Nothing ages
-/// while the node is stopped. Thread-safe.
+/// Measures how long this node has been running, summed over all runs. File ages that are based on this total are
+/// not affected when the wall clock is changed or is wrong during one run. Files do not age while the node is
+/// stopped. Thread-safe.
 public final class RunningTime implements AutoCloseable {
     private static final String FILE = "running";
     private static final Pattern SPAN = Pattern.compile("(\\d{1,18}) (\\d{1,18}) (-?\\d{1,18})");
     private static final long SAVE_EVERY_MILLIS = Duration.ofHours(1).toMillis();
-    /// If the wall clock deviates from the running time by more than this, the wall clock is assumed to have been
-    /// set.
+    /// The threshold for detecting that somebody has changed the wall clock. A change is assumed if the wall
+    /// clock drifts from the running time by more than this amount.
     private static final long STEP_MILLIS = Duration.ofSeconds(10).toMillis();
-    /// The maximum number of spans. Beyond it the oldest span is dropped, and files from that time count as
-    /// younger than they are.
+    /// The maximum number of recorded time spans. Beyond this number, the oldest span is dropped. Files from that
+    /// period then appear younger than they are.
     private static final int SPANS_MAX = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(RunningTime.class);
@@ -41,7 +41,7 @@ public final class RunningTime implements AutoCloseable {
     private final List<Span> spans;
     private long savedMillis;
 
-    /// A period during which the wall clock was not set.
+    /// A period during which nobody changed the wall clock.
     ///
     /// @param fromMillis the running time at the start of the period
     /// @param toMillis the running time at the end of the period
@@ -85,8 +85,8 @@ public final class RunningTime implements AutoCloseable {
     }
 
     /// Returns how long the node has run since the wall clock showed the given time. If the clock showed that
-    /// time more than once, the last occurrence counts. If the node was not running at that time, the first start
-    /// after it counts.
+    /// time more than once, the result is measured from the last occurrence. If the node was stopped at that
+    /// time, the result is measured from the next start.
     ///
     /// @param wallNanos a wall-clock time in nanoseconds since 1970, such as the ctime of a file
     public synchronized Duration since(long wallNanos) {
@@ -94,8 +94,8 @@ public final class RunningTime implements AutoCloseable {
         long wallMillis = TimeUnit.NANOSECONDS.toMillis(wallNanos);
         OptionalLong then = spans.stream()
                 .filter(span -> wallMillis - span.aheadMillis() >= span.fromMillis() - STEP_MILLIS
-                        // The span of a killed run may have lasted up to one save interval longer than was
-                        // recorded.
+                        // If the node was killed, the span may have continued for up to one save interval after
+                        // its recorded end.
                         && wallMillis - span.aheadMillis() <= span.toMillis() + SAVE_EVERY_MILLIS)
                 .mapToLong(span -> wallMillis - span.aheadMillis())
                 .max();
@@ -137,7 +137,7 @@ public final class RunningTime implements AutoCloseable {
         try {
             CheckedFile.write(files, directory, FILE, text.toString());
         } catch (IOException failure) {
-            // The failure is harmless: files will only count as younger than they are.
+            // The failure is harmless: files will only appear younger than they are.
             log.atWarn().addKeyValue("cause", failure.toString()).log("could not save this node's total running time");
         }
     }

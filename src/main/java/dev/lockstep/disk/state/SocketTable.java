@@ -22,8 +22,8 @@ public record SocketTable(Machine machine) {
     private static final int HEX = 16;
     private static final int WORDS = 10;
 
-    /// @param inode the inode of the socket; 0 if no process has the socket open any more, and `user` is then
-    ///     meaningless
+    /// @param inode the inode of the socket, or 0 if no process has the socket open any more. If the inode is 0,
+    ///     `user` is meaningless
     private record Socket(InetSocketAddress local, InetSocketAddress peer, int state, int user, long inode) {}
 
     /// Returns the user whose process is at the other end of a local connection.

@@ -140,8 +140,8 @@ public final class StateDirectory implements AutoCloseable {
         return path;
     }
 
-    /// Checks that a node that has run before still has the file with the number of its last start. The cluster
-    /// uses that number to recognize the node's proposals.
+    /// Checks that the incarnation file exists if the node has run before. That file holds the number of the
+    /// node's last start, which the cluster uses to identify the node's proposals.
     ///
     /// @param hasPlaced whether this state directory has taken part in the cluster before
     /// @throws StartRefused if the file is missing
@@ -153,9 +153,10 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /// Returns the number of this start, which is higher than all earlier numbers, and records it durably. The
-    /// cluster identifies this node's proposals by the number, so it must never repeat, even if the directory is
-    /// restored from a backup. The number is therefore at least the current time in seconds.
+    /// Assigns and durably records the incarnation number for this start of the node. The number is higher than
+    /// all earlier numbers. The cluster identifies this node's proposals by the number, so it must never repeat,
+    /// even if the directory is restored from a backup. The number is therefore at least the current time in
+    /// seconds.
     ///
     /// @throws DamagedFile if the last number cannot be read
     public long nextStart(InstantSource clock) throws IOException {
@@ -169,8 +170,9 @@ public final class StateDirectory implements AutoCloseable {
         return last + 1;
     }
 
-    /// Raises the format version, so that releases that would misread numeric owners refuse to start. Only the
-    /// first call writes to the disk.
+    /// Raises the format version of the state directory when the cluster switches to numeric owners. Older
+    /// releases would misread such owners, and the new version makes them refuse to start. Only the first call
+    /// writes to the disk.
     ///
     /// @throws UncheckedIOException if the version cannot be written
     public void useOwnerNumbers() {

@@ -7,13 +7,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The format version of a state directory. The file `format` contains the version number and the release that
-/// first wrote that version. Early builds did not write this file, and their state is recognized by its records.
-/// Raise [#NEWEST] with every format change that older releases would misread.
+/// first wrote that version. Early builds did not write this file, so their state directories are recognized by
+/// the data in them. Raise [#NEWEST] with every format change that older releases would misread.
 final class StateFormat {
     private static final String FILE = "format";
     static final int USUAL = 1;
-    /// The version in which the catalog and the folder index may contain root's numeric id, and the setgid and
-    /// sticky bits of directories.
+    /// The format version for clusters that replicate numeric owners. In this format, the catalog and the folder
+    /// index may contain root's numeric id, and the setgid and sticky bits of directories.
     static final int OWNER_NUMBERS = 2;
 
     private static final int NEWEST = OWNER_NUMBERS;

@@ -15,7 +15,8 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the cache of contents that have arrived in the log but have not been placed in the folder yet.
+/// Tests the cache of small file contents that have arrived in the Raft log but have not been written to the
+/// folder yet.
 final class InlineContentsTest {
     private static final Bytes BYTES = Bytes.utf8("just committed");
     private static final Content.File CONTENT = new Content.File(Digest.of(BYTES), BYTES.size());
@@ -54,8 +55,8 @@ final class InlineContentsTest {
         assertThat(contents.takeSurplus()).isNull();
     }
 
-    /// An evicted content that is not placed yet would have to be written to disk, and read again when it is
-    /// placed.
+    /// Evicting a content that is not in the folder yet is expensive. The content would have to be saved to disk,
+    /// and read back later.
     @Test
     void contentAlreadyWrittenToTheFolderIsEvictedFirst() {
         InlineContents contents = new InlineContents();

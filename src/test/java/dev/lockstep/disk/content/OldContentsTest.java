@@ -64,8 +64,8 @@ final class OldContentsTest {
         assertThat(store.has(digest)).isTrue();
     }
 
-    /// `moveToHistory` is called for every replaced revision, even if the revision was placed. Only a content
-    /// that really was staged may be marked as unplaced.
+    /// `moveToHistory` is called for every replaced revision, including revisions that were written to the
+    /// folder. The call must clear `wasPlaced` only if the content really was still in the staging directory.
     @Test
     void onlyStagedContentIsArchivedAsNeverWrittenToTheFolder() throws IOException {
         Digest placed = aPlacedContent();
@@ -76,8 +76,8 @@ final class OldContentsTest {
         assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && !one.wasPlaced());
     }
 
-    /// Adds contents to the history until one counts as placed. The clock of the file system can lag, and a file
-    /// that appears to be older than the store does not count as placed.
+    /// Adds contents to the history until one has `wasPlaced` set. That flag requires a ctime after the creation
+    /// of the `ContentStore`. The first attempts may fail, because the file system's clock can lag.
     private Digest aPlacedContent() throws IOException {
         for (int i = 0; ; i++) {
             keep(i);

@@ -71,7 +71,8 @@ final class ReceiverTest {
         assertThat(store.staged().has(Digest.of(other))).isTrue();
     }
 
-    /// The thread that renamed the file may not have synced the directory yet, so the lookup has to sync it.
+    /// Another thread may have renamed the file without syncing the directory yet. `syncIfPresent` must therefore
+    /// sync the directory itself.
     @Test
     void existingStagedFileIsFsyncedTogetherWithTheDirectory() throws IOException {
         assertThat(store.staged().syncIfPresent(CONTENT.digest())).isFalse();

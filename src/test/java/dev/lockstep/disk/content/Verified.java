@@ -4,7 +4,7 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.disk.content.read.OpenContent;
 import java.io.IOException;
 
-/// Checks contents of a store for test assertions.
+/// Verifies the file data in a `ContentStore`, for use in test assertions.
 public final class Verified {
     private Verified() {}
 

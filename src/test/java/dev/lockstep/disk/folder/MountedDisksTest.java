@@ -58,7 +58,7 @@ class MountedDisksTest {
         return Objects.requireNonNull(root.stat(RelativePath.of(path))).device();
     }
 
-    /// While the disk is unmounted, another disk takes the kernel's device number that it had.
+    /// While the first disk is unmounted, the kernel assigns its device number to a second disk.
     @Test
     void remountedDiskKeepsTheSameDeviceNumber() throws Exception {
         Path image = home.resolve("image");
@@ -115,7 +115,7 @@ class MountedDisksTest {
         assertThat(root.disks().points()).isEmpty();
     }
 
-    /// This happens with a FUSE file system that a user has mounted privately, or whose daemon has exited.
+    /// A mounted disk can be inaccessible if it is a user's private FUSE mount, or if the FUSE daemon has exited.
     @Test
     void syncIgnoresAFailedDiskUnlessTheNodeHasWrittenThere() throws Exception {
         for (Errno closed : List.of(Errno.PERMISSION, Errno.DEVICE_FAILED, Errno.NOT_FOUND)) {

@@ -84,7 +84,8 @@ final class NativeFolderRootTest {
         assertThat(root.stat(path("l/x"))).isNull();
     }
 
-    /// A thread that keeps directories open must not find a file at its old path after moving the file itself.
+    /// After a thread has moved a file, the thread's cache of open directories must not show the file at the old
+    /// path.
     @Test
     void directoryCacheReflectsRenamesByTheSameThread() throws IOException {
         Files.createDirectories(dir.resolve("a/below"));
@@ -108,8 +109,8 @@ final class NativeFolderRootTest {
         assertThat(dir.resolve("b/below/f")).hasContent("of a");
     }
 
-    /// If another program renames a directory that a thread keeps open, the thread's operations follow that
-    /// directory. They must never act on the symlink that has taken the old name.
+    /// Another program renames a directory that the thread has cached, and creates a symlink with the old name.
+    /// The thread's operations may still act on the renamed directory, but must never follow the symlink.
     @Test
     void symlinkThatReplacesACachedDirectoryIsNotFollowed() throws IOException {
         Files.createDirectories(dir.resolve("a"));
@@ -173,8 +174,8 @@ final class NativeFolderRootTest {
         assertRefused(Errno.NOT_DIRECTORY, () -> root.list(created("plain")));
     }
 
-    /// A node checks the free space before it receives a file, so tests with a full disk rarely reach a failing
-    /// write. This write ends beyond the largest possible offset, which the kernel refuses on every file system.
+    /// Filling the disk rarely makes a write fail, because a node checks the free space first. This test instead
+    /// writes beyond the largest possible offset, which the kernel refuses on every file system.
     @Test
     void writeThatTheKernelRefusesThrowsAnException() throws IOException {
         try (FileHandle file = root.createExclusive(path("f"), 0644)) {

@@ -89,7 +89,8 @@ final class ReadOnlyDirectoriesTest {
         assertReadOnly("closed", "closed/moved", "closed/below");
     }
 
-    /// The source directory has already been made writable when the target turns out to belong to another user.
+    /// The rename first makes the source directory writable, and then fails because the target directory belongs
+    /// to another user. The source directory must become read-only again.
     @Test
     void refusedRenameIntoAnotherUsersDirectoryChangesNoPermissions() throws Exception {
         Assumptions.assumeTrue((int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0);

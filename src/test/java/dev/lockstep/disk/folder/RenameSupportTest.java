@@ -16,8 +16,8 @@ class RenameSupportTest {
     @TempDir
     Path home;
 
-    /// Runs the probe with a state directory whose file system refuses to rename existing files in the given
-    /// modes.
+    /// Runs the check for rename support on a wrapped state directory. The wrapper refuses to rename existing
+    /// files in the given modes.
     private RenameSupport supportOf(Errno refusal, Set<RenameMode> refused) throws Exception {
         Path folder = Files.createDirectories(home.resolve("folder"));
         Path state = Files.createDirectories(home.resolve("state"));

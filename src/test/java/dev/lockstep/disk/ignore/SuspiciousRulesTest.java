@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests that a rule that matches nothing, because its author assumed a different syntax, is reported with a
-/// correction.
+/// Tests the warnings about ignore rules that match nothing because the author assumed a different syntax. Each
+/// warning must suggest a correction.
 class SuspiciousRulesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

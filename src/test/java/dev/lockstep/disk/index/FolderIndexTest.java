@@ -33,7 +33,7 @@ final class FolderIndexTest {
 
     private final Random random = new Random(7);
 
-    /// Compares an index that has its records in memory with one that reads them from disk.
+    /// Compares two indexes with the same records: one answers from its cache, and the other reads from disk.
     @Test
     void cachedRecordsMatchTheRecordsOnDisk(@TempDir Path directory) throws IOException {
         try (RocksIndexStore store = RocksIndexStore.open(directory)) {
@@ -135,7 +135,8 @@ final class FolderIndexTest {
                 random.nextBoolean());
     }
 
-    /// Returns the inode of a test file. The two highest numbers are hard links to the same file.
+    /// Returns the inode of the test file with the given number. The two files with the highest numbers are hard
+    /// links to each other.
     private static Inode inode(int number) {
         return new Inode(0, Math.min(number, FEW - 2), 0, number == FEW - 1 ? 3 : 0);
     }

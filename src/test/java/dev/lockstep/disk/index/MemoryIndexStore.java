@@ -39,7 +39,7 @@ public final class MemoryIndexStore implements IndexStore {
         return map.ceilingEntry(Bytes.wrap(key));
     }
 
-    /// Counts as one operation, like the removal of a key range in RocksDB.
+    /// Clearing a prefix is counted as a single operation, because RocksDB removes a key range in one operation.
     @Override
     public synchronized void clear(byte[] prefix) {
         long before = operations;

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class SocketTableTest {
     private static final SocketTable TABLE = new SocketTable(Machine.real());
-    /// An instance that can only use the kernel query. It has no access to the tables in /proc, which are slow to
-    /// read on a machine with many connections.
+    /// A socket table without access to /proc, so that the test exercises only the netlink query. The fallback
+    /// through /proc is slow on a machine with many connections.
     private static final SocketTable QUERY = new SocketTable(new Machine(Path.of("/nothing"), "UTF-8"));
 
     @ParameterizedTest
@@ -30,7 +30,8 @@ final class SocketTableTest {
                 assertThat(QUERY.userAt(peer, local)).hasValue(self);
                 assertThat(TABLE.listedAt(peer, local)).hasValue(self);
                 client.close();
-                // The kernel reports root as the owner of a closed socket, and the lookup must not return that.
+                // The kernel reports root as the owner of a closed socket. The lookup must return no user
+                // instead.
                 assertThat(QUERY.userAt(peer, local)).isEmpty();
                 assertThat(TABLE.listedAt(peer, local)).isEmpty();
             }

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that only one node at a time can use a state directory or a folder, and that a refused start names the
-/// process that holds it.
+/// Tests that only one node at a time can use a state directory or a folder. The error for a second node must
+/// name the process that holds the lock.
 final class StateDirectoryTest {
     private static final InstantSource AT_SECOND_100 = InstantSource.fixed(Instant.ofEpochSecond(100));
 
@@ -90,8 +90,8 @@ final class StateDirectoryTest {
         open(config("f", "other")).close();
     }
 
-    /// If the state directory has records of the folder's files, an unmounted or deleted folder must not be
-    /// created again.
+    /// Once a node has run, a missing folder must not be recreated as an empty directory. The folder may be on a
+    /// disk that is merely unmounted.
     @Test
     void missingFolderIsNotRecreatedAfterTheNodeHasRun() throws Exception {
         NodeConfig config = config("f", "s");

@@ -8,8 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Builds and parses the mark in the name of a conflict copy. The mark looks like ` (conflict node1 1a2b3c4d)`
-/// and is inserted before the extension. It ends with a counter if several copies would have the same name.
+/// Builds and parses the marker text in the name of a conflict copy, such as ` (conflict node1 1a2b3c4d)`. The
+/// marker is inserted before the extension. If several copies would get the same name, a counter is added to the
+/// marker.
 public final class ConflictMark {
     private static final int FINGERPRINT_DIGITS = 8;
     /// The maximum length of a file name extension. A longer suffix is treated as part of the base name.
@@ -28,7 +29,7 @@ public final class ConflictMark {
         return BEGINNING + node + " " + digits + (count == 1 ? "" : " " + count) + ")";
     }
 
-    /// Returns the prefix that the names of all conflict copies of a file share. The prefix ends with a space.
+    /// Returns the common name prefix of all conflict copies of a file. The prefix ends with a space.
     public static Bytes beginning(Name name) {
         return Bytes.wrap((parts(name).stem() + BEGINNING).getBytes(StandardCharsets.ISO_8859_1));
     }
@@ -47,8 +48,8 @@ public final class ConflictMark {
         return new Parts(MARK.matcher(stem).replaceFirst(""), extension);
     }
 
-    /// Returns the name without its conflict mark, with one character for each byte. A name that was shortened so
-    /// that the mark would fit remains shortened.
+    /// Returns the original name of a conflict copy by removing the conflict marker. Each character of the result
+    /// represents one byte. If the name was truncated to make space for the marker, the result is truncated too.
     public static String wanted(Name name) {
         String whole = latin(name.bytes());
         if (!whole.contains(BEGINNING)) {

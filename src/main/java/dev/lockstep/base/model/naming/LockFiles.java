@@ -4,11 +4,11 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Name;
 import java.util.regex.Pattern;
 
-/// Recognizes the lock files that applications create when they open a document and remove when they close it.
-/// Two lock files that were created at the same time are not a conflict, because nobody needs their contents.
+/// Recognizes the lock files that applications keep while a document is open. If two nodes create the same lock
+/// file simultaneously, no conflict copy is needed, because nobody needs the content of a lock file.
 ///
-/// Files that hold the only copy of a user's work do not count as lock files. Examples are `#notes.txt#` of Emacs
-/// and `~WRD0001.tmp` of Word.
+/// A file that may be the only copy of a user's work is never treated as a lock file. Examples are `#notes.txt#`
+/// from Emacs and `~WRD0001.tmp` from Word.
 public final class LockFiles {
     private static final Pattern FILES = Pattern.compile(String.join(
             "|",
@@ -22,16 +22,16 @@ public final class LockFiles {
             "\\..+\\.kate-swp",
             // KiCad
             "~.+\\.kicad_[a-z]+\\.lck"));
-    /// Names that are lock files only if they are symlinks. A regular file with such a name is a user's edit that
-    /// CVS saved.
+    /// Name patterns that indicate a lock file only for symlinks. CVS uses the same names for regular files, in
+    /// which it saves a user's edits.
     private static final Pattern SYMLINKS = Pattern.compile(
             // Emacs
             "\\.#.+");
 
     private LockFiles() {}
 
-    /// Like `isOne`, but also accepts any empty `*.lock` file. A `*.lock` file with content may be a list of
-    /// dependencies.
+    /// Like `isOne`, but also treats any empty `*.lock` file as a lock file. A non-empty `*.lock` file is
+    /// excluded, because it may be a package manager's list of dependencies.
     public static boolean isLock(Name name, Content content) {
         return isOne(name, content)
                 || (content instanceof Content.File file

@@ -14,8 +14,8 @@ public final class Rotation {
     private Rotation() {}
 
     /// Decides whether a rename is a log rotation. Examples are `app.log` to `app.log.1`, `app.log-20260101` or
-    /// `app-2026-01-01.log`, and `app.log.1` to `app.log.2`. Any suffix that is added to the name of a log also
-    /// counts, except for the tilde of an editor's backup.
+    /// `app-2026-01-01.log`, and `app.log.1` to `app.log.2`. Adding any other suffix to the name of a log file is
+    /// a rotation too. The exception is `~`, which editors use for backups.
     public static boolean is(Name from, Name to) {
         String before = from.toString();
         String after = to.toString();

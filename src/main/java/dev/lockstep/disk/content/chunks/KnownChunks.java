@@ -9,11 +9,12 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 
-/// Caches the chunk lists of the large files that were most recently edited on this node. A file is split while
-/// it is being hashed, so it does not have to be read again when peers ask for its chunk list. Thread-safe.
+/// Caches the chunk lists of the large files that were most recently edited on this node. A file is split into
+/// chunks while its digest is computed. When a peer later asks for the chunk list, the file does not have to be
+/// read again. Thread-safe.
 public final class KnownChunks {
-    /// The range of file sizes whose chunk lists are cached. A smaller file is still in the page cache when a
-    /// peer asks, and the list of a larger file would take too much memory.
+    /// The range of file sizes for which chunk lists are cached. Smaller files are cheap to read again, because
+    /// they are still in the page cache when a peer asks. The lists of larger files would take too much memory.
     private static final long BYTES_MIN = 16L << 20;
 
     private static final long BYTES_MAX = 32L << 30;
@@ -58,8 +59,8 @@ public final class KnownChunks {
         }
     }
 
-    /// Starts to split a file. Returns an empty result if files of this size are not cached, and are only split
-    /// when a peer asks.
+    /// Starts to split a file into chunks. Returns an empty result if the file size is outside the cached range.
+    /// Such a file is split only when a peer asks for its chunks.
     public Optional<Cutting> begin(long sizeBytes) {
         return sizeBytes < BYTES_MIN || sizeBytes > BYTES_MAX ? Optional.empty() : Optional.of(new Cutting());
     }

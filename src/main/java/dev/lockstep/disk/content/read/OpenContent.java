@@ -65,8 +65,8 @@ public interface OpenContent extends AutoCloseable {
     /// @throws IOException if the file no longer holds this content
     Digest digest() throws IOException;
 
-    /// Returns whether the file could be a copy of this content that a power loss has left incomplete (a torn
-    /// write). In that case the file is not longer than the content, and each byte is either correct or zero.
+    /// Returns whether `file` could be a copy of this content that was left incomplete by a power loss (a torn
+    /// write). Such a file is not longer than the content, and each of its bytes is either correct or zero.
     default boolean isTornIn(FileHandle file) throws IOException {
         long sizeBytes = file.stamp().sizeBytes();
         if (sizeBytes > sizeBytes()) {

@@ -74,12 +74,12 @@ public final class OpenFile implements OpenContent {
         }
     }
 
-    /// Prepares this content for sending, during which the file may grow or be renamed. If the file changes,
-    /// [#read(long, long, Sink)] verifies the digest before it passes on the last bytes. It also does so when the
-    /// whole content is read and has not been verified yet.
+    /// Prepares this content for sending to a client. The file may grow or be renamed during the transfer.
+    /// [#read(long, long, Sink)] then verifies the digest before it delivers the last bytes, in two cases: if the
+    /// file has changed, or if the whole content is read and has not been verified yet.
     ///
-    /// @param verifies whether to verify the digest immediately as well
-    /// @return this object, or null if the file does not hold the content; in that case the file is closed
+    /// @param verifies whether to verify the digest during this call as well
+    /// @return this object. If the file does not match the content, closes the file and returns null
     public @Nullable OpenFile toSend(Content.File content, boolean verifies) throws IOException {
         sent = content.digest();
         isVerified = verifies;

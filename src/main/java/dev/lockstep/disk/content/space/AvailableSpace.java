@@ -11,15 +11,15 @@ public record AvailableSpace(long bytes, long files, long diskBytes) {
     /// Frees disk space by pruning old contents when the disk is full.
     @FunctionalInterface
     public interface Reclaimer {
-        /// Tries to free enough disk space for this number of bytes. This waits for the control loop, so the
-        /// control loop must not call it.
+        /// Tries to free enough disk space for this number of bytes. This method blocks until the control loop
+        /// responds, so calling it from the control loop would deadlock.
         ///
         /// @return whether the write should be retried
         boolean reclaimSpace(long bytes) throws IOException;
 
-        /// Checks whether this node accepts a content of this size.
+        /// Checks whether this node may receive a file of this size.
         ///
-        /// @throws IOException if a content of this size must not be received
+        /// @throws IOException if the file must be refused
         default void admit(long bytes) throws IOException {}
     }
 }

@@ -12,8 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Applies exponential backoff to contents that could not be written to the disk, so that they are not
-/// transferred over the network again and again. Thread-safe.
+/// Delays retries with exponential backoff after a downloaded file could not be written to disk. Without the
+/// delay, the same data would be transferred over the network again and again. Thread-safe.
 public final class RefusedContents {
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(2);
@@ -35,8 +35,8 @@ public final class RefusedContents {
         this.clock = clock;
     }
 
-    /// Checks that the backoff delay after the last failed write of this content has passed. The delay also ends
-    /// if the clock is set back.
+    /// Checks whether this content may be retried after a failed write. A retry is allowed once the backoff delay
+    /// has passed, or if the clock was set back.
     ///
     /// @throws WriteRefused if the delay has not passed yet
     public synchronized void requireDue(Digest content) throws WriteRefused {

@@ -10,11 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Reserves disk space for a content before its first byte is written. This keeps contents from using the spare
-/// space, a safety margin that the log and the databases need on the same disk. Thread-safe.
+/// Reserves disk space for file data before the first byte is written. Reservations leave a safety margin free,
+/// called the "spare space". The Raft log and the databases on the same disk need that margin. Thread-safe.
 public final class Reservations {
     private static final long SPARE_BYTES_MAX = 64L << 20;
-    /// On a small disk, the spare space is the size of the disk divided by this number.
+    /// On a small disk, the safety margin of free space is the disk size divided by this number.
     private static final long SPARE_PART = 16;
 
     private static final long SPARE_FILES = 64;
@@ -28,12 +28,12 @@ public final class Reservations {
     private volatile AvailableSpace.Reclaimer maker = NO_PRUNING;
     /// The number of bytes that are reserved but not written yet.
     private final AtomicLong promisedBytes = new AtomicLong();
-    /// The sparse contents that needed more disk space than their sender had reported, with the number of bytes
-    /// to reserve on the next attempt.
+    /// The number of bytes to reserve when the download of a sparse file is retried. A file is listed here if it
+    /// needed more disk space than the sender had reported.
     private final Map<Digest, Long> underrated = new ConcurrentHashMap<>();
 
-    /// Provides the disk space that a sparse content needs. It is only called if the full size of the content
-    /// does not fit on the disk.
+    /// Supplies the disk space that a sparse file really needs. This callback is only used if the file's full
+    /// size does not fit on the disk.
     @FunctionalInterface
     public interface DataSize {
         /// Returns the size of the content without its holes. See `OpenContent.dataBytes`.
@@ -65,8 +65,8 @@ public final class Reservations {
         return space.bytes() < spareBytes(space) / 2 || space.files() < SPARE_FILES / 2;
     }
 
-    /// Returns an empty reservation that prunes the history if it needs more space. Pruning blocks, so the
-    /// control loop must not use such a reservation.
+    /// Returns a new, empty reservation. If the disk is too full to extend the reservation, old versions are
+    /// pruned. Pruning blocks, so the control loop must not use such a reservation.
     public Reservation pruning() {
         return new Reservation(maker, true);
     }
@@ -76,8 +76,8 @@ public final class Reservations {
         return new Reservation(NO_PRUNING, true);
     }
 
-    /// Returns an empty reservation that may use the spare space. It is meant for data that would otherwise be
-    /// lost.
+    /// Returns a new, empty reservation that may also use the safety margin kept for the Raft log. Use this for
+    /// data that would otherwise be lost.
     public Reservation unchecked() {
         return new Reservation(NO_PRUNING, false);
     }
@@ -94,8 +94,9 @@ public final class Reservations {
             this.reclaimer = reclaimer;
         }
 
-        /// Reserves the disk space for a content, of which `presentBytes` are already on the disk.
+        /// Reserves the disk space for a content.
         ///
+        /// @param presentBytes the number of bytes that are already on the disk, and need no reservation
         /// @throws InsufficientSpace if the content does not fit
         public Reservation of(Content.File content, long presentBytes, DataSize data) throws IOException {
             reclaimer.admit(content.sizeBytes());
@@ -145,8 +146,8 @@ public final class Reservations {
             }
         }
 
-        /// Releases the reservation for bytes that have been written. Call this after each write that [#cover]
-        /// has allowed.
+        /// Subtracts written bytes from this reservation. Call [#cover] before each write, and this method after
+        /// it.
         public void written(long bytes) {
             leftBytes -= bytes;
             usedBytes += bytes;
@@ -160,8 +161,8 @@ public final class Reservations {
             return reclaimer.reclaimSpace(bytes);
         }
 
-        /// Records that the content needed more space than was reserved. The next attempt reserves twice as much
-        /// as this attempt has used.
+        /// Records that the reservation for a content was too small. The next attempt will reserve twice the
+        /// space that this attempt has used.
         public void markTooSmall(Digest content) {
             if (underrated.size() >= UNDERRATED_MAX) {
                 underrated.clear();

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Thrown if a node cannot write a content to its own disk. Retrying or fetching from another peer does not help
-/// until an administrator has fixed the cause, so the message is shown in the status.
+/// Thrown if a node cannot write file data to its own disk. The message is shown in `lockstep status`, because an
+/// administrator has to fix the cause. Until then, neither retrying nor fetching from another peer helps.
 public sealed class WriteRefused extends IOException permits InsufficientSpace {
     private static final long serialVersionUID = 1;
 
@@ -25,8 +25,8 @@ public sealed class WriteRefused extends IOException permits InsufficientSpace {
         return refused;
     }
 
-    /// Returns the reason if the failure was caused by a disk of this node or of a peer, and an empty result
-    /// otherwise.
+    /// Extracts the reason from a failure that was caused by a disk error on this node or on a peer. Returns an
+    /// empty result for any other failure.
     public static Optional<String> reason(@Nullable Throwable failure) {
         Optional<String> reason = Optional.empty();
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -34,7 +34,8 @@ public sealed class WriteRefused extends IOException permits InsufficientSpace {
             if (cause instanceof WriteRefused) {
                 return Optional.of(message);
             }
-            // Peers that run release 1.0.0 report only a full disk, and only as part of the error text.
+            // A peer that runs release 1.0.0 reports no disk error except a full disk. That report has to be
+            // found in the error text.
             int from = message.indexOf(Errno.NO_SPACE.text());
             reason = from < 0 ? reason : Optional.of(message.substring(from));
         }

@@ -9,14 +9,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/// A POSIX access control list (ACL, see acl(5)), which maps each holder to permissions from 0 to 7. The holders
-/// are `u:` (the owner), `u:games` (a named user), `g:` (the owning group), `g:staff` (a named group), `m:` (the
-/// mask) and `o:` (others). Users and groups are identified by id on disk, and by name in the cluster.
+/// A POSIX access control list (ACL, see acl(5)). The list maps each "holder" (a user, a group or a class of
+/// users) to permissions from 0 to 7. The holders are `u:` (the owner), `u:games` (a named user), `g:` (the
+/// owning group), `g:staff` (a named group), `m:` (the mask) and `o:` (others). Users and groups are identified
+/// by id on disk, and by name in the cluster.
 public final class AccessList {
     public static final AccessList NONE = new AccessList();
 
-    /// The maximum number of entries in a list. In a longer list, all named users and groups are replaced by one
-    /// anonymous holder, which gets the permissions that they all have in common.
+    /// The maximum number of entries in an ACL. In a longer ACL, the entries of all named users and groups are
+    /// merged into one anonymous entry. That entry gets only the permissions that all merged entries have in
+    /// common.
     static final int RULES_MAX = 64;
 
     private static final String NAMELESS = "u:-1";
@@ -26,7 +28,7 @@ public final class AccessList {
     private static final String OTHERS = "o:";
     private static final int ALL = 7;
 
-    /// The kinds of holder, in the order that the kernel requires, see `linux/posix_acl_xattr.h`.
+    /// The types of ACL entry, in the order that the kernel requires, see `linux/posix_acl_xattr.h`.
     private static final List<String> KINDS = List.of(OWNER, GROUP, MASK, OTHERS);
 
     private static final List<Integer> TAGS = List.of(1, 4, 16, 32);
@@ -34,7 +36,8 @@ public final class AccessList {
     private static final int HEADER_BYTES = 4;
     private static final int RULE_BYTES = 8;
 
-    /// The permissions of each holder. The map is not modified once the list has been built.
+    /// Maps each ACL entry, such as `u:games`, to its permissions. The map is not modified once the list has been
+    /// built.
     private final SortedMap<String, Integer> rules = new TreeMap<>(
             Comparator.comparingInt((String who) -> KINDS.indexOf(kind(who))).thenComparing(Comparator.naturalOrder()));
 
@@ -145,7 +148,8 @@ public final class AccessList {
             return has(groups.contains(group) ? 0 : permissions(OTHERS), wanted);
         }
         if (rules.containsKey(NAMELESS)) {
-            // The anonymous holder may include this user, so grant only the permissions that apply in every case.
+            // The entries of an overlong ACL were merged, so it is unknown whether this user had an entry. Grant
+            // only the permissions that the user would have in either case.
             return has(masked(permissions(NAMELESS)) & masked(permissions(GROUP)) & permissions(OTHERS), wanted);
         }
         if (rules.containsKey(OWNER + user)) {
@@ -166,7 +170,7 @@ public final class AccessList {
         return (permissions & wanted) == wanted;
     }
 
-    /// Applies the mask, which limits all holders except the owner and `o:` (others).
+    /// Applies the ACL mask, which limits all entries except those of the owner and of `o:` (others).
     private int masked(int permissions) {
         return permissions & rules.getOrDefault(MASK, ALL);
     }
@@ -178,8 +182,9 @@ public final class AccessList {
         return permissions(OWNER) << 6 | group << 3 | permissions(OTHERS);
     }
 
-    /// Returns the permission bits to use on a file system without ACLs. The bits never grant more than the list
-    /// does, even though a named user counts there as a member of the owning group or as one of the others.
+    /// Returns the permission bits to use on a file system without ACLs. On such a file system, a named user gets
+    /// the bits of the owning group or the bits of "others". Both sets of bits are therefore reduced, so that
+    /// nobody gets more access than this ACL grants.
     public int modeAlone() {
         int group = masked(permissions(GROUP));
         int others = permissions(OTHERS);
@@ -190,9 +195,10 @@ public final class AccessList {
         return permissions(OWNER) << 6 | group << 3 | others;
     }
 
-    /// Combines this list with a mode that was replicated separately. A mode that differs from [#modeAlone] was
-    /// set on a node without ACLs. In that case, its bits replace the permissions of the group and of others, and
-    /// named users and groups are limited to the permissions of the group.
+    /// Returns this ACL, updated with a mode that was replicated separately. If the mode differs from
+    /// [#modeAlone], somebody ran `chmod` on a node without ACL support. The changed bits then replace the
+    /// permissions of the group and of "others". Changed group bits also become the mask, which limits the named
+    /// users and groups.
     public AccessList under(int mode) {
         AccessList list = new AccessList();
         list.rules.putAll(rules);
@@ -222,12 +228,12 @@ public final class AccessList {
         return list;
     }
 
-    /// Replaces names with ids, or ids with names. Holders that cannot be translated are dropped. The members of
-    /// a dropped group may count as others on this node, so others are then limited to the permissions of that
-    /// group.
+    /// Replaces names with ids, or ids with names. Entries that cannot be translated are dropped. The members of
+    /// a dropped group would then get the permissions of "others". To avoid granting extra access, the
+    /// permissions of "others" are limited to the permissions of the dropped group.
     ///
-    /// @param translation maps a holder, for example `u:games` to `u:5`; returns an empty string if it cannot
-    ///     translate the holder
+    /// @param translation maps a user or group, for example `u:games` to `u:5`; returns an empty string if there
+    ///     is no translation
     public AccessList translated(UnaryOperator<String> translation) {
         AccessList list = new AccessList();
         rules.forEach((who, permissions) -> {
@@ -241,9 +247,10 @@ public final class AccessList {
         return list;
     }
 
-    /// Returns this list plus the entries of the replicated list `agreed` that this node was unable to set.
+    /// Returns this local ACL, extended by the replicated entries that this node was unable to set.
     ///
-    /// @param left the entries that this node did set, with names instead of ids
+    /// @param agreed the replicated ACL
+    /// @param left the replicated entries that this node was able to set, with names instead of ids
     AccessList completed(AccessList agreed, AccessList left) {
         if (isEmpty()) {
             return left.isEmpty() ? agreed : NONE;

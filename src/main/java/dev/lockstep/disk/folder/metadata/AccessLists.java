@@ -68,7 +68,7 @@ public record AccessLists(AccessList access, AccessList defaults) {
                 access.completed(agreed.access, left.access), defaults.completed(agreed.defaults, left.defaults));
     }
 
-    /// Drops the access ACL if it has no named users or groups, because the permission bits are then equivalent.
+    /// Drops the access ACL if it has no named users or groups. The permission bits already express such an ACL.
     public AccessLists besideMode() {
         return access.named().isEmpty() ? new AccessLists(AccessList.NONE, defaults) : this;
     }

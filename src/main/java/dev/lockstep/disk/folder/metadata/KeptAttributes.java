@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /// `user.*` attributes and the SELinux label. File capabilities are dropped, just as the kernel drops them when a
 /// program writes to the file.
 ///
-/// A new file gets the SELinux label of its directory, as it would from the kernel if a program created it there.
+/// A new file gets the SELinux label of its directory, like a file that a program creates in that directory.
 /// Lockstep has to set the label itself, because it creates the file elsewhere and a rename keeps the old label.
 ///
 /// @param values the value of each attribute, by attribute name
@@ -75,8 +75,8 @@ public record KeptAttributes(Map<Bytes, Bytes> values) {
         return values.isEmpty() ? NONE : new KeptAttributes(values);
     }
 
-    /// Writes the attributes. Those that this process may not set are skipped, because writing the file is more
-    /// important.
+    /// Writes the attributes. An attribute that this process may not set is skipped, so that the file can still
+    /// be replicated.
     public void write(Scratch scratch, SystemCall set, Call call) {
         values.forEach((name, value) -> {
             MemorySegment bytes = scratch.io().asSlice(NAME_BYTES_MAX);

@@ -35,7 +35,8 @@ public record Stamp(
         int group,
         @Nullable String lists) {
 
-    /// Whether both stamps describe the same file. A reused inode number is recognized by its creation time.
+    /// Whether both sets of stat data describe the same file. The creation time distinguishes two files that had
+    /// the same inode number.
     public boolean isSameInode(Stamp other) {
         return device == other.device && inode == other.inode && birthNanos == other.birthNanos;
     }
@@ -56,7 +57,8 @@ public record Stamp(
         this(kind, device, inode, birthNanos, sizeBytes, mtimeNanos, ctimeNanos, mode, links, owner, group, null);
     }
 
-    /// Whether the entry is unchanged between the two stamps, within the resolution of the file system's clock.
+    /// Whether the stat data shows no change since `other`. A change within one tick of the file system's clock
+    /// may go undetected.
     public boolean isUnchangedSince(Stamp other) {
         return isSameInode(other)
                 && kind == other.kind
@@ -66,13 +68,13 @@ public record Stamp(
                 && isAllowedAs(other);
     }
 
-    /// Whether this stamp describes the same file as `before`, and the file has grown.
+    /// Whether this stat data describes the same file as `before`, with a larger size.
     public boolean isLongerThan(Stamp before) {
         return isSameInode(before) && sizeBytes > before.sizeBytes;
     }
 
-    /// Whether both stamps have the same owner, group and mode. The access control lists are also compared if
-    /// they were read for both stamps.
+    /// Whether the owner, group and mode are the same as in `other`. The access control lists are compared too,
+    /// if both objects include them.
     public boolean isAllowedAs(Stamp other) {
         return owner == other.owner
                 && group == other.group
@@ -80,7 +82,8 @@ public record Stamp(
                 && (lists == null || other.lists == null || lists.equals(other.lists));
     }
 
-    /// Returns the replicated attributes without the owner and the group. [Owners#attributesOf] includes those.
+    /// Returns the replicated attributes without the owner and the group. To include the owner and the group, use
+    /// [Owners#attributesOf].
     public Attributes attributes() {
         int permissions = kind == Kind.SYMLINK ? Attributes.MODE_MASK : mode & Attributes.MODE_MASK;
         return new Attributes(permissions, kind == Kind.DIRECTORY ? 0 : mtimeNanos);
@@ -132,7 +135,7 @@ public record Stamp(
                 newLists);
     }
 
-    /// Written by hand because the generated method is slow, see [dev.lockstep.base.model].
+    /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1 compiler.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Stamp that

@@ -74,8 +74,9 @@ public final class RocksIndexStore implements IndexStore {
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxOpenFiles(64)
-                // By default, RocksDB divides this limit among 64 shards, so that each holds very few tables. Tables
-                // in the same shard then evict each other, and a read has to load a whole index and filter again.
+                // By default, RocksDB divides the limit on open files among 64 cache shards, so each shard holds
+                // very few tables. Tables in the same shard then evict each other, and a read has to reload a
+                // table's index and Bloom filter.
                 .setTableCacheNumshardbits(0)
                 .setTableFormatConfig(table);
         this.writeOptions = new WriteOptions();
@@ -161,9 +162,9 @@ public final class RocksIndexStore implements IndexStore {
         return records.isValid() && Arrays.equals(records.key(), key);
     }
 
-    /// Returns the first key that is greater than all keys with the given prefix, as the upper bound for an
-    /// iterator. Without this bound, an iterator steps over every removed record until it finds a live record,
-    /// and deleting many files takes quadratic time.
+    /// Returns the first key that is greater than all keys with the given prefix, for use as an iterator's upper
+    /// bound. Without the bound, an iterator would step over all tombstones until the next live record. Deleting
+    /// many files would then take quadratic time.
     private static byte[] after(byte[] prefix) {
         for (int last = prefix.length - 1; last >= 0; last--) {
             if (prefix[last] != (byte) 0xff) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// Tests where contents are split into chunks.
+/// Tests the chunk boundaries that content-defined chunking produces.
 final class ChunkTest {
     private static final int BYTES = 16 << 20;
 
@@ -50,7 +50,8 @@ final class ChunkTest {
         assertThat(news(before, cut(other, 0))).isBetween(1, 2);
     }
 
-    /// Peers split their own revision on request. Splitting a stream of bytes must produce the same chunks.
+    /// A file is split either while it is being hashed, or later when a peer asks for its chunks. Both methods
+    /// must produce the same chunks.
     @Test
     void streamingAndOnDemandChunkingProduceTheSameChunks() throws IOException {
         KnownChunks known = new KnownChunks();

@@ -95,7 +95,8 @@ final class ReservationsTest {
         }
     }
 
-    /// The sender may report too little data, because its file system may compress files.
+    /// The sender may underestimate the disk space that a sparse file needs, because the sender's file system may
+    /// compress files.
     @Test
     void retryReservesMoreSpaceIfASparseFileWasUnderestimated() throws IOException {
         try (StoreFixture scene = scene()) {
