@@ -53,7 +53,7 @@ public final class SuspiciousRules {
     /// @param reason why the line does not match the files that it seems to name
     /// @param right the suggested replacement lines
     /// @param meant rules that match the files that the author probably meant
-    /// @param isClear whether the syntax alone proves the mistake; otherwise the line is reported only if `meant`
+    /// @param isClear whether the syntax alone proves the mistake. If false, the line is reported only if `meant`
     ///     matches a file
     private record Doubt(Rule rule, String reason, List<String> right, List<Rule> meant, boolean isClear) {
         static Doubt of(Rule rule, String reason, List<String> right, boolean isClear) {
@@ -150,8 +150,8 @@ public final class SuspiciousRules {
         return new Doubt(doubt.rule(), doubt.reason(), right, doubt.meant(), doubt.isClear());
     }
 
-    /// Detects invisible characters in a rule. File names can contain such characters but rarely begin with one,
-    /// so only a leading invisible character proves a mistake.
+    /// Detects invisible characters in a rule. Only an invisible character at the start of the rule proves a
+    /// mistake. File names can contain such characters, but rarely begin with one.
     private static Optional<Doubt> invisible(Rule rule, String text) {
         String ordinary = SavedText.withOrdinarySpaces(text).strip();
         boolean isFirst = SavedText.invisibleCharacter(text.substring(0, Math.min(1, text.length())))
@@ -169,20 +169,23 @@ public final class SuspiciousRules {
         if (!text.equals(text.strip())) {
             return text.strip().startsWith("#") || text.strip().endsWith("\\")
                     ? Optional.empty()
-                    : right(rule, "surrounding white space is part of the pattern", text.strip(), folder);
+                    : right(rule, "surrounding white space is treated as part of the file name", text.strip(), folder);
         }
         if (comment.matches()) {
             return right(rule, "a comment must be on a separate line", comment.group("rule"), folder);
         }
         if (quoted.matches()) {
-            return right(rule, "quotes are part of the pattern", quoted.group("rule"), folder);
+            return right(rule, "quotes are treated as part of the file name", quoted.group("rule"), folder);
         }
         if (text.startsWith(own)) {
             return right(
-                    rule, "a path starts with / at the top of the folder", text.substring(own.length() - 1), folder);
+                    rule,
+                    "a leading / anchors a pattern at the top of the folder",
+                    text.substring(own.length() - 1),
+                    folder);
         }
         if (text.startsWith("./")) {
-            return right(rule, "a path starts with / at the top of the folder", text.substring(1), folder);
+            return right(rule, "a leading / anchors a pattern at the top of the folder", text.substring(1), folder);
         }
         if (EMPTY_STEP.matcher(text).find()) {
             return right(
@@ -205,7 +208,7 @@ public final class SuspiciousRules {
             return right(rule, "regular expressions are not supported", glob, folder);
         }
         return BACKSLASH.matcher(text).matches()
-                ? right(rule, "directories are separated by /", text.replace('\\', '/'), folder)
+                ? right(rule, "directories must be separated by /, not by a backslash", text.replace('\\', '/'), folder)
                 : Optional.empty();
     }
 
@@ -231,7 +234,7 @@ public final class SuspiciousRules {
         long anchored = parts.stream().filter(part -> part.startsWith("/")).count();
         return parts.size() < 2 || text.contains("\\")
                 ? Optional.empty()
-                : Optional.of(Doubt.of(rule, "each line holds only one pattern", parts, clear > 1 || anchored > 1));
+                : Optional.of(Doubt.of(rule, "a line can hold only one pattern", parts, clear > 1 || anchored > 1));
     }
 
     /// Detects accented letters that may be normalized differently on disk. Unicode can encode many letters in
@@ -244,7 +247,7 @@ public final class SuspiciousRules {
                 ? Optional.empty()
                 : Optional.of(new Doubt(
                         rule,
-                        "the name on disk encodes its accents in a different Unicode normalization form",
+                        "the file name and the pattern use different Unicode normalization forms for accents",
                         List.of(ACCENTED.matcher(apart).replaceAll("*")),
                         Doubt.rules(rule, List.of(other)),
                         false));
@@ -258,9 +261,9 @@ public final class SuspiciousRules {
         private final FolderRoot root;
         private final List<Doubt> doubts;
         private final long deadlineNanos;
-        /// One bit for each suspicious rule, which is set if the rule matches a file as it is written.
+        /// Has one bit per suspicious rule. The bit is set if the uncorrected rule matches a file.
         private final BitSet matching = new BitSet();
-        /// One bit for each suspicious rule, which is set if a file exists that the author probably meant.
+        /// Has one bit per suspicious rule. The bit is set if the corrected rule would match a file.
         private final BitSet missing = new BitSet();
         private boolean isWhole;
 

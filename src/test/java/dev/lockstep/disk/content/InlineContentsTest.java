@@ -15,14 +15,15 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the cache of contents that have arrived in the log but have not been placed in the folder yet.
+/// Tests the cache of small file contents that have arrived in the Raft log but have not been written to the
+/// folder yet.
 final class InlineContentsTest {
     private static final Bytes BYTES = Bytes.utf8("just committed");
     private static final Content.File CONTENT = new Content.File(Digest.of(BYTES), BYTES.size());
 
     /// A client that has just written a file through the API must be able to read it back immediately.
     @Test
-    void contentCanBeReadBeforeItIsWrittenToTheFolder(@TempDir Path directory) throws IOException {
+    void contentIsReadableBeforeBeingWrittenToTheFolder(@TempDir Path directory) throws IOException {
         try (StoreFixture scene = new StoreFixture(directory, UnaryOperator.identity())) {
             scene.store.inline().add(CONTENT.digest(), BYTES, 5);
 
@@ -54,10 +55,10 @@ final class InlineContentsTest {
         assertThat(contents.takeSurplus()).isNull();
     }
 
-    /// An evicted content that is not placed yet would have to be written to disk, and read again when it is
-    /// placed.
+    /// Evicting a content that is not in the folder yet is expensive. The content would have to be saved to disk,
+    /// and read back later.
     @Test
-    void placedContentIsEvictedBeforeOlderUnplacedContent() {
+    void contentAlreadyWrittenToTheFolderIsEvictedFirst() {
         InlineContents contents = new InlineContents();
         Bytes large = Bytes.wrap(new byte[10 << 20]);
         Bytes larger = Bytes.wrap(new byte[11 << 20]);

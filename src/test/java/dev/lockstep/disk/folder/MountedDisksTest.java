@@ -58,9 +58,9 @@ class MountedDisksTest {
         return Objects.requireNonNull(root.stat(RelativePath.of(path))).device();
     }
 
-    /// While the disk is unmounted, another disk takes the kernel's device number that it had.
+    /// While the first disk is unmounted, the kernel assigns its device number to a second disk.
     @Test
-    void diskKeepsItsNumberWhenItIsRemounted() throws Exception {
+    void remountedDiskKeepsTheSameDeviceNumber() throws Exception {
         Path image = home.resolve("image");
         run("truncate", "-s", "8M", image.toString());
         run("mkfs.ext4", "-q", "-F", image.toString());
@@ -83,7 +83,7 @@ class MountedDisksTest {
     }
 
     @Test
-    void differentDiskAtTheSameMountPointGetsADifferentNumber() throws Exception {
+    void differentDiskAtTheSameMountPointGetsANewDeviceNumber() throws Exception {
         long first = device("media");
         run("umount", media.toString());
         assertThat(device("media")).isZero();
@@ -115,9 +115,9 @@ class MountedDisksTest {
         assertThat(root.disks().points()).isEmpty();
     }
 
-    /// This happens with a FUSE file system that a user has mounted privately, or whose daemon has exited.
+    /// A mounted disk can be inaccessible if it is a user's private FUSE mount, or if the FUSE daemon has exited.
     @Test
-    void syncSkipsInaccessibleDisksUnlessAWrittenDiskHasFailed() throws Exception {
+    void syncIgnoresAFailedDiskUnlessTheNodeHasWrittenThere() throws Exception {
         for (Errno closed : List.of(Errno.PERMISSION, Errno.DEVICE_FAILED, Errno.NOT_FOUND)) {
             root.disks().sync(point -> {
                 throw FolderException.of(closed, "open", point);

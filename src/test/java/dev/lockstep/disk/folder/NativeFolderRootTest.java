@@ -84,9 +84,10 @@ final class NativeFolderRootTest {
         assertThat(root.stat(path("l/x"))).isNull();
     }
 
-    /// A thread that keeps directories open must not find a file at its old path after moving the file itself.
+    /// After a thread has moved a file, the thread's cache of open directories must not show the file at the old
+    /// path.
     @Test
-    void threadSeesItsOwnRenamesWhileDirectoriesAreCached() throws IOException {
+    void directoryCacheReflectsRenamesByTheSameThread() throws IOException {
         Files.createDirectories(dir.resolve("a/below"));
         Files.createDirectories(dir.resolve("b"));
         Files.writeString(dir.resolve("a/f"), "of a");
@@ -108,10 +109,10 @@ final class NativeFolderRootTest {
         assertThat(dir.resolve("b/below/f")).hasContent("of a");
     }
 
-    /// If another program renames a directory that a thread keeps open, the thread's operations follow that
-    /// directory. They must never act on the symlink that has taken the old name.
+    /// Another program renames a directory that the thread has cached, and creates a symlink with the old name.
+    /// The thread's operations may still act on the renamed directory, but must never follow the symlink.
     @Test
-    void cachedDirectoryDoesNotFollowASymlinkThatTookItsName() throws IOException {
+    void symlinkThatReplacesACachedDirectoryIsNotFollowed() throws IOException {
         Files.createDirectories(dir.resolve("a"));
         Files.writeString(dir.resolve("a/f"), "");
         try (var _ = root.stay()) {
@@ -142,7 +143,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void symlinkHasItsOwnMtimeAndTarget() throws IOException {
+    void operationsOnASymlinkDoNotFollowTheSymlink() throws IOException {
         Bytes target = Bytes.wrap(new byte[] {'.', '.', '/', (byte) 0xfe});
         root.symlink(target, path("l"));
         root.setMtime(path("l"), 77);
@@ -173,8 +174,8 @@ final class NativeFolderRootTest {
         assertRefused(Errno.NOT_DIRECTORY, () -> root.list(created("plain")));
     }
 
-    /// A node checks the free space before it receives a file, so tests with a full disk rarely reach a failing
-    /// write. This write ends beyond the largest possible offset, which the kernel refuses on every file system.
+    /// Filling the disk rarely makes a write fail, because a node checks the free space first. This test instead
+    /// writes beyond the largest possible offset, which the kernel refuses on every file system.
     @Test
     void writeThatTheKernelRefusesThrowsAnException() throws IOException {
         try (FileHandle file = root.createExclusive(path("f"), 0644)) {
@@ -293,7 +294,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void accessControlListsAreReadBackExactlyAsTheyWereSet() throws IOException {
+    void accessControlListsAreReadBackUnchanged() throws IOException {
         create("f", "F");
         root.symlink(Bytes.utf8("f"), path("l"));
         root.mkdir(path("d"), 0755);
@@ -338,7 +339,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void renameKeepsReplacesOrSwapsTheTargetDependingOnTheMode() throws IOException {
+    void renameModeDecidesWhatHappensToAnExistingTarget() throws IOException {
         create("a", "A");
         create("b", "B");
         assertRefused(Errno.EXISTS, () -> rename("a", "b", RenameMode.NO_REPLACE));
@@ -374,7 +375,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void rmdirRemovesOnlyEmptyDirectoriesAndUnlinkOnlyFiles() throws IOException {
+    void rmdirNeedsAnEmptyDirectoryAndUnlinkNeedsAFile() throws IOException {
         root.mkdir(path("d"), 0755);
         create("d/f", "");
         assertRefused(Errno.NOT_EMPTY, () -> root.rmdir(path("d")));
@@ -411,7 +412,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void openWritersAreDetectedAndABrokenLeaseDoesNotKillTheProcess() throws Exception {
+    void checkForOpenWritersSurvivesConcurrentOpens() throws Exception {
         create("f", "");
         try (FileHandle file = root.openRead(path("f"))) {
             assertThat(file.hasOpenWriters()).isFalse();
@@ -438,7 +439,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void replacingAParentWithASymlinkNeverLeadsOutsideTheFolder() throws Exception {
+    void symlinkRaceCannotRedirectOperationsOutsideTheFolder() throws Exception {
         Files.createDirectory(dir.resolve("real"));
         Files.createSymbolicLink(dir.resolve("link"), outside);
         Files.writeString(outside.resolve("secret"), "secret");
@@ -484,7 +485,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void rootDetectsThatItsDirectoryWasMovedOrReplaced() throws IOException {
+    void movedOrReplacedRootDirectoryIsDetected() throws IOException {
         assertThat(root.isInPlace()).isTrue();
         Files.move(dir, dir.resolveSibling("moved"), StandardCopyOption.ATOMIC_MOVE);
         assertThat(root.isInPlace()).isFalse();

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that only one node at a time can use a state directory or a folder, and that a refused start names the
-/// process that holds it.
+/// Tests that only one node at a time can use a state directory or a folder. The error for a second node must
+/// name the process that holds the lock.
 final class StateDirectoryTest {
     private static final InstantSource AT_SECOND_100 = InstantSource.fixed(Instant.ofEpochSecond(100));
 
@@ -66,7 +66,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void secondNodeOnTheSameStateDirectoryIsRefusedWithTheFirstNodesPid() throws Exception {
+    void secondNodeCannotUseTheSameStateDirectory() throws Exception {
         StateDirectory first = open(config("f", "s"));
         assertThatThrownBy(() -> open(config("g", "s")))
                 .isInstanceOf(StartRefused.class)
@@ -77,7 +77,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void secondNodeOnTheSameFolderIsRefusedAndUnlocksItsStateDirectory() throws Exception {
+    void secondNodeCannotUseTheSameFolder() throws Exception {
         StateDirectory first = open(config("f", "s"));
         Path link = Files.createSymbolicLink(home.resolve("link"), home.resolve("f"));
         for (String folder : new String[] {"f", link.getFileName().toString()}) {
@@ -90,8 +90,8 @@ final class StateDirectoryTest {
         open(config("f", "other")).close();
     }
 
-    /// If the state directory has records of the folder's files, an unmounted or deleted folder must not be
-    /// created again.
+    /// Once a node has run, a missing folder must not be recreated as an empty directory. The folder may be on a
+    /// disk that is merely unmounted.
     @Test
     void missingFolderIsNotRecreatedAfterTheNodeHasRun() throws Exception {
         NodeConfig config = config("f", "s");
@@ -129,7 +129,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void damagedIncarnationFileIsReportedWithItsPath() throws Exception {
+    void errorNamesTheDamagedIncarnationFile() throws Exception {
         try (StateDirectory state = open(config("f", "s"))) {
             Path file = state.part(StateDirectory.INCARNATION);
             Files.writeString(file, "seven");
@@ -141,7 +141,7 @@ final class StateDirectoryTest {
 
     /// A downgrade to an older release must not damage anything.
     @Test
-    void stateWrittenByANewerReleaseIsRefusedAndNotModified() throws Exception {
+    void stateDirectoryFromANewerReleaseIsRefusedAndLeftUnchanged() throws Exception {
         NodeConfig config = config("f", "s");
         open(config).close();
         CheckedFile.write(FILES, config.state(), "format", "format 99\nbuild 7.5.1\n");
@@ -200,7 +200,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void portInUseErrorNamesTheProcessThatHoldsThePort() throws Exception {
+    void errorForAnOccupiedPortNamesTheListeningProcess() throws Exception {
         PortHolder ports = new PortHolder(Machine.real());
         int port = FreePorts.next();
         try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
