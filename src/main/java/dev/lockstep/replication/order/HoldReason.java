@@ -31,7 +31,7 @@ public enum HoldReason {
     COPYING(Effect.DELAYS, "is being transferred to a majority of the servers"),
     /// An earlier change of the same file, or the creation of its directory, has a pending proposal. The hold
     /// ends when this node has recorded the outcome of that proposal.
-    UNDECIDED(Effect.DELAYS, "waits for the commit of its previous version or of its directory"),
+    UNDECIDED(Effect.DELAYS, "waits until its previous version or its directory is committed"),
     /// Proposals that this node sent before its last restart may still be committed, so the base revisions in the
     /// folder index are not certain. The hold ends when the node knows which of those proposals took effect.
     EARLIER_RUN(Effect.DELAYS, "waits for the commits that were in progress when the node stopped"),
@@ -41,7 +41,7 @@ public enum HoldReason {
     /// A directory was just renamed, and another directory may be about to take its old name. Both renames should
     /// be committed together. The hold ends after 50 ms if no directory takes the name. Otherwise it ends when
     /// the files of the new directory are committed, or after 3 s.
-    REPLACEMENT(Effect.DELAYS, "was renamed, and waits for another directory that may take its old name"),
+    REPLACEMENT(Effect.DELAYS, "was renamed, and waits in case another directory takes the old name"),
     /// A log file was rotated, and its last lines have not been read or have not reached a majority yet. All
     /// changes of the plan wait, because the renames and the new log file belong together. The hold ends when the
     /// last lines can be committed, or after 2 s.
@@ -53,7 +53,7 @@ public enum HoldReason {
     /// `DeletionGuard` has halted deletions or all changes, or the path is on a disk that is not mounted. The
     /// hold ends when the missing folder, disk or files are back, or when an administrator runs
     /// `lockstep resume`.
-    HALTED(Effect.BLOCKS, "is held back because the folder is halted or a disk is not mounted"),
+    HALTED(Effect.BLOCKS, "is held back because replication is halted or a disk is not mounted"),
 
     // --- committed changes that are not placed yet ---
 
@@ -89,7 +89,7 @@ public enum HoldReason {
     /// The plan has no step for the change yet, because the change first needs its directory, a free name or a
     /// complete scan. The hold ends when a later plan has a step for it. If no plan does, the reason becomes
     /// [#STUCK].
-    NOT_PLANNED(Effect.DELAYS, "waits until its directory exists, its name is free or a scan has finished"),
+    NOT_PLANNED(Effect.DELAYS, "waits for its parent directory, for a free name or for the end of a scan"),
     /// The change has had no step for 10 s although the scan is complete, or no further plan is expected to have
     /// a step for it (see [UnplannedChanges]). Later changes stop waiting for it, so that one file cannot block
     /// the folder. The hold ends when a plan has a step for the change after all.

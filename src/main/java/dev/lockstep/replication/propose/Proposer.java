@@ -346,7 +346,8 @@ public final class Proposer {
         if (hasSession()) {
             log.atInfo()
                     .addKeyValue("session", incarnation)
-                    .log("opening a new session, because this node was unreachable, reverted or cloned");
+                    .log("opening a new session, because this node was unreachable,"
+                            + " restored from a snapshot or cloned");
         }
         state = State.CLOSED;
         incarnation++;

@@ -82,10 +82,10 @@ record PathStates(FolderTrees trees, Scans scans, ProposalGate gate, PlacingOrde
         }
         Inode inode = item != null ? item.inode() : record == null ? null : record.inode();
         if (inode != null && trees.disk().undecided().contains(inode)) {
-            return Optional.of(new Found(Stage.UNCOMMITTED, "is proposed, and waits for its commit"));
+            return Optional.of(new Found(Stage.UNCOMMITTED, "was sent to the cluster and is not committed yet"));
         }
         return isChanged || (record == null && scans.isPending(path))
-                ? Optional.of(new Found(Stage.UNCOMMITTED, "is waiting to be read and proposed"))
+                ? Optional.of(new Found(Stage.UNCOMMITTED, "is waiting to be read and sent to the cluster"))
                 : Optional.empty();
     }
 

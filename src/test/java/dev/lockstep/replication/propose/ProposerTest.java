@@ -83,7 +83,7 @@ final class ProposerTest {
     }
 
     @Test
-    void committedProposalIsNotResentBeforeThisNodeReachesItsLogIndex() {
+    void committedProposalIsNotResentWhileTheNodeLagsBehind() {
         propose(Bytes.utf8("a change"));
         sent.getFirst().complete(7L);
 
@@ -99,7 +99,7 @@ final class ProposerTest {
 
     @ParameterizedTest
     @CsvSource({"0,4,4", "100000,5,10"})
-    void acknowledgedProposalsFreeTheWindowOfAHighLatencyLink(int window, int atOnce, int proposals) {
+    void acknowledgementsAllowMoreProposalsOnAHighLatencyLink(int window, int atOnce, int proposals) {
         windowBytes = window;
         fill();
         assertThat(sent).hasSize(atOnce);

@@ -30,7 +30,7 @@ final class AttributeChangesTest {
     }
 
     @Test
-    void remoteDeletionWinsOverLocalChmodAfterAtMostOneProposal() throws Exception {
+    void remoteDeletionWinsOverALocalChmod() throws Exception {
         Path file = Files.writeString(solo.folder.resolve("a"), "one");
         solo.start();
         solo.stop();
@@ -43,7 +43,7 @@ final class AttributeChangesTest {
     }
 
     @Test
-    void remoteDeletionWinsOverLocalMtimeChangeAfterAtMostOneProposal() throws Exception {
+    void remoteDeletionWinsOverALocalMtimeChange() throws Exception {
         Path file = Files.writeString(solo.folder.resolve("a"), "one");
         solo.start();
         solo.stop();

@@ -59,7 +59,7 @@ final class BarrierTest {
 
     /// A commit from before the restart may not have been written to the folder yet.
     @Test
-    void noCommitCountsAsPlacedUntilTheFolderIsComparedWithTheCatalog() throws Exception {
+    void restartedNodeChecksTheFolderBeforeReportingCommitsAsWritten() throws Exception {
         solo.stop();
         Entry missing = solo.peerCreates("f", "committed before the kill");
         solo.launchAfterKill();
@@ -82,7 +82,7 @@ final class BarrierTest {
 
     /// A program keeps one file open for longer than a normal save takes.
     @Test
-    void waitForPlacedCommitsSkipsFileThatIsOpenForWriting() throws Exception {
+    void syncReportsAnIncomingFileThatIsOpenForWriting() throws Exception {
         solo.peerCreates("open", "one");
         solo.awaitSettled();
         long before = solo.logIndex();
@@ -111,7 +111,7 @@ final class BarrierTest {
 
     /// The node never tries to write the file itself, because its directory does not exist.
     @Test
-    void waitForPlacedCommitsSkipsFilesWhoseDirectoryCannotBeCreated() throws Exception {
+    void syncReportsAnIncomingDirectoryThatCannotBeCreated() throws Exception {
         solo.stop();
         solo.seen = root -> FaultyRoot.of(root, faults);
         solo.start();

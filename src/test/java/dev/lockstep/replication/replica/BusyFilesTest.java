@@ -43,7 +43,7 @@ final class BusyFilesTest {
 
     /// Without this delay, a file that changes constantly would cause an endless series of proposals.
     @Test
-    void writeDuringAPendingProposalIsProposedAfterTheSettleTime() throws Exception {
+    void fileModifiedDuringACommitIsProposedAfterTheDebounceDelay() throws Exception {
         int proposals = writeDuringProposal(Hint.Cause.CLOSED, Hint.Cause.MODIFIED);
         awaitDecided();
         assertThat(solo.status().isSettled()).isFalse();
@@ -54,7 +54,7 @@ final class BusyFilesTest {
 
     /// A write through a memory mapping causes no event. The mapping keeps the file open.
     @Test
-    void writeWithoutAnEventIsDetectedAfterTheSettleTime() throws Exception {
+    void modificationWithoutAnEventIsDetectedAfterTheDebounceDelay() throws Exception {
         try (var _ = FileChannel.open(file, StandardOpenOption.WRITE)) {
             writeDuringProposal(Hint.Cause.MODIFIED, null);
             awaitDecided();
@@ -64,7 +64,7 @@ final class BusyFilesTest {
     }
 
     @Test
-    void fileClosedDuringAPendingProposalIsProposedWithoutDelay() throws Exception {
+    void fileClosedDuringACommitIsProposedWithoutDelay() throws Exception {
         writeDuringProposal(Hint.Cause.CLOSED, Hint.Cause.CLOSED);
         assertCommitted("third");
     }

@@ -122,7 +122,7 @@ final class ChangingFilesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100_000, LARGE})
-    void barrierSkipsAChangingFileAndWaitsForOtherFiles(int sizeBytes) throws IOException {
+    void syncSkipsAChangingFileAndWaitsForOtherFiles(int sizeBytes) throws IOException {
         start(sizeBytes);
         writeDuringReads();
         Files.writeString(solo.folder.resolve("page"), "new");
@@ -136,7 +136,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void barrierSkipsANewFileThatKeepsChanging() throws IOException {
+    void syncSkipsANewFileThatKeepsChanging() throws IOException {
         solo.start();
         Files.write(image, new byte[LARGE]);
         writeDuringReads();
@@ -158,7 +158,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void changingFileIsReportedAsSkippedOnlyForPathsThatContainIt() throws IOException {
+    void syncOfADirectoryReportsOnlyChangingFilesInThatDirectory() throws IOException {
         start(LARGE);
         writeDuringReads();
         RelativePath directory = IMAGE.parent();
@@ -202,7 +202,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void barrierAfterTheLastWriteWaitsForTheFile() throws IOException {
+    void syncWaitsForAFileThatHasStoppedChanging() throws IOException {
         start(LARGE);
         writeDuringReads();
         awaitListed();
@@ -231,7 +231,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void remoteEditOfAChangingFileIsReportedAsUnplaceable() throws IOException {
+    void remoteEditOfAChangingFileIsReportedAsNotWritten() throws IOException {
         start(LARGE);
         writeDuringReads();
         awaitListed();
@@ -257,7 +257,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void fileWhoseVersionsAreCommittedIsNotListedAsChanging() throws IOException {
+    void fileIsNotListedAsChangingIfEveryWriteGetsCommitted() throws IOException {
         start(LARGE);
         for (int step = 0; step < 20; step++) {
             write();

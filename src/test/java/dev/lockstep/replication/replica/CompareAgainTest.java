@@ -26,7 +26,7 @@ final class CompareAgainTest {
     private Path home;
 
     @Test
-    void secondFileRecordedForTheSameEntryIsProposedAsANewFile() throws Exception {
+    void fileIndexedUnderAnotherFilesIdIsProposedAsNew() throws Exception {
         SoloFolder solo = new SoloFolder(home);
         Files.writeString(solo.folder.resolve("first"), "text");
         solo.start();

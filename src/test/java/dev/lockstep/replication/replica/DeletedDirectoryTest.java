@@ -78,7 +78,7 @@ final class DeletedDirectoryTest {
     }
 
     @Test
-    void directoryIsKeptForANewFileWhoseEventIsLate() throws IOException {
+    void undetectedNewFileSurvivesRemoteDeletionOfTheDirectory() throws IOException {
         Files.writeString(directory.resolve("new"), "mine");
         peerDeletesAll();
         solo.awaitSettled();
@@ -87,7 +87,7 @@ final class DeletedDirectoryTest {
     }
 
     @Test
-    void directoryIsKeptForAnEditWhoseEventIsLate() throws IOException {
+    void undetectedEditSurvivesRemoteDeletionOfTheDirectory() throws IOException {
         Files.writeString(directory.resolve("f7"), "my edit");
         peerDeletesAll();
         solo.awaitSettled();
@@ -106,7 +106,7 @@ final class DeletedDirectoryTest {
     }
 
     @Test
-    void directoryIsKeptWhileAFileInItIsOpenForWriting() throws IOException {
+    void fileOpenForWritingDelaysTheDirectoryDeletion() throws IOException {
         try (var _ = FileChannel.open(directory.resolve("f7"), StandardOpenOption.WRITE)) {
             peerDeletesAll();
             solo.until(() -> solo.files().size() == 2);
@@ -119,7 +119,7 @@ final class DeletedDirectoryTest {
 
     /// A program can still write to the renamed directory if that is its working directory.
     @Test
-    void directoryIsRestoredIfAFileIsWrittenIntoItJustAfterRemoval() throws IOException {
+    void directoryIsRestoredIfAProgramAddsAFileDuringRemoval() throws IOException {
         afterRename = () -> {
             try (Stream<Path> paths = Files.walk(solo.state)) {
                 Path taken =

@@ -92,7 +92,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsHaltUntilResumedIfAScanFindsMostFilesMissing() throws Exception {
+    void deletionsHaltIfAScanFindsMostFilesMissing() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -132,7 +132,7 @@ class DeletionProofTest {
 
     /// An API request scans its own path, even before the first scan has listed the folder.
     @Test
-    void deletionsHaltAtStartupEvenIfAnApiRequestFindsTheDirectoryMissingFirst() throws Exception {
+    void apiRequestAtStartupDoesNotBypassTheDeletionHalt() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -186,7 +186,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsWithEventsDuringTheFirstScanAreNotHalted() throws Exception {
+    void deletionsReportedByInotifyDuringStartupAreNotHalted() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -198,7 +198,7 @@ class DeletionProofTest {
 
     /// A node without inotify watches scans every ten seconds, so it finds the same missing files again.
     @Test
-    void confirmedDeletionsAreNotHaltedAgainBeforeTheyAreCommitted() throws Exception {
+    void rescanDoesNotHaltConfirmedDeletionsAgain() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -213,7 +213,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsOfUpToHalfTheEntriesOrUpToAHundredAreNotHalted() throws Exception {
+    void deletionsBelowTheThresholdAreNotHalted() throws Exception {
         makeFiles("many", 250);
         solo.start();
         removeFiles("many", 120);
@@ -250,7 +250,7 @@ class DeletionProofTest {
     /// While an administrator restores lost files, the event queue may overflow. That overflow does not explain
     /// why the other files are missing.
     @Test
-    void lostEventsDoNotEndHalt() throws Exception {
+    void eventOverflowDoesNotEndADeletionHalt() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -266,7 +266,7 @@ class DeletionProofTest {
 
     /// The test uses many files, so that the event queue overflows during the scan.
     @Test
-    void filesFoundMissingJustBeforeAnEventOverflowDoNotHaltDeletions() throws Exception {
+    void deletionsDetectedJustBeforeAnEventOverflowAreNotHalted() throws Exception {
         makeFiles("d", 1000);
         onceMissed("d/f0", () -> solo.replica().hint(new Hint.EverythingDirty("overflow")));
         solo.start();
@@ -354,7 +354,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void massDeletionWithEventsIsNotHalted() throws Exception {
+    void massDeletionReportedByInotifyIsNotHalted() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -375,7 +375,7 @@ class DeletionProofTest {
 
     /// This happens, for example, if a directory with 100,000 files is deleted during a periodic scan.
     @Test
-    void filesFoundMissingDuringAnEventOverflowDoNotHaltDeletions() throws Exception {
+    void deletionsDetectedDuringAnEventOverflowAreNotHalted() throws Exception {
         makeFiles("d", 200);
         // The scan reaches this file after it has found more than 100 of the 150 deleted files missing.
         loseEventsOnceMissed("d/f6");
@@ -413,7 +413,7 @@ class DeletionProofTest {
 
     /// While deletions are halted, no deletion is proposed, even if it has an event.
     @Test
-    void haltAlsoAppliesToLaterDeletionsWithEvents() throws Exception {
+    void haltAlsoBlocksLaterDeletionsThatInotifyReports() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -442,7 +442,7 @@ class DeletionProofTest {
 
     /// The replaced file cannot be deleted from the catalog yet, so its name cannot be reused either.
     @Test
-    void renameOverAnotherFileDuringAHaltCausesNoConflict() throws Exception {
+    void renamingOverAFileDuringAHaltCausesNoConflict() throws Exception {
         makeFiles("d", 5);
         solo.start();
         Path marker = solo.folder.resolve(".lockstep");

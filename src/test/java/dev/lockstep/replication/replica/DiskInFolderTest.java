@@ -86,7 +86,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void barrierWaitsForDeletionsThatAreNotHalted() throws Exception {
+    void syncWaitsForDeletionsOutsideTheUnmountedDisk() throws Exception {
         disk.unmount();
         awaitHalt(NOT_MOUNTED);
         for (int round = 0; round < 20; round++) {
@@ -120,7 +120,7 @@ class DiskInFolderTest {
 
     /// In this test, the mount point itself is missing, too.
     @Test
-    void deletingTheParentOfAMountPointKeepsTheFilesOfTheUnmountedDisk() throws Exception {
+    void filesOnAnUnmountedDiskSurviveDeletionOfTheParentDirectory() throws Exception {
         Path above = Files.createDirectory(solo.folder.resolve("above"));
         Files.writeString(above.resolve("beside"), "on the disk of the folder");
         FakeDisk inner = new FakeDisk(solo.folder, "above/inner", home.resolve("aside2"));
@@ -141,7 +141,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void noFileIsWrittenToTheMountPointWhileTheDiskIsUnmounted() throws Exception {
+    void nodeWritesNothingIntoAnUnmountedMountPoint() throws Exception {
         disk.unmount();
         awaitHalt(NOT_MOUNTED);
         solo.peerCreates("media/deep/new", "from elsewhere");
@@ -209,7 +209,7 @@ class DiskInFolderTest {
 
     /// The files are too large to be copied on the control loop, so a worker copies them.
     @Test
-    void largeFilesReachTheDiskAndTheHistory() throws Exception {
+    void largeFilesCanBeMovedToAndReplacedOnAMountedDisk() throws Exception {
         String first = "first ".repeat(400_000);
         String second = "second".repeat(400_000);
         Files.writeString(solo.folder.resolve("large"), first);
@@ -229,7 +229,7 @@ class DiskInFolderTest {
 
     /// This simulates a process that was killed after it had moved the old file to the disk's staging directory.
     @Test
-    void editLeftInTheStagingDirectoryOfADiskIsRecoveredAfterAKill() throws Exception {
+    void restartRecoversAnEditFromADisksStagingDirectory() throws Exception {
         solo.stop();
         Path hidden = Files.createDirectories(media.resolve(".lockstep"));
         StagedName name = StagedName.gone(
@@ -258,7 +258,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void filesCopiedFromARemovedDiskKeepTheirEntries() throws Exception {
+    void filesCopiedFromARemovedDiskKeepTheirIds() throws Exception {
         EntryId before = solo.entry("media/a").id();
         long revision = solo.entry("media/a").revision().logIndex();
         disk.unmount();

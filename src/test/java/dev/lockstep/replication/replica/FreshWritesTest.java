@@ -59,7 +59,7 @@ final class FreshWritesTest {
 
     /// The attempt to write the peer's edit also detects that the file differs from its index record.
     @Test
-    void brieflyEmptyFileIsNotProposedWhileARemoteEditIsPending() throws Exception {
+    void brieflyEmptyFileIsNotProposedDuringAConflict() throws Exception {
         solo.stop();
         solo.peerEdits("a", "of a peer");
         int before = solo.proposals();

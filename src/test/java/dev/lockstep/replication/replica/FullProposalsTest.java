@@ -102,7 +102,7 @@ final class FullProposalsTest {
     }
 
     @Test
-    void changeTooLargeForALogEntryIsRefusedWithoutBlockingLaterChanges() {
+    void oversizedChangeIsRefusedWithoutBlockingLaterChanges() {
         assertThat(solo.answer(make("never", 8))).containsInstanceOf(Outcome.Refused.class);
         assertThat(solo.answer(make("later", 0))).containsInstanceOf(Outcome.Accepted.class);
         assertThat(entries()).isEqualTo(1);

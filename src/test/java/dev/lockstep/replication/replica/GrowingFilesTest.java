@@ -77,7 +77,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void openReaderSeesRemoteAppendsButNotRemoteRewrites() throws Exception {
+    void openFileHandleSeesRemoteAppendsButNotRemoteRewrites() throws Exception {
         try (FileChannel reader = FileChannel.open(file)) {
             solo.peerEdits("list", "ann\nbob\n");
             solo.awaitSettled();
@@ -91,7 +91,7 @@ final class GrowingFilesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void rewriteThatMissedARemoteAppendBecomesAConflictCopy(boolean isKilled) throws Exception {
+    void localRewriteConflictsWithAConcurrentRemoteAppend(boolean isKilled) throws Exception {
         try (FileChannel program = open()) {
             peerAppends("ann\nbob\n");
             if (isKilled) {
@@ -105,7 +105,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void rewriteThatMissedARemoteAppendConflictsEvenAfterALocalAppend() throws Exception {
+    void localRewriteConflictsWithARemoteAppendEvenAfterALocalAppend() throws Exception {
         try (FileChannel program = open()) {
             peerAppends("ann\nbob\n");
             write(program, 8, "cy\n");
@@ -130,7 +130,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void longerFileCountsAsAppendedOnlyIfItKeepsItsInode() throws Exception {
+    void replacingAFileWithALongerFileIsNotAnAppend() throws Exception {
         Revision first = solo.entry("list").revision();
         Files.writeString(file, "bob\n", StandardOpenOption.APPEND);
         solo.awaitSettled();
@@ -143,7 +143,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void versionCommittedByABarrierIsUnfinishedUntilTheFileIsClosed() throws Exception {
+    void syncedVersionIsMarkedUnfinishedUntilTheFileIsClosed() throws Exception {
         try (FileChannel program = open()) {
             write(program, 0, "dump");
             solo.replica().hint(new Hint.Dirty(LIST, Hint.Cause.MODIFIED));

@@ -27,7 +27,7 @@ class HintsTest {
     /// Otherwise a node that gets events for a million files would process no commits, and its own proposals
     /// would stay undecided.
     @Test
-    void controlLoopAnswersRequestsWhileManyHintsAreQueued() throws Exception {
+    void controlLoopAnswersRequestsWhileManyFileEventsAreQueued() throws Exception {
         SoloFolder solo = new SoloFolder(home);
         try {
             solo.start();
@@ -44,7 +44,7 @@ class HintsTest {
 
     /// The scan of a new directory reads its files before their events arrive.
     @Test
-    void filesThatWereReadAheadOfTheirEventsAreProposedTogether() throws Exception {
+    void filesScannedBeforeTheirEventsArriveAreProposedTogether() throws Exception {
         SoloFolder solo = new SoloFolder(home);
         try {
             solo.start();
@@ -74,7 +74,7 @@ class HintsTest {
     }
 
     @Test
-    void hintQueueOverflowCausesAScanOfTheWholeFolder() {
+    void eventQueueOverflowCausesAFullScan() {
         Hints hints = new Hints();
         for (int i = 0; i < 2 * MANY; i++) {
             assertThat(hints.add(hint(i))).isEqualTo(i == 0);

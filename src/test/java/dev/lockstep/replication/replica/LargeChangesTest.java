@@ -60,7 +60,7 @@ final class LargeChangesTest {
     /// The contents of the files that were read again are already committed, so they must not count against the
     /// memory limit for proposals.
     @Test
-    void concurrentApiChangesAreAcceptedAfterManyUnchangedFilesWereRead() throws Exception {
+    void rereadingUnchangedFilesDoesNotBlockApiChanges() throws Exception {
         for (int i = 0; i < 300; i++) {
             Files.writeString(solo.folder.resolve("f" + i), i + "x".repeat(20_000));
         }
@@ -116,7 +116,7 @@ final class LargeChangesTest {
     /// Otherwise the cluster would refuse to delete the directory because of the undecided files in it, and the
     /// directory would reappear.
     @Test
-    void directoryDeletionWaitsForThePendingCreationOfItsFile() throws Exception {
+    void directoryDeletionWaitsUntilNewFilesInsideAreCommitted() throws Exception {
         Files.createDirectory(solo.folder.resolve("x"));
         solo.start();
         CompletableFuture<Void> mayCommit = solo.holdProposals();

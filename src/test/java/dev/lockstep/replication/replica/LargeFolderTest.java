@@ -98,7 +98,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void deferredFilesAreReportedAsMissing() throws Exception {
+    void filesAwaitingDownloadAreReportedAsMissing() throws Exception {
         solo.start();
         peer.withheld.addAll(paths);
         peer.installSnapshot(paths);
@@ -112,7 +112,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void editOfAnotherNodeDoesNotWaitForTheBacklog() throws Exception {
+    void newRemoteFileDoesNotWaitForQueuedDownloads() throws Exception {
         solo.start();
         peer.withheld.addAll(paths);
         peer.installSnapshot(paths);
@@ -125,7 +125,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void symlinksWaitForTheirTargetsEvenIfTheyFillTheBacklogWindow() throws Exception {
+    void symlinksWaitForTheirTargetsEvenInLargeNumbers() throws Exception {
         solo.start();
         solo.isLogCut = true;
         IntStream.range(0, 3 * WINDOW).forEach(i -> peer.link("link" + i, "uploads"));
@@ -139,7 +139,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void unwritableFilesBlockNeitherOtherFilesNorBarriers() throws Exception {
+    void unwritableFilesBlockNeitherOtherFilesNorSync() throws Exception {
         solo.peerMakesDirectory("open");
         solo.start();
         faults.set("mkdir", Errno.NO_SPACE);
@@ -155,7 +155,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void markerFileWaitsForDeferredFilesInItsDirectory() throws Exception {
+    void doneMarkerWaitsForQueuedDownloadsInTheSameDirectory() throws Exception {
         solo.start();
         peer.withheld.add(paths.getFirst());
         paths.forEach(peer::commit);
@@ -184,7 +184,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void storedBacklogOfAKilledNodeIsCleanedUpAfterRestart() throws Exception {
+    void temporaryRecordsOfAKilledNodeAreRemovedAfterRestart() throws Exception {
         solo.start();
         peer.withheld.addAll(paths);
         peer.installSnapshot(paths);
@@ -202,7 +202,7 @@ final class LargeFolderTest {
     // --- from the folder to the catalog ---
 
     @Test
-    void scanPausesWhileNothingIsCommitted() throws Exception {
+    void scanPausesWhileChangesCannotBeCommitted() throws Exception {
         write(PeerFiles.paths("uploads", 2_000, 20));
         solo.wallClock = () -> Instant.now().plusSeconds(60);
         AtomicInteger read = new AtomicInteger();
@@ -235,7 +235,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void barrierWaitsForAllDeletions() throws Exception {
+    void syncWaitsForAllDeletions() throws Exception {
         write(paths);
         solo.start();
         for (String path : paths) {
@@ -249,7 +249,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void missingFilesAreCountedAndRestoredInSteps() throws Exception {
+    void allMissingFilesAreCountedAndRestored() throws Exception {
         solo.start();
         peer.installSnapshot(paths);
         solo.awaitSettled();
@@ -267,7 +267,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void treeThatWasReplacedByItsCopyKeepsItsEntries() throws Exception {
+    void filesReplacedByIdenticalCopiesKeepTheirIds() throws Exception {
         write(paths);
         solo.start();
         List<EntryId> before = ids(paths);
@@ -282,7 +282,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void manyRenamedFilesKeepTheirEntries() throws Exception {
+    void manyRenamedFilesKeepTheirIds() throws Exception {
         write(paths);
         solo.start();
         List<EntryId> before = ids(paths);
@@ -319,7 +319,7 @@ final class LargeFolderTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void editIsDetectedIfItsDirectoryIsRenamedBeforeTheScan(boolean isComparedBetween) throws Exception {
+    void editIsDetectedEvenIfTheParentDirectoryIsThenRenamed(boolean isComparedBetween) throws Exception {
         write(paths);
         solo.start();
         solo.pass(Duration.ofSeconds(1));
@@ -342,7 +342,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void ignoredFileIsReplicatedAfterARenameMovesItOutOfTheIgnoredPath() throws Exception {
+    void fileMovedOutOfAnIgnoredPathIsReplicated() throws Exception {
         Files.writeString(solo.folder.resolve(".lockstepignore"), "/uploads/000/cache\n");
         write(List.of("uploads/000/kept", "uploads/000/cache"));
         solo.start();
@@ -357,7 +357,7 @@ final class LargeFolderTest {
     // --- requests ---
 
     @Test
-    void cancelledRequestIsDropped() throws Exception {
+    void cancelledSyncStartsNoScan() throws Exception {
         write(paths);
         solo.start();
         solo.pass(Duration.ofSeconds(1));

@@ -56,7 +56,7 @@ final class LateOutcomeTest {
     }
 
     @Test
-    void editCommittedAfterAKillCausesNoConflict() throws Exception {
+    void editCommittedAfterACrashCausesNoConflict() throws Exception {
         int before = solo.allProposals();
         solo.launchAfterKill();
         solo.replica().caughtUp();
@@ -69,7 +69,7 @@ final class LateOutcomeTest {
     /// The catalog stores only a limited number of outcomes. Here the first outcome of the new run replaces the
     /// outcome of the edit.
     @Test
-    void editWhoseOutcomeIsLostInASnapshotCausesNoConflict() throws Exception {
+    void editWhoseCommitArrivesInARaftSnapshotCausesNoConflict() throws Exception {
         int before = solo.allProposals();
         solo.launch();
         awaitProposal(before);
@@ -83,7 +83,7 @@ final class LateOutcomeTest {
     }
 
     @Test
-    void newChangesAreDetectedWhileAnEditFromBeforeTheRestartIsUndecided() throws Exception {
+    void restartedNodeDetectsChangesWhileAnOldProposalIsPending() throws Exception {
         int before = solo.allProposals();
         Files.writeString(solo.folder.resolve("new"), "content");
         solo.launch();

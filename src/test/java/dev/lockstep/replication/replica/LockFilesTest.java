@@ -46,7 +46,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void firstCommittedLockFileReplacesTheOtherWithoutAConflictCopy() throws Exception {
+    void firstCommittedLockFileWinsWithoutAConflictCopy() throws Exception {
         openAtTheSameTime();
         solo.awaitSettled();
         assertThat(solo.files()).isEqualTo(Map.of(LOCK, "theirs"));
@@ -96,7 +96,7 @@ final class LockFilesTest {
 
     /// The proposal is decided while the node is down, so only the folder index remembers it.
     @Test
-    void lockFileThatLostWhileTheNodeWasDownIsReplacedAfterRestart() throws Exception {
+    void losingLockFileIsReplacedEvenAfterARestart() throws Exception {
         CompletableFuture<Void> held = openButHold();
         solo.peerCreates(LOCK, "theirs");
         solo.stop();
@@ -153,7 +153,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void lockstepgeneratedFileAddsPatternsAndOverridesBuiltInPatterns() throws Exception {
+    void userCanAddAndOverridePatternsForGeneratedFiles() throws Exception {
         Files.writeString(solo.folder.resolve(".lockstepgenerated"), "\uFEFFsitemap.xml\r\n!Thumbs.db\r\n");
         Files.writeString(solo.folder.resolve("plan.dwg"), "drawing");
         solo.awaitSettled();
@@ -177,7 +177,7 @@ final class LockFilesTest {
                 "storage/framework/views/.gitignore",
                 "__pycache__/notes.txt"
             })
-    void handWrittenFileThatResemblesAGeneratedFileBecomesAConflictCopy(String path) throws Exception {
+    void fileThatOnlyLooksGeneratedBecomesAConflictCopy(String path) throws Exception {
         Files.createDirectories(solo.folder.resolve(path).getParent());
         solo.awaitSettled();
         saveAtTheSameTime(path, () -> Files.writeString(solo.folder.resolve(path), "ours"));
@@ -186,7 +186,7 @@ final class LockFilesTest {
 
     /// A swap file may contain the only copy of unsaved text.
     @Test
-    void droppedSwapFileAppearsInTheHistoryAndTheJournal() throws Exception {
+    void discardedVimSwapFileAppearsInHistoryAndJournal() throws Exception {
         RelativePath path = RelativePath.of(".notes.txt.swp");
         saveAtTheSameTime(".notes.txt.swp", () -> Files.writeString(solo.folder.resolve(".notes.txt.swp"), "ours"));
 

@@ -45,7 +45,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void slowlyWrittenFileIsProposedOnceAfterItIsClosed() throws Exception {
+    void slowlyWrittenFileIsProposedOnlyWhenClosed() throws Exception {
         int before = solo.proposals();
         try (var _ = Files.newOutputStream(file)) {
             hint(Hint.Cause.CREATED);
@@ -101,7 +101,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void barrierCommitsThePartialContentOfAnOpenFile() throws Exception {
+    void syncCommitsThePartialContentOfAnOpenFile() throws Exception {
         create();
         append("one ");
         pass(PAUSE_NANOS);
@@ -111,7 +111,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void barrierWithAFullScanDoesNotWaitForAnOpenFileToBeClosed() throws Exception {
+    void syncWithAScanDoesNotWaitForFilesToBeClosed() throws Exception {
         create();
         append("one ");
         CompletableFuture<Void> passed = solo.replica().barrier(true);
@@ -122,7 +122,7 @@ final class NewFilesTest {
 
     /// Git writes its objects this way: it completes a temporary file, and then hard-links it to the final name.
     @Test
-    void completeFileThatIsHardLinkedIntoTheFolderIsProposedSoon() throws Exception {
+    void fileHardLinkedIntoTheFolderIsProposedPromptly() throws Exception {
         Path written = Files.writeString(home.resolve("written"), "whole");
         Files.createLink(file, written);
         Files.delete(written);
@@ -133,7 +133,7 @@ final class NewFilesTest {
 
     /// The file was created before its directory was watched, so there is no event for its creation.
     @Test
-    void largeFileInANewDirectoryIsNotProposedUntilItIsClosed() throws Exception {
+    void largeFileInANewDirectoryIsProposedOnlyWhenClosed() throws Exception {
         path = RelativePath.of("d/a");
         file = Files.createDirectory(solo.folder.resolve("d")).resolve("a");
         String begun = "x".repeat(SmallContents.EACH_BYTES_MAX + 1);

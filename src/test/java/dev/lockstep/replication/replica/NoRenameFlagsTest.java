@@ -98,7 +98,7 @@ class NoRenameFlagsTest {
 
     /// The node was killed after it had moved the old file away, and before it had placed the new file.
     @Test
-    void killDuringANonAtomicReplacementDeletesNothing() throws Exception {
+    void crashDuringANonAtomicReplacementDeletesNothing() throws Exception {
         Entry before = solo.entry("edited");
         solo.stop();
         StagedName name = StagedName.place(

@@ -45,7 +45,7 @@ final class OvertakenEditsTest {
     }
 
     @Test
-    void lateEditLeavesNoConflictCopyIfTheOtherNodeSavedTheSameContent() throws Exception {
+    void lateEditIdenticalToARemoteEditCausesNoConflict() throws Exception {
         edit("release 2");
         assertThat(solo.files()).containsOnlyKeys("page").containsValue("release 3");
     }

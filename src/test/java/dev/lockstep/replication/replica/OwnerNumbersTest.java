@@ -49,7 +49,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void numericOwnersAndDirectoryBitsAreProposedButSetuidIsNot() throws Exception {
+    void numericOwnersSetgidAndStickyBitsAreReplicatedButNotSetuid() throws Exception {
         startByNumber();
         set(Files.createDirectory(at("team")), 33, 02775);
         set(Files.writeString(at("team/key"), "secret"), 0, 0600);
@@ -66,7 +66,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void remoteOwnersAndModeBitsAreSetWithoutInheritingFromTheParent() throws Exception {
+    void receivedFilesDoNotInheritOwnerOrModeFromTheParent() throws Exception {
         startByNumber();
         peerMakes("team", DIRECTORY, 02775, "+33");
         peerMakes("team/plain", DIRECTORY, 0755, "+0");
@@ -82,7 +82,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void withoutNumericOwnersPeersCannotCreateRootFilesOrSetSetgid() throws Exception {
+    void rootOwnerAndSetgidAreIgnoredUnlessNumericOwnersAreEnabled() throws Exception {
         solo.start();
         peerMakes("web", DIRECTORY, 02775, "www-data");
         peerMakes("web/key", SoloFolder.file("secret"), 0644, "+0", "secret");
@@ -116,7 +116,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void stickyBitFromBeforeNumericOwnersStaysLocalAndIsReported() throws Exception {
+    void preexistingStickyBitIsReportedButNotReplicated() throws Exception {
         set(Files.createDirectory(at("tmp")), 0, 01777);
         solo.start();
         solo.peerAgreesOnOwnerNumbers();
@@ -127,7 +127,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void localSetuidBitSurvivesConversionToNumbersButNotAChown() throws Exception {
+    void setuidBitSurvivesTheSwitchToNumericOwnersButNotAChown() throws Exception {
         set(Files.writeString(at("tool"), "program"), 0, 04755);
         startByNumber();
         peerSets("tool", solo.entry("tool").attributes().ownedBy("+0", "+0"));
@@ -160,7 +160,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void unprivilegedNodeKeepsCommittedOwnersAndReportsThatItCannotSetThem() throws Exception {
+    void unprivilegedNodeReportsOwnersThatCannotBeSet() throws Exception {
         OrdinaryUser.own(home);
         OrdinaryUser.run(() -> {
             startByNumber();
@@ -178,7 +178,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void conversionUsesLocalIdsOnlyIfTheFileMatchesTheCatalog() {
+    void ownersAreConvertedToIdsOnlyIfDiskAndCatalogAgree() {
         Owners owners = new Owners(() -> 0, () -> true);
         Stamp web = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02750, 2, 33, 33, "");
         assertThat(owners.inNumbers(

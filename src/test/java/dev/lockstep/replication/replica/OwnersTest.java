@@ -85,12 +85,12 @@ final class OwnersTest {
     }
 
     @Test
-    void ownerThatDoesNotExistLocallyIsNotProposedAsAChange() throws Exception {
+    void locallyUnknownOwnerIsKeptInTheCatalog() throws Exception {
         assertWhatCannotBeSetIsKept(STRANGER, "does not exist here");
     }
 
     @Test
-    void ownerThatTheNodeMayNotSetIsNotProposedAsAChange() throws Exception {
+    void deniedChownDoesNotChangeTheReplicatedOwner() throws Exception {
         OrdinaryUser.own(home);
         OrdinaryUser.run(() -> {
             assertWhatCannotBeSetIsKept(WEB, "is not set here");
@@ -134,7 +134,7 @@ final class OwnersTest {
     }
 
     @Test
-    void fileCreatedByRootGetsItsDirectorysOwnerOnOtherNodes() throws Exception {
+    void rootOwnedFileInheritsTheDirectoryOwnerOnOtherNodes() throws Exception {
         assumeMayChown();
         give("", WEB);
         solo.start();
@@ -150,7 +150,7 @@ final class OwnersTest {
     }
 
     @Test
-    void privateFileOfRootThatInheritsAnotherOwnerIsReported() throws Exception {
+    void statusWarnsIfRootsPrivateFileGetsAnotherOwner() throws Exception {
         assumeMayChown();
         give("", WEB);
         solo.start();
@@ -186,7 +186,7 @@ final class OwnersTest {
 
     /// The user who has this id on this node is not the user who had it on the other node.
     @Test
-    void numericOwnerThatIsANamedLocalUserIsNotSetAutomatically() throws Exception {
+    void numericOwnerIsNotSetIfALocalUserHasThatId() throws Exception {
         assumeMayChown();
         int web = (int) Files.getAttribute(give("", WEB), "unix:uid");
         give("", "root");
@@ -248,7 +248,7 @@ final class OwnersTest {
     }
 
     @Test
-    void chownToRootIsReplicatedButReplacingAFileAsRootSetsNoOwner() throws Exception {
+    void rootIsReplicatedAsOwnerOnlyAfterAnExplicitChown() throws Exception {
         assumeMayChown();
         for (String path : new String[] {"given", "replaced"}) {
             Files.writeString(solo.folder.resolve(path), "content");

@@ -68,7 +68,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void joinWithTheirsRevertsLocalFilesAndKeepsCopiesOfThem() throws Exception {
+    void joinPreferringTheClusterRevertsLocalFilesAndKeepsCopies() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.THEIRS);
 
         node.startWithLog();
@@ -83,7 +83,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void joinWithOursCommitsDifferingFilesAsNewRevisions() throws Exception {
+    void joinPreferringLocalFilesCommitsNewRevisions() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.OURS);
         EntryId page = node.entry("site/page").id();
 
@@ -121,7 +121,7 @@ final class PrecedenceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void readerRevertsEveryLocalChangeAndKeepsEveryWrittenFile(int seed) throws Exception {
+    void readerNodeRevertsAllLocalChangesAndKeepsCopies(int seed) throws Exception {
         SoloFolder node = reader();
         Map<String, String> agreed = new TreeMap<>();
         for (String directory : List.of("a", "b", "a/c")) {
@@ -154,7 +154,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void historyRecordsOfADisconnectedReaderSurviveAKillAndAreSentOnce() throws Exception {
+    void unsentHistoryRecordsSurviveACrashAndAreSentOnce() throws Exception {
         SoloFolder node = reader();
         var _ = node.holdAllProposals();
         int count = Proposal.CHANGES_MAX + 6;
@@ -182,7 +182,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void historyRecordCommittedJustBeforeAKillIsNotSentAgain() throws Exception {
+    void historyRecordCommittedJustBeforeACrashIsNotSentAgain() throws Exception {
         SoloFolder node = reader();
         Files.writeString(node.folder.resolve("opens-the-session"), "first");
         node.awaitSettled();
@@ -240,7 +240,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void appendsToAnOpenLogShareOneCopyAndStayReadableAfterARemoteEdit() throws Exception {
+    void revertedAppendsToAnOpenLogFileAreStoredInOneCopy() throws Exception {
         SoloFolder node = readerWithLog();
 
         try (OutputStream log = Files.newOutputStream(node.folder.resolve("app.log"), StandardOpenOption.APPEND)) {

@@ -51,7 +51,7 @@ final class RacyStampsTest {
     }
 
     @Test
-    void editWithUnchangedStatDataIsDetectedThroughItsEvent() throws Exception {
+    void editWithUnchangedStatDataIsDetectedThroughInotify() throws Exception {
         editUnseenBy(() -> {
             hint();
             solo.until(() -> holds("one"));
@@ -90,7 +90,7 @@ final class RacyStampsTest {
     }
 
     @Test
-    void fileIsNotReadAgainOnceItsStatDataIsReliable() throws Exception {
+    void scansSkipAFileOnceTheTimestampsAreReliable() throws Exception {
         Files.writeString(file, "one");
         hint();
         solo.until(() -> holds("one"));

@@ -39,7 +39,7 @@ final class RefusedFilesTest {
     }
 
     @Test
-    void refusedFilesDoNotBlockALaterFile() throws IOException {
+    void filesRefusedByFullPeersDoNotBlockALaterFile() throws IOException {
         save("album/one", LARGE + 1);
         save("album/two", LARGE + 2);
         laterFileIsCommitted();

@@ -52,7 +52,7 @@ final class ReleaseOrderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"site.2", "./site.2/", "docs/../site.2", "FOLDER/site.2", "site.2/large"})
-    void symlinkWaitsForTheFilesBelowItsTarget(String target) throws Exception {
+    void symlinkWaitsForTheFilesInTheTargetDirectory(String target) throws Exception {
         Files.createDirectory(solo.folder.resolve("docs"));
         Path link = Files.createSymbolicLink(solo.folder.resolve("site"), Path.of("site.1"));
         solo.start();
@@ -75,7 +75,7 @@ final class ReleaseOrderTest {
 
     /// The file is updated in an existing directory, as `rsync` would do.
     @Test
-    void symlinkWaitsForAnUpdatedFileUnlessThatFileIsOpenForWriting() throws Exception {
+    void symlinkWaitsForUpdatedTargetFilesExceptThoseOpenForWriting() throws Exception {
         Path site = Files.createSymbolicLink(solo.folder.resolve("site"), Path.of("site.1"));
         solo.start();
         Entry page = solo.entry("site.2/f0");
@@ -138,7 +138,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void directoryKeepsItsNameUntilTheSymlinkThatReplacesItIsReady() throws Exception {
+    void directoryIsNotRenamedUntilTheReplacingSymlinkIsReady() throws Exception {
         solo.start();
         lackLargeFile();
         solo.peerCommits(List.of(
@@ -159,7 +159,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void symlinkIsProposedAfterTheEditsBelowItsTarget() throws Exception {
+    void symlinkIsProposedAfterEditsInTheTargetDirectory() throws Exception {
         solo.start();
         Files.writeString(solo.folder.resolve("site.1/f0"), "edited");
         Files.createSymbolicLink(solo.folder.resolve("site"), Path.of("site.1"));
@@ -171,7 +171,7 @@ final class ReleaseOrderTest {
 
     /// The target directory has more files than fit into one proposal.
     @Test
-    void symlinkIsProposedAfterTheNewFilesBelowItsTarget() throws Exception {
+    void symlinkIsProposedAfterNewFilesInTheTargetDirectory() throws Exception {
         solo.start();
         release("site.3", 700);
         Files.createSymbolicLink(solo.folder.resolve("site"), Path.of("site.3"));

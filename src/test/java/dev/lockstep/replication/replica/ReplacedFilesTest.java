@@ -68,7 +68,7 @@ final class ReplacedFilesTest {
     }
 
     @Test
-    void replacedFileIsMovedToTheHistoryWhileItIsOpenForReading() throws Exception {
+    void replacedFileIsMovedToTheHistoryEvenIfOpenForReading() throws Exception {
         try (RandomAccessFile reader = new RandomAccessFile(file.toFile(), "r")) {
             replaceByPeer("two");
             solo.awaitSettled();
@@ -79,7 +79,7 @@ final class ReplacedFilesTest {
     }
 
     @Test
-    void writeThroughAnotherHardLinkDoesNotChangeTheHistory() throws Exception {
+    void writingThroughAnotherHardLinkDoesNotChangeTheHistory() throws Exception {
         Path other = Files.createLink(home.resolve("other"), file);
         replaceByPeer("two");
         solo.awaitSettled();
@@ -90,7 +90,7 @@ final class ReplacedFilesTest {
 
     /// The program opens the file just as the node replaces it, and writes as soon as the open call returns.
     @Test
-    void writeDuringTheReplacementOfAFileIsKept() throws Exception {
+    void dataWrittenWhileAFileIsBeingReplacedIsKept() throws Exception {
         solo.stop();
         ExecutorService programs = Executors.newSingleThreadExecutor();
         List<Future<?>> written = new ArrayList<>();
@@ -137,7 +137,7 @@ final class ReplacedFilesTest {
     /// Without a lease, each check for writers has to list the open files of all processes, which delays the
     /// control loop.
     @Test
-    void withoutLeasesAReplacedFileIsNotRepeatedlyCheckedForWriters() throws Exception {
+    void nodeWithoutKernelLeasesRarelyChecksReplacedFilesForWriters() throws Exception {
         solo.stop();
         List<Path> asked = new CopyOnWriteArrayList<>();
         solo.seen = root -> leasing(root, asked, false);

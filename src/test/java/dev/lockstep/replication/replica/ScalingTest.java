@@ -54,7 +54,7 @@ final class ScalingTest {
     }
 
     @Test
-    void heapAndWorkForEachFileDoNotGrowWithTheFolder(@TempDir Path home) throws Exception {
+    void heapUsageAndPerFileWorkDoNotGrowWithFolderSize(@TempDir Path home) throws Exception {
         Map<String, Cost> small = costs(home.resolve("small"), FILES);
         Map<String, Cost> large = costs(home.resolve("large"), 10 * FILES);
 
@@ -80,7 +80,7 @@ final class ScalingTest {
 
     /// The commits arrive through the log, faster than their contents can be fetched.
     @Test
-    void heapDoesNotGrowWithTheBacklog(@TempDir Path home) throws Exception {
+    void heapUsageDoesNotGrowWithPendingDownloads(@TempDir Path home) throws Exception {
         int small = liveObjectsWithBacklog(home.resolve("small"), FILES / 4);
         int large = liveObjectsWithBacklog(home.resolve("large"), 10 * FILES / 4);
         assertThat(large).isLessThan(2 * small);

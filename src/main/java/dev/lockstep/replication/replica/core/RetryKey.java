@@ -35,7 +35,7 @@ public sealed interface RetryKey {
             case Step.OnItem one -> of(one.item().inode());
             case Step.RemoveTree tree -> of(tree.top().inode());
             case Step.Rebase _, Step.Forget _, Step.Propose _ ->
-                throw new IllegalArgumentException("this step is never retried: " + step);
+                throw new IllegalArgumentException("this kind of reconciliation step cannot be retried: " + step);
         };
     }
 

@@ -211,7 +211,7 @@ final class Fetches {
             } catch (IOException staysStaged) {
                 log.atDebug()
                         .addKeyValue("cause", staysStaged.toString())
-                        .log("could not move an unneeded staged content to the history");
+                        .log("could not move an unneeded download from the staging directory to the history");
             }
         }
     }

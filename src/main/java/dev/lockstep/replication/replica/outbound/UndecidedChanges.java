@@ -118,7 +118,7 @@ final class UndecidedChanges {
     }
 
     void refuse(Step.ProposedChange proposed) {
-        String reason = "its path is too long to be replicated";
+        String reason = "the path is too long to be replicated";
         close(proposed);
         Requested request = requests.remove(proposed);
         if (request != null) {

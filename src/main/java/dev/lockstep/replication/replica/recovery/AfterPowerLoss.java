@@ -536,8 +536,8 @@ public final class AfterPowerLoss {
 
             log.atWarn()
                     .addKeyValue("path", file.path())
-                    .log("restoring a file that was written just before the power loss;"
-                            + " lockstep log lists its previous content as an undone version");
+                    .log("reverting a file that was written just before the power loss;"
+                            + " run lockstep log to find the replaced content, which is listed as undone");
             return true;
         } catch (IOException refused) {
             log.atWarn()

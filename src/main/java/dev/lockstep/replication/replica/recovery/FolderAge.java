@@ -88,7 +88,7 @@ public final class FolderAge {
             } catch (FolderException unreadable) {
                 log.atDebug()
                         .addKeyValue("cause", unreadable.toString())
-                        .log("could not read the generation of a disk");
+                        .log("could not read a disk's generation number, which detects restored backups");
             }
         });
     }
@@ -187,7 +187,9 @@ public final class FolderAge {
             root.setAgeNote(top, new Note(cluster, node.value(), generation, durableIndex).text());
             return true;
         } catch (FolderException refused) {
-            log.atDebug().addKeyValue("cause", refused.toString()).log("could not write the generation of a disk");
+            log.atDebug()
+                    .addKeyValue("cause", refused.toString())
+                    .log("could not write a disk's generation number, which detects restored backups");
             return false;
         }
     }

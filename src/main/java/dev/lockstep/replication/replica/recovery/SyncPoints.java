@@ -290,7 +290,9 @@ public final class SyncPoints implements TurnTaker {
                     contents.staged().drop(digest);
                 }
             } catch (IOException leftBehind) {
-                log.atDebug().addKeyValue("cause", leftBehind.toString()).log("could not delete a staged content");
+                log.atDebug()
+                        .addKeyValue("cause", leftBehind.toString())
+                        .log("could not delete an unneeded file from the staging directory");
             }
         }
     }

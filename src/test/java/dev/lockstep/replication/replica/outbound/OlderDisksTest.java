@@ -82,7 +82,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void olderFolderHaltsAllProposalsEvenAfterARestart() throws Exception {
+    void folderRestoredFromBackupHaltsProposalsAcrossRestarts() throws Exception {
         restoreWhileStopped();
         solo.launch();
         assertHalts();
@@ -101,7 +101,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void restoreBringsTheFolderUpToDateWithoutACommit() throws Exception {
+    void resumeWithRestoreUpdatesTheFolderWithoutCommitting() throws Exception {
         restoreWhileStopped();
         long logIndex = solo.logIndex();
         solo.launch();
@@ -119,7 +119,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void restoreKeepsLocalEdits() throws Exception {
+    void resumeWithRestoreKeepsLocalEdits() throws Exception {
         restoreWhileStopped();
         Files.writeString(solo.folder.resolve("kept"), "edited here");
         Files.writeString(solo.folder.resolve("edited"), "edited on the old version");
@@ -207,7 +207,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void restoreKeepsANewFileThatSharesADirectoryWithAnOutdatedFile() throws Exception {
+    void resumeWithRestoreKeepsANewFileBesideAnOutdatedFile() throws Exception {
         restoreWhileStopped();
         Files.move(solo.folder.resolve("deleted"), solo.folder.resolve("renamed here"));
         Files.writeString(solo.folder.resolve("renamed here/own"), "made here");
@@ -221,7 +221,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void rollbackReplicatesTheOlderFilesToTheCluster() throws Exception {
+    void resumeWithRollbackReplicatesTheOlderFiles() throws Exception {
         restoreWhileStopped();
         solo.launch();
         assertHalts();

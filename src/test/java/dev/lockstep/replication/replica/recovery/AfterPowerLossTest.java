@@ -71,7 +71,7 @@ final class AfterPowerLossTest {
     ///     power loss
     @ParameterizedTest
     @ValueSource(strings = {"edit", "shorten", "earlier", "replace", "delete", "rename", "append"})
-    void uncommittedChangeRecordedAtASyncPointIsNotReverted(String change) throws Exception {
+    void uncommittedChangeSyncedToDiskSurvivesAPowerLoss(String change) throws Exception {
         Path file = Files.writeString(solo.folder.resolve("f"), "earlier");
         solo.start();
         Files.writeString(file, "committed");
@@ -139,7 +139,7 @@ final class AfterPowerLossTest {
     /// A program that appended to a file that is still truncated would conflict with its own earlier writes.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void repairEndsWhenTornFilesAreRestoredOrAfterATimeout(boolean isComing) throws Exception {
+    void repairWaitsForDamagedFilesUntilATimeout(boolean isComing) throws Exception {
         String whole = "line\n".repeat(10_000);
         Bytes bytes = Bytes.utf8(whole);
         Path file = Files.writeString(solo.folder.resolve("log"), whole);
@@ -163,7 +163,7 @@ final class AfterPowerLossTest {
 
     @ParameterizedTest
     @CsvSource({"false, false, a/b/c", "true, false, z/b/c", "false, true, ''", "true, true, ''"})
-    void directoriesWithLostRecordsFollowRemoteMovesAndDeletions(boolean isMoved, boolean isDeleted, String deepest)
+    void remoteMovesAndDeletionsApplyToUnindexedDirectories(boolean isMoved, boolean isDeleted, String deepest)
             throws Exception {
         solo.start();
         List<String> paths = List.of("a", "a/b", "a/b/c");
@@ -224,7 +224,7 @@ final class AfterPowerLossTest {
     }
 
     @Test
-    void tornGeneratedFileThatWasDeletedRemotelyDoesNotReappear(@TempDir Path other) throws Exception {
+    void damagedGeneratedFileDoesNotUndoARemoteDeletion(@TempDir Path other) throws Exception {
         SoloFolder node = new SoloFolder(other);
         node.start();
         node.peerCreates("Thumbs.db", "pictures");

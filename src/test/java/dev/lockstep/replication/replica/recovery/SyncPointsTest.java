@@ -62,7 +62,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void unplacedContentIsStagedAndSupersededContentIsSavedToTheHistory() throws Exception {
+    void allVersionsOfAnUnwritableFileAreSavedBeforeLogTruncation() throws Exception {
         solo.start();
         new ProcessBuilder("mkfifo", solo.folder.resolve("f").toString())
                 .start()
@@ -85,7 +85,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void stagedContentSurvivesFailedAttemptsToPlaceIt() throws Exception {
+    void stagedContentSurvivesFailedWritesToTheFolder() throws Exception {
         solo.start();
         faults.set("renameOut", Errno.NO_SPACE);
         peerCreates("f", "one");
@@ -99,7 +99,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void committedContentThatAProgramOverwroteIsSavedToTheHistory() throws Exception {
+    void locallyOverwrittenVersionIsSavedToTheHistory() throws Exception {
         Path file = solo.folder.resolve("f");
         Files.writeString(file, "one");
         solo.start();
@@ -121,7 +121,7 @@ final class SyncPointsTest {
 
     /// A placed entry stays in the backlog until the next plan, so it looks as if it still needed its content.
     @Test
-    void contentThatWasJustPlacedIsNotStoredASecondTime() throws Exception {
+    void contentJustWrittenToTheFolderIsNotStoredTwice() throws Exception {
         solo.start();
         peerCreates("f", "one");
         solo.awaitSettled();
@@ -162,7 +162,7 @@ final class SyncPointsTest {
 
     /// The kernel reports lost writes only once, and later syncs succeed.
     @Test
-    void noSyncPointSucceedsAfterASyncHasFailed() throws Exception {
+    void failedSyncfsPreventsAllLaterSyncPoints() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         faults.set("syncfs", Errno.DEVICE_FAILED);
@@ -178,7 +178,7 @@ final class SyncPointsTest {
 
     /// Exiting immediately would not help, because the restarted process could not write either.
     @Test
-    void nodeWithAFullDiskExitsOnlyAfterSyncsSucceedForTenMinutes() throws Exception {
+    void fullDiskMakesTheNodeExitOnlyAfterSpaceIsFreed() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         faults.set("syncfs", Errno.NO_SPACE);
@@ -196,7 +196,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void failureToSaveAContentFailsOnlyTheCurrentSyncPoint() throws Exception {
+    void failedFileWriteDoesNotPreventLaterSyncPoints() throws Exception {
         solo.start();
         new ProcessBuilder("mkfifo", solo.folder.resolve("f").toString())
                 .start()
