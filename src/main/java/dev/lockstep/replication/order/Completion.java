@@ -15,8 +15,8 @@ import java.util.Comparator;
 ///
 /// @param timeNanos the ctime of a listed change; for an event, the latest ctime of all events so far; 0 for a
 ///     position in the log
-/// @param sequence the sequence number of the event, or of the hint that caused the listing; for a position in
-///     the log, the log index
+/// @param sequence the sequence number of the event, or of the event that caused the directory listing; for a
+///     position in the log, the log index
 /// @param depth the path depth of a listed change; otherwise 0
 /// @param number a tie-breaker; for a position in the log, the position within the commit
 public record Completion(long timeNanos, long sequence, int depth, long number) implements Comparable<Completion> {
@@ -26,7 +26,7 @@ public record Completion(long timeNanos, long sequence, int depth, long number) 
 
     public static final Completion NEVER = new Completion(Long.MAX_VALUE, Long.MAX_VALUE, 0, Long.MAX_VALUE);
 
-    /// Orders changes by the earliest point at which they may have been completed. See [#mayPrecede].
+    /// Sorts changes by the earliest position at which they may have been completed. See [#mayPrecede].
     static final Comparator<Completion> BY_EVENT = Comparator.comparingLong(Completion::sequence)
             .thenComparingLong(one -> one.isListed() ? Long.MIN_VALUE : one.number());
 
@@ -42,9 +42,10 @@ public record Completion(long timeNanos, long sequence, int depth, long number) 
         return new Completion(0, revision.logIndex(), 0, revision.position());
     }
 
-    /// Returns this position of a listed change, combined with the hint that caused the listing.
+    /// For a change that a directory listing has found, returns a copy of this position that includes the event
+    /// that caused the listing.
     ///
-    /// @param hint the sequence number of that hint
+    /// @param hint the sequence number of that event
     public Completion foundBy(long hint) {
         return new Completion(timeNanos, hint, depth, number);
     }
@@ -67,8 +68,8 @@ public record Completion(long timeNanos, long sequence, int depth, long number) 
         return compareTo(other) < 0;
     }
 
-    /// Returns whether this change may have been completed before the other change. The exact position of a
-    /// listed change is unknown, so it may be as early as the hint that caused the listing.
+    /// Returns whether this change may have been completed before the other change. A change that a directory
+    /// listing has found has no exact position. It may be as early as the event that caused the listing.
     boolean mayPrecede(Completion other) {
         return other.isListed()
                 || sequence < other.sequence

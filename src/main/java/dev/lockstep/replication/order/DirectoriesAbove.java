@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Records which directories contain one of a set of files, directly or in a subdirectory. Each such directory is
-/// mapped to the value of the first file that was added below it.
+/// Tracks which directories contain any of the added files, directly or in a subdirectory. Each file is added
+/// with a value. A directory is mapped to the value of the first file that was added below it.
 public final class DirectoriesAbove<T> {
     /// The maximum number of directories. Once it is reached, every directory is assumed to contain one of the
     /// files.

@@ -14,22 +14,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One pass over the pending changes of one direction. The pass sorts the changes, and then asks [OrderRules]
-/// about each change in that order.
+/// One evaluation of the ordering rules, either for all outgoing or for all incoming changes. This class sorts
+/// the changes, and then asks [OrderRules] about each change in that order.
 ///
-/// A node does not see every version of a file. If a file is saved twice before it is read or placed, the first
-/// version is skipped, and the second version *substitutes* for it. A change that was made between the two saves
-/// may depend on either version. The *span* of a change reaches from its first skipped version to its own
-/// version. Two rules keep skipping safe:
+/// A node does not see every version of a file. If a file is saved twice before it is read on the sending node or
+/// written on the receiving node, the first version is skipped, and the second version *substitutes* for the
+/// first. A change that was made between the two saves may depend on either version. The *span* of a change
+/// reaches from the first skipped version of the file to the version that is replicated. Two rules keep skipping
+/// safe:
 ///
-/// - A symlink or a deletion is sorted behind every version that substitutes for an earlier version. Otherwise a
-///   deletion could remove old data before the data that replaces it has arrived.
+/// - A symlink or a deletion is sorted behind every version that substitutes for a version from before the
+///   symlink or deletion. Otherwise a deletion could remove old data before the data that replaces it has
+///   arrived.
 /// - In an ordered directory, changes with overlapping spans form a *batch*, and no change of a batch proceeds
 ///   until all of them can. Between two batches, the directory is in a state that really existed on the writing
 ///   node.
 public final class OrderPass<K> {
-    /// The maximum size of a batch. The changes of a larger batch proceed one by one, so that a directory that
-    /// changes continuously still makes progress.
+    /// The maximum number of changes in a [Batch]. If more changes belong together, they proceed one by one.
+    /// Otherwise a directory that changes continuously would never make progress.
     public static final int BATCH_MAX = 4096;
 
     private final List<Turn<K>> turns;
@@ -37,7 +39,7 @@ public final class OrderPass<K> {
     private final long nowNanos;
     private OptionalLong retryAt = OptionalLong.empty();
 
-    /// A change together with its position in the pass.
+    /// A change together with its position in the sorted order.
     public static final class Turn<K> {
         private final PendingChange<K> change;
         private Completion position;
@@ -77,8 +79,8 @@ public final class OrderPass<K> {
     }
 
     /// @param changes the pending changes; changes with the same position keep their order in this list
-    /// @param holdsItsBatch tells whether a change with the given obstacle also holds the earlier changes of its
-    ///     batch
+    /// @param holdsItsBatch tells whether a change that is held back for the given reason also holds back the
+    ///     earlier changes of its [Batch]
     public OrderPass(List<PendingChange<K>> changes, Predicate<HoldReason> holdsItsBatch, long nowNanos) {
         this.nowNanos = nowNanos;
         this.turns = new ArrayList<>(changes.size());
@@ -116,14 +118,14 @@ public final class OrderPass<K> {
                 : one.change.span().last().compareTo(other.change.span().last());
     }
 
-    /// Ranks changes that have the same position. New data comes first, then the symlinks that point to it, and
-    /// then the deletion of the old data.
+    /// Ranks changes that have the same position. New data comes first, then the symlinks that point to the new
+    /// data, and then the deletion of the old data.
     private static int rank(Turn<?> turn) {
         return turn.change.kind() == ChangeKind.DELETION ? 2 : turn.change.kind() == ChangeKind.SYMLINK ? 1 : 0;
     }
 
-    /// Moves each symlink behind the files whose skipped versions may have preceded it, and then each deletion
-    /// behind such files and symlinks.
+    /// Sorts each symlink behind any file that may have had an earlier, skipped version before the symlink was
+    /// created. Then sorts each deletion behind such files and symlinks in the same way.
     private static <K> void moveBehindSubstitutes(List<Turn<K>> all, Predicate<Turn<K>> isMovable) {
         int rankMax = all.stream().mapToInt(OrderPass::rank).max().orElse(0);
         for (int rank = 1; rank <= rankMax; rank++) {
@@ -144,8 +146,8 @@ public final class OrderPass<K> {
         }
     }
 
-    /// Moves each turn in `moved` behind the substitutes whose span may have started before it. Both lists are
-    /// sorted by their events, so that one sweep is enough.
+    /// Sorts each change in `moved` behind every change in `substitutes` whose first skipped version may be older
+    /// than the moved change. Both lists are sorted first, so that one sweep is enough.
     private static <K> void moveBehind(List<Turn<K>> moved, List<Turn<K>> substitutes) {
 
         moved.sort(Comparator.comparing(turn -> turn.position, Completion.BY_EVENT));
@@ -204,8 +206,8 @@ public final class OrderPass<K> {
         return verdict;
     }
 
-    /// Records that a change is still pending although [#decide] let it proceed, because its step failed or it
-    /// needs another step. Later changes in this pass then wait for it.
+    /// Marks a change as still pending although [#decide] let it proceed, for example because writing the file
+    /// failed. Later changes then have to wait for this change.
     public OrderVerdict.Hold failed(Turn<K> turn, HoldReason reason) {
         Obstacle cause = new Obstacle(turn.change.path(), reason);
         earlier.add(turn.change, cause, nowNanos);
@@ -216,7 +218,8 @@ public final class OrderPass<K> {
         retryAt = retryAt.isPresent() && retryAt.getAsLong() - nanos <= 0 ? retryAt : OptionalLong.of(nanos);
     }
 
-    /// Returns the earliest time at which one of the holds decided so far may end without an event.
+    /// Returns the earliest time at which a change that [#decide] has held back should be checked again. Returns
+    /// empty if no timer is needed.
     public OptionalLong retryAt() {
         return retryAt;
     }

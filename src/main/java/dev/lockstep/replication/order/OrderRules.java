@@ -5,7 +5,8 @@ import dev.lockstep.replication.order.PendingChange.ChangeKind;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Decides whether a change is proposed or placed now, or is held back. No other class makes this decision.
+/// Decides whether a change is proposed or written to the folder now, or is held back. No other class makes this
+/// decision.
 ///
 /// Careful programs write new data first, then switch a name to point to it, and delete the old data last. Other
 /// servers have to see these steps in the same order. A strict order for the whole folder would achieve that, but
@@ -21,35 +22,37 @@ import java.util.OptionalLong;
 /// | a symlink | earlier changes at or below its target | unlimited |
 /// | a deletion | earlier changes in its top-level directory or at the top level | 60 s for a slow file |
 ///
-/// A *slow file* is a single file that takes a long time to read or to transfer. Holding a change never discards
-/// it. A held local change stays in the folder, a held commit stays in the backlog, and a later pass asks again.
+/// A *slow file* is a single file that takes a long time to read or to transfer. Holding back a change never
+/// discards it. A local change stays in the folder, a committed change stays in the backlog, and both are checked
+/// again later.
 ///
 /// [OrderPass] calls this class for each change in order. docs/order.md describes the same rules for users.
 public final class OrderRules {
     /// How long a file waits for earlier files before it overtakes them. A new file waits longer for files in or
-    /// below its own directory, because it may be their marker file.
+    /// below its own directory, because the new file may be a marker such as `DONE` that declares those files
+    /// complete.
     public static final long PATIENCE_NANOS = 2_000_000_000L;
 
     /// How long a new file or a deletion waits for a slow file. Only symlinks and the changes in ordered
     /// directories wait longer.
     public static final long SLOW_NANOS_MAX = 60_000_000_000L;
 
-    /// The polling interval for holds that can end without an event. It also applies behind a file that is being
-    /// transferred, because that file may turn out to be slow.
+    /// How often a held-back change is checked again if no event will announce the end of its delay. A change
+    /// that waits for a file transfer is polled too, because the transfer may turn out to be slow.
     static final long RECHECK_NANOS = 50_000_000;
 
     private static final OrderVerdict SEND = new OrderVerdict.Send();
 
     private OrderRules() {}
 
-    /// Decides about one change. The change is held if it has an obstacle of its own, or if it has to wait for an
-    /// earlier change that is held.
+    /// Decides whether one change may proceed. The change is held back if it has a problem of its own, or if it
+    /// has to wait for an earlier change that is held back.
     ///
-    /// @param earlier the held changes that were completed before this change
+    /// @param earlier the earlier changes that are held back
     public static OrderVerdict decide(PendingChange<?> change, Predecessors earlier, long nowNanos) {
         Obstacle own = change.obstacle().orElse(null);
-        // A change often has no step only because it was left out of the plan to wait for an earlier change. That
-        // earlier change is then the more useful explanation.
+        // A change is often missing from the reconciliation plan only because it waits for an earlier change.
+        // Check for that first, because it is the more useful reason to report.
         Optional<Hold> hold =
                 own == null || own.reason().meansNoStep() ? byOrder(change, earlier, nowNanos) : Optional.empty();
         if (hold.isPresent()) {
@@ -61,11 +64,11 @@ public final class OrderRules {
     // The following methods run many times for each file of a bulk copy, so they avoid lambdas, which allocate
     // memory.
 
-    /// Returns the hold that earlier changes impose on this change, or empty if the change may proceed.
+    /// Returns the reason why the change has to wait for earlier changes, or empty if the change may proceed.
     ///
     /// In an ordered directory, a change waits for every earlier change without a time limit, because a
-    /// repository such as `.git` can be unusable if any change arrives too early. A file that is open for
-    /// writing is exempt, because it is not complete and therefore has no position yet.
+    /// repository such as `.git` can be unusable if any change arrives too early. A file that is open for writing
+    /// is exempt, because it is not complete and therefore cannot be ordered yet.
     ///
     /// The remaining rules apply in every directory. A symlink waits for its target without a time limit. Until
     /// then, programs keep using the old target, which is better than an incomplete new target. The methods
@@ -83,8 +86,8 @@ public final class OrderRules {
             return Optional.empty();
         }
         Optional<Obstacle> cause = earlier.inOrderedDirectory(change.ordered().get())
-                // The earlier change may have no step because it needs this new directory. Waiting for it would
-                // then cause a deadlock.
+                // The earlier change may be blocked because it needs this new directory. Making the directory
+                // wait would then cause a deadlock.
                 .filter(one -> change.kind() != ChangeKind.NEW_DIRECTORY || one.reason() != HoldReason.NOT_PLANNED);
         return behind(cause, HoldReason.ORDERED_DIRECTORY, nowNanos);
     }
@@ -99,7 +102,8 @@ public final class OrderRules {
         };
     }
 
-    /// Decides about a new file, which may be a marker such as `DONE` that declares earlier files to be complete.
+    /// Decides whether a new file has to wait. The file may be a marker such as `DONE` that declares earlier
+    /// files to be complete.
     ///
     /// A marker is written next to or above its files, so the new file waits without a limit for earlier files in
     /// or below its directory. Slow files are an exception, because one large download would otherwise block
@@ -113,9 +117,9 @@ public final class OrderRules {
                 : forAMinute(HoldReason.EARLIER_FILE, file, earlier.slowFileInDirectory(file), nowNanos);
     }
 
-    /// Holds a new or edited file for up to 2 s behind any earlier file from the same server. This keeps files
-    /// that were saved in quick succession in order, such as a video segment and the playlist that lists it. The
-    /// time limit prevents unrelated files from delaying each other for long.
+    /// Makes a new or edited file wait up to 2 s for any earlier file from the same server. This keeps files that
+    /// were saved in quick succession in order, such as a video segment and the playlist that lists it. The time
+    /// limit prevents unrelated files from delaying each other for long.
     ///
     /// The file also waits if earlier files may exist that are not known yet.
     private static Optional<Hold> afterFiles(PendingChange<?> file, Predecessors earlier, long nowNanos) {
@@ -136,11 +140,12 @@ public final class OrderRules {
                 : Optional.empty();
     }
 
-    /// Holds a deletion behind earlier changes, because the deleted data may be needed until those changes have
+    /// Makes a deletion wait for earlier changes, because the deleted data may be needed until those changes have
     /// arrived. For example, `git gc` deletes loose objects only after it has written the pack file that contains
     /// them.
     ///
-    /// Deleting late only costs disk space, so the wait is unlimited, except for 60 s behind a slow file.
+    /// Deleting late only costs disk space, so there is normally no time limit. A deletion waits at most 60 s for
+    /// a slow file.
     private static Optional<Hold> afterChanges(PendingChange<?> deletion, Predecessors earlier, long nowNanos) {
         Optional<Hold> hold = behind(earlier.changeBefore(deletion), HoldReason.EARLIER_CHANGE, nowNanos);
         return hold.isPresent()
@@ -160,7 +165,8 @@ public final class OrderRules {
                 : Optional.empty();
     }
 
-    /// Creates a hold, with a retry time if the hold can end without an event.
+    /// Creates the verdict that a change has to wait. The verdict includes a retry time if the change has to be
+    /// polled.
     private static Hold hold(HoldReason reason, Obstacle cause, long nowNanos) {
         boolean isRechecked = cause.reason().isPolled()
                 || (reason != cause.reason() && cause.reason().isTransfer() && !cause.isSlow());

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the ordered directory that contains a path. A directory is ordered if `.lockstepordered` lists it, or if
-/// its layout is that of a known kind of repository. If ordered directories are nested, the outermost one
+/// the directory looks like a known kind of repository. If ordered directories are nested, the outermost one
 /// applies. The results are cached until [#forget] is called.
 ///
 /// @param <D> the type that identifies a directory in the queried tree
@@ -34,8 +34,8 @@ public final class OrderedDirectories<D> {
     private static final List<Name> REGISTRY =
             RelativePath.of("docker/registry/v2").names();
 
-    /// The layouts of known repositories. Each starts with its rarest name, because that name is looked up in
-    /// every directory.
+    /// The layouts of known repositories. Each layout starts with its rarest file name, because the first name is
+    /// looked up in every directory.
     private static final List<Layout> LAYOUTS = List.of(
             // A bare git repository; see gitrepository-layout(5)
             Layout.of("HEAD", "objects/", "refs/"),
@@ -117,8 +117,8 @@ public final class OrderedDirectories<D> {
         this.list = list;
     }
 
-    /// Returns whether creating or deleting an entry with this name can change whether its directory is a
-    /// repository.
+    /// Returns whether this file name is used to recognize repositories. Creating or deleting such a file can
+    /// change whether the parent directory is ordered.
     public static boolean isMarker(Name name) {
         return MARKERS.contains(name) || name.equals(GIT);
     }
@@ -161,7 +161,7 @@ public final class OrderedDirectories<D> {
         return above == null ? Optional.empty() : above.ordered();
     }
 
-    /// Decides whether a directory is ordered, given that no directory above it is.
+    /// Decides whether a directory is ordered. Call this only if none of its ancestors is ordered.
     ///
     /// @param parent the result for the parent directory; null if `directory` is the root
     private Known<D> classify(RelativePath directory, @Nullable Known<D> parent, Listed lines) {

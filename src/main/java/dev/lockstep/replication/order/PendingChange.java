@@ -4,31 +4,31 @@ import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import java.util.Optional;
 
-/// A change that still has to be proposed or placed, with the facts that [OrderRules] needs.
+/// A change that still has to be proposed or written to the folder, with the facts that [OrderRules] needs.
 ///
 /// @param subject identifies the change for the caller
 /// @param place the path of the change, and the ordered directory that contains it
 /// @param span when the change was completed
-/// @param obstacle why the change could not proceed even if no other change were pending; empty if it could
+/// @param obstacle a problem that blocks the change regardless of other changes; empty if there is none
 public record PendingChange<K>(
         K subject, ChangeKind kind, Place place, Span span, Pace pace, Optional<Obstacle> obstacle) {
 
     /// The kinds of changes that the ordering rules distinguish.
     public enum ChangeKind {
-        /// A closed file under a name that was free before. It may be a marker file that says that a copy is
-        /// complete.
+        /// A closed file under a name that was free before. It may be a marker file such as `DONE`, which
+        /// announces that other files are complete.
         NEW_FILE,
         EDIT,
         SYMLINK,
-        /// A deletion that can wait. The deletion of a lock file, and a deletion that frees a name that another
-        /// file needs, have the kind [#OTHER] instead.
+        /// A deletion that may be delayed. Two kinds of deletion are urgent and use [#OTHER] instead: deleting a
+        /// lock file, and freeing a name that another file needs.
         DELETION,
         NEW_DIRECTORY,
-        /// Any other change, such as new permissions or a renamed directory. It is ordered only in an ordered
-        /// directory.
+        /// Any other change, such as new permissions or a renamed directory. Such a change waits for earlier
+        /// changes only inside an ordered directory.
         OTHER,
-        /// A version that was deleted or renamed before it was read or placed. The version itself is not
-        /// replicated, but the changes that were completed while it existed may depend on it.
+        /// A version that was deleted or renamed before this node could read or write it. The version itself is
+        /// not replicated, but changes that were made during its lifetime may depend on it.
         SKIPPED,
         /// A file that is open for writing. It neither waits for other changes nor delays them.
         OPEN_FILE;
@@ -62,12 +62,12 @@ public record PendingChange<K>(
         }
     }
 
-    /// The range of positions that a change covers, from the first skipped version of its file to its own
-    /// version.
+    /// The range of positions that a change covers. If intermediate versions of the file were skipped, the range
+    /// starts at the first skipped version.
     ///
     /// @param origin the node that made the change; empty if that is this node or is unknown
-    /// @param first the position of the earliest skipped version that this change substitutes for
-    /// @param last the position of the change's own version
+    /// @param first the position of the first skipped version; equal to `last` if no version was skipped
+    /// @param last the position of the version that is replicated
     /// @param sinceNanos the time at which the change started to wait
     /// @param isAfterUnlisted whether the same node may have earlier files that are not among the pending changes
     ///     yet

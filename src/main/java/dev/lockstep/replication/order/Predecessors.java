@@ -13,17 +13,17 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The changes that one pass has held so far, indexed for the queries of [OrderRules].
+/// The changes that one [OrderPass] has held back so far, indexed for the queries of [OrderRules].
 ///
-/// A held change delays later changes in the same way as its root cause does. For example, a file that waits for
-/// a slow file counts as slow too. A file that waits for a file that cannot be placed delays only symlinks and
-/// its own ordered directory.
+/// A waiting change delays later changes in the same way as the change that it waits for. For example, a file
+/// that waits for a slow file is treated as slow too. A file that waits for an unwritable file delays only
+/// symlinks and the changes in its own ordered directory.
 public final class Predecessors {
     private final Map<RelativePath, Obstacle> orderedDirectories = new HashMap<>();
     private final Map<Optional<NodeId>, OfOrigin> origins = new HashMap<>();
 
-    /// The held changes that are not yet in the next two maps. Only symlinks need those maps, and few passes
-    /// contain a symlink, so the maps are filled on demand.
+    /// The held-back changes that have not been added to `at` and `atOrBelow` yet. Only symlinks need those two
+    /// maps, and symlinks are rare, so the maps are filled on demand.
     private final Deque<Held> unindexed = new ArrayDeque<>();
 
     private final Map<RelativePath, Held> at = new HashMap<>();
@@ -44,24 +44,25 @@ public final class Predecessors {
         }
     }
 
-    /// The held changes that were made on one server.
+    /// The held-back changes that were made on one server.
     private static final class OfOrigin {
         private final DirectoriesAbove<Obstacle> files = new DirectoriesAbove<>();
         private final Map<RelativePath, Obstacle> slowFiles = new HashMap<>();
         private @Nullable Obstacle besideBulkCopy;
 
-        /// The earliest held change in each top-level directory. Changes at the top level use the root as their
-        /// key.
+        /// The earliest held-back change in each top-level directory. Changes at the top level use the root as
+        /// their key.
         private final Map<RelativePath, Held> byTop = new HashMap<>();
 
         private final Map<RelativePath, Held> slowByTop = new HashMap<>();
 
-        /// The symlinks that may never be switched, or only after deletions have freed disk space, by their old
-        /// target. They delay only the deletions below their old target, which programs are still using.
+        /// The blocked symlink changes, keyed by the symlink's old target. Such a change may never succeed, or
+        /// only after deletions have freed disk space. It therefore delays only the deletions below the old
+        /// target, which programs are still using.
         private final Map<RelativePath, Held> blockedLinks = new HashMap<>();
     }
 
-    /// Adds a change that is held, or whose step has failed.
+    /// Adds a change that is held back, or that could not be written to the folder.
     public void add(PendingChange<?> change, Obstacle rootCause, long nowNanos) {
         if (change.kind() == ChangeKind.OPEN_FILE || rootCause.reason() == HoldReason.STUCK) {
             return;
@@ -86,8 +87,8 @@ public final class Predecessors {
         }
     }
 
-    /// Holds all later changes in the ordered directory. The first cause is kept, except that any other cause
-    /// replaces [HoldReason#NOT_PLANNED].
+    /// Holds back all later changes in the ordered directory. The first reported cause is kept, unless it is
+    /// [HoldReason#NOT_PLANNED], which any other cause replaces.
     void holdOrderedDirectory(RelativePath directory, Obstacle cause) {
         orderedDirectories.merge(
                 directory,
@@ -138,8 +139,8 @@ public final class Predecessors {
         return Optional.ofNullable(orderedDirectories.get(directory));
     }
 
-    /// Returns the cause of any held file that is not slow. If `file` was saved during a bulk copy in other
-    /// directories, the files of that copy are ignored too.
+    /// Returns why an earlier file is held back, or empty if no file is. Slow files are ignored. If `file` was
+    /// saved during a bulk copy in other directories, the files of that copy are ignored too.
     Optional<Obstacle> anyFile(PendingChange<?> file) {
         return find(
                 file,
@@ -148,7 +149,8 @@ public final class Predecessors {
                         : origin.files.get(RelativePath.ROOT));
     }
 
-    /// Returns the cause of a held file in or below the directory of `file`, ignoring slow files.
+    /// Returns why an earlier file in or below the directory of `file` is held back, or empty if there is no such
+    /// file. Slow files are ignored.
     Optional<Obstacle> fileAtOrBelowDirectory(PendingChange<?> file) {
         return find(file, origin -> origin.files.get(file.path().parent()));
     }
@@ -159,8 +161,8 @@ public final class Predecessors {
                 origin -> Optional.ofNullable(origin.slowFiles.get(file.path().parent())));
     }
 
-    /// Returns the cause of a held change that the deletion has to wait for. Slow files are ignored, but symlinks
-    /// that wait for slow files are not.
+    /// Finds a held-back change that the deletion has to wait for, and returns the root cause of the delay. Slow
+    /// files are ignored, but symlinks that wait for slow files are not.
     Optional<Obstacle> changeBefore(PendingChange<?> deletion) {
         return find(
                 deletion,
@@ -179,8 +181,8 @@ public final class Predecessors {
                         .or(() -> ifBefore(byTop.get(top(deletion.path())), deletion));
     }
 
-    /// Returns the cause of an earlier held change at or below the target of the symlink, or at a directory or
-    /// symlink on the path to that target.
+    /// Finds an earlier held-back change that affects the symlink's target, and returns the root cause of the
+    /// delay. The change may be at the target, below the target, or on the path to the target.
     Optional<Obstacle> atTarget(PendingChange<?> link) {
         return link.place().target().flatMap(target -> {
             while (!unindexed.isEmpty()) {
@@ -212,9 +214,9 @@ public final class Predecessors {
         return held != null && held.mayPrecede(later) ? Optional.of(held.cause()) : Optional.empty();
     }
 
-    /// Runs a query against the held changes from the same server as `later`, because changes from different
-    /// servers are not ordered. A change from an unknown server is assumed to come from the same server as every
-    /// other change.
+    /// Runs a query against the held-back changes from the same server as `later`, because changes from different
+    /// servers are not ordered. A change from an unknown server is ordered relative to the changes of all
+    /// servers.
     private Optional<Obstacle> find(PendingChange<?> later, Function<OfOrigin, Optional<Obstacle>> question) {
         Optional<NodeId> own = later.span().origin();
         for (Map.Entry<Optional<NodeId>, OfOrigin> origin : origins.entrySet()) {

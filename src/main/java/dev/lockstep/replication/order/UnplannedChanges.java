@@ -5,25 +5,25 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Detects changes for which no plan will ever have a step, so that later changes do not wait for them
+/// Detects changes that no reconciliation plan will ever process, so that later changes do not wait for them
 /// indefinitely.
 public final class UnplannedChanges<K> {
-    /// A change counts as stuck after this time without a step. The timeout is needed because in a busy folder no
-    /// plan is ever final.
+    /// A change is considered stuck if reconciliation has produced no step for it for this long. The timeout is
+    /// needed because in a busy folder there is always another plan that might help.
     private static final long UNPLANNED_NANOS_MAX = 10_000_000_000L;
 
     private Map<K, Long> sinceNanos = Map.of();
     private Set<K> stuck = Set.of();
 
-    /// Returns the reason to report for a change that has no step in the plan.
+    /// Returns the reason to report for a change that has no step in the reconciliation plan.
     public HoldReason reason(K subject) {
         return stuck.contains(subject) ? HoldReason.STUCK : HoldReason.NOT_PLANNED;
     }
 
-    /// Records the result of a pass.
+    /// Updates the set of stuck changes after the ordering rules were evaluated.
     ///
-    /// @param unplanned the changes that were held only because they, or the changes that they wait for, have no
-    ///     step
+    /// @param unplanned the changes that are held back only because the reconciliation plan lacks a step, either
+    ///     for the change itself or for an earlier change
     /// @param isComplete whether the plan was based on a complete scan
     /// @param isFinal whether the next plan will be the same unless a new event or commit arrives
     /// @return whether another change has become stuck

@@ -24,14 +24,14 @@ import org.slf4j.LoggerFactory;
 /// effect exactly once.
 ///
 /// Proposals are numbered within a client session (Ongaro 2014, section 6.3). A session is granted through the
-/// log: its first proposal changes no file and only claims a session number, and the catalog grants each number
-/// only once. Correctness therefore does not depend on any counter or clock on this machine. The session is lost
-/// if another process has used it, for example before a virtual machine was reverted to a snapshot, or if a
-/// member has revoked it.
+/// Raft log: the first proposal of a session changes no file and only claims a session number, and the catalog
+/// grants each number only once. Correctness therefore does not depend on any counter or clock on this machine.
+/// The session is lost if another process has used it, for example before a virtual machine was reverted to a
+/// snapshot, or if a member has revoked it.
 ///
 /// An outcome is always taken from the catalog and never from the cluster's reply, because a proposal that was
 /// answered with an error may still be committed. After an error, all pending proposals are sent again, unchanged
-/// and in order. No new proposal is sent until they are decided.
+/// and in order. No new proposal is sent until the outcomes of all pending proposals are known.
 ///
 /// Only the folder's control loop uses this class.
 public final class Proposer {
@@ -43,9 +43,9 @@ public final class Proposer {
     /// The delay before a retry. It is short because a new leader may be elected at any time, and a retry costs
     /// nothing while there is no leader.
     private static final long RETRY_NANOS = 50_000_000;
-    /// How long to wait for the outcome of a committed proposal after the catalog has reached its log index. The
-    /// proposal is then sent again, because its log entry may have arrived inside a snapshot, which reports no
-    /// outcomes.
+    /// How long to wait for the outcome of a committed proposal after this node has applied its log index. After
+    /// this timeout the proposal is sent again. The outcome can be missing if the log entry arrived inside a Raft
+    /// snapshot.
     private static final long APPLY_PATIENCE_NANOS = 2_000_000_000;
     private static final long STALLED_NANOS = 500_000_000;
     /// How long proposals may be pending before the first warning is logged. The interval doubles with each
@@ -66,7 +66,8 @@ public final class Proposer {
     /// The number of the current session, or the number to try next if no session is open.
     private long incarnation;
     private long lastSequence;
-    /// Whether proposals are being retried. No new proposal is sent until all pending proposals are decided.
+    /// Whether proposals are being retried. No new proposal is sent until the outcomes of all pending proposals
+    /// are known.
     private boolean isRetrying;
     private boolean isRetryPlanned;
     private long retryAtNanos;
@@ -99,11 +100,11 @@ public final class Proposer {
 
     /// The operations of the cluster that the proposer needs.
     ///
-    /// @param propose submits a command, and returns a future that completes with its log index once it is
-    ///     committed
+    /// @param propose submits a command, and returns a future that completes with the log index of the committed
+    ///     command
     /// @param windowBytes the congestion window of the high-latency link that proposals have to cross; 0 if there
     ///     is none
-    /// @param changesMax the maximum number of changes in a proposal that all members can read
+    /// @param changesMax the maximum number of changes per proposal that every member's release can decode
     public record Cluster(
             Function<Bytes, CompletableFuture<Long>> propose, IntSupplier windowBytes, IntSupplier changesMax) {}
 
@@ -141,7 +142,7 @@ public final class Proposer {
         }
     }
 
-    /// Returns whether proposals are pending and none has been decided for 500 ms.
+    /// Returns whether proposals are pending and no outcome has arrived for 500 ms.
     public boolean isStalled() {
         return !inFlight.isEmpty() && clock.getAsLong() - undecidedSinceNanos > STALLED_NANOS;
     }
@@ -169,8 +170,9 @@ public final class Proposer {
         return hasSession() && !isRetrying && (window == 0 ? inFlight.size() < IN_FLIGHT_MAX : fitsIntoWindow(window));
     }
 
-    /// Returns whether another proposal fits on a high-latency link. One and a half windows may be unanswered,
-    /// because the answer may also have to wait until the leader's log entry has crossed the link.
+    /// Returns whether another proposal may be sent over a high-latency link. Up to 1.5 congestion windows of
+    /// proposals may be unanswered. One window is not enough, because each answer may also have to wait until the
+    /// leader's log entry has crossed the link.
     private boolean fitsIntoWindow(int window) {
         long unanswered = inFlight.values().stream()
                 .filter(flight -> flight.committedAtNanos == 0)
@@ -203,11 +205,11 @@ public final class Proposer {
         return encoder.apply(new Proposal(operation, changes, contents, wallClock.millis(), person));
     }
 
-    /// Sends a proposal, and keeps retrying it until it is decided.
+    /// Sends a proposal, and keeps retrying until the outcome is known.
     ///
     /// @param receipt the receipt of the command, with the id from [#next]
-    /// @param command the result of [#command]. It must fit into a log entry, because it would be retried
-    ///     indefinitely.
+    /// @param command the result of [#command]. It must fit into a log entry, because an oversized command would
+    ///     be retried indefinitely
     public void propose(Receipt receipt, Bytes command) {
         lastSequence = receipt.operation().sequence();
         if (inFlight.isEmpty()) {
@@ -308,15 +310,18 @@ public final class Proposer {
         inFlight.values().forEach(this::propose);
     }
 
-    /// Handles a commit that has outcomes.
+    /// Processes a committed proposal that the catalog has applied, with one outcome for each change. If the
+    /// proposal is one of this node's pending proposals, it is no longer retried. If another process has used the
+    /// same proposal id, the session is lost.
     ///
-    /// @param answered the receipt of the proposal that the outcomes belong to
+    /// @param answered the id and the checksum of the committed proposal
     public Consequence answered(Receipt answered) {
         InFlight flight = inFlight(answered.operation());
         if (flight == null) {
             return Consequence.NONE;
         }
-        // A proposal that opens a session must match exactly. In case of doubt, opening another one is cheap.
+        // The receipt of a proposal that opens a session must match exactly. If there is any doubt, it is cheap
+        // to open another session.
         if (state == State.OPENING ? !flight.receipt.equals(answered) : !flight.receipt.matches(answered)) {
             return loseSession();
         }
@@ -330,8 +335,8 @@ public final class Proposer {
         return effect;
     }
 
-    /// Handles a proposal that the catalog has refused because its session has ended or is already past its
-    /// number.
+    /// Processes a committed proposal that the catalog has refused, because the session has ended or the sequence
+    /// number was already used. If the proposal is one of this node's pending proposals, the session is lost.
     public Consequence outdated(OperationId operation) {
         return inFlight(operation) == null ? Consequence.NONE : loseSession();
     }
@@ -361,8 +366,8 @@ public final class Proposer {
         isRetrying = false;
     }
 
-    /// Handles a proposal that the catalog has refused because the preceding proposal is missing. All pending
-    /// proposals are then sent again, in order.
+    /// Resends all pending proposals in order, after the catalog has refused one of them because the preceding
+    /// proposal was missing.
     public void refusedForGap(OperationId operation, long nowNanos) {
         if (operation.node().equals(node) && operation.incarnation() == incarnation) {
             InFlight flight = inFlight.get(operation.sequence());

@@ -8,10 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The paths that a barrier is still waiting for.
+/// The paths whose changes a caller such as `lockstep sync` is still waiting for.
 ///
 /// @param count the total number of paths
-/// @param some up to three of the paths, starting with those whose reason is known. An unknown reason is empty
+/// @param some up to three of the paths, each with the reason for its delay, or with an empty string if the
+///     reason is unknown. Paths with a known reason come first
 public record AwaitedPaths(int count, List<Problem> some) {
     private static final int NAMED_MAX = 3;
 

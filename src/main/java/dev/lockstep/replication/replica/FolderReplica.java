@@ -84,7 +84,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// The replica of one folder on this node. This class creates the parts of the control loop, and runs each part
-/// once in every turn of the loop. It has no mutable state of its own.
+/// once in every iteration ("turn") of the loop. The class has no mutable state of its own.
 ///
 /// Thread-safe: the methods hand their work over to the control loop.
 public final class FolderReplica implements AutoCloseable {
@@ -113,7 +113,7 @@ public final class FolderReplica implements AutoCloseable {
 
     /// The threads and clocks of a replica. A simulation replaces them.
     ///
-    /// @param workers runs slow reads and syncs. The caller shuts it down after closing the replica
+    /// @param workers runs slow reads and syncs. The caller shuts this executor down after closing the replica
     /// @param clock a monotonic clock, in nanoseconds
     /// @param wallClock provides the timestamps that users see on proposals
     /// @param failed receives an unexpected exception from the control loop, after which the node must exit
@@ -128,8 +128,8 @@ public final class FolderReplica implements AutoCloseable {
     ///
     /// @param drain returns a future that completes once [#hint] has received all events from before the call
     /// @param listed receives each directory that a scan lists, on any thread
-    /// @param watchEmpty starts watching a directory that this node has created, and returns whether it is still
-    ///     empty
+    /// @param watchEmpty starts watching a directory that this node has created, and returns whether the
+    ///     directory is still empty
     public record Watching(
             Supplier<CompletableFuture<Void>> drain,
             Consumer<RelativePath> listed,
@@ -139,14 +139,14 @@ public final class FolderReplica implements AutoCloseable {
     ///
     /// @param wholeTreeFilesMin a deleted directory with at least this many files is removed by a single rename
     /// @param rescanEvery the minimum pause between full scans, which find changes that had no event
-    /// @param windowMax the number of backlog entries that are kept on the heap. Further entries are stored in
-    ///     the folder index
+    /// @param windowMax the maximum number of out-of-sync entries that are kept in memory. Further entries are
+    ///     stored on disk, in the folder index
     /// @param changesMax the scan pauses while more than this many local changes are waiting to be proposed
     public record Thresholds(int wholeTreeFilesMin, Duration rescanEvery, int windowMax, int changesMax) {
         public static final Thresholds USUAL = new Thresholds(64, Duration.ofSeconds(60), 8192, 8192);
     }
 
-    /// The parts that detect changes on disk and add them to the backlog.
+    /// The parts of the control loop that detect local changes on disk.
     private record Detection(
             Hints hints,
             SmallContents small,
@@ -210,39 +210,45 @@ public final class FolderReplica implements AutoCloseable {
         this.turn = turnOrder();
     }
 
-    /// Returns the parts of the control loop in the order in which each turn runs them. The order follows a
-    /// change from the disk to the log, so that a change that nothing holds can pass several stages in one turn.
+    /// Returns the parts of the control loop in the order in which each iteration runs them. This is the order of
+    /// the stages that a change passes from the disk to the Raft log. A change that does not have to wait can
+    /// therefore pass several stages in one iteration.
     private List<TurnTaker> turnOrder() {
         LongSupplier clock = scheduling.clock();
         OpenProposals proposals = proposing.proposals();
         ProposalGate gate = proposing.gate();
         return List.of(
-                // This corrects the owners of new files that are already scanned, so it runs before a plan
-                // proposes them.
+                // OwnerSwitch corrects the owners of new files that are already scanned, so it has to run before
+                // those files are proposed.
                 new OwnerSwitch(trees.disk().owners(), trees.index(), trees.observation()),
-                // The scan updates the observation, which the plan, the barriers and the sync points read.
+                // The scan updates the observed state of the folder. Planning, barriers and sync points read that
+                // state.
                 scanning,
-                // Recovery cleans up the disks that the scan has discovered, before a plan writes to them. The
-                // rescans check whether the scan has finished or has halted deletions.
+                // Recovery cleans up newly discovered disks before anything is written to them. The rescans check
+                // whether the scan has finished or has halted deletions.
                 upkeep.recovery(),
                 upkeep.rescans(),
-                // Both of these parts can request a plan, so they run before the planning.
+                // The next two parts can request a reconciliation plan, so they run before Planning.
                 proposing.older(),
                 gate,
-                // The plan writes committed changes to the folder, and queues local changes for proposing.
+                // Planning writes committed changes to the folder, and queues local changes to be proposed.
                 new Planning(trees, proposing.intake(), upkeep.recovery(), proposals, gate, placing.steps(), clock),
-                // The plan has changed the backlog, so the window can load more entries or defer the excess.
+                // Planning has changed the backlog. The window can now load more entries into memory, or move
+                // excess entries to disk.
                 window,
-                // The changes that the plan has queued are sent in the same turn, if the proposer has capacity.
+                // The changes that Planning has queued are sent in the same iteration, if the proposer has
+                // capacity.
                 proposals,
-                // Barriers and sync points check the progress, so they run after the parts that make progress.
+                // Barriers and sync points only check how far replication has got, so they run after the parts
+                // that do the work.
                 barriers,
                 upkeep.syncPoints(),
-                // This computes the time of the next retry, which must include the steps that failed in this
-                // turn.
+                // Steps computes the time of the next retry. It runs late so that it sees the writes that failed
+                // in this iteration.
                 placing.steps(),
                 // The last two parts retry failed reverts and send the history records of reverted files. The
-                // other parts see the results in a later turn, so the position of these two does not matter.
+                // other parts see the results only in a later iteration, so the position of these two does not
+                // matter.
                 proposing.localChanges(),
                 new UndoneSender(stores, cluster, proposals, background, clock));
     }
@@ -388,9 +394,9 @@ public final class FolderReplica implements AutoCloseable {
 
     // --- the turn ---
 
-    /// Runs one turn of the control loop.
+    /// Runs one iteration of the control loop.
     ///
-    /// @return the nanoseconds until the next turn is due, unless a task arrives earlier
+    /// @return the nanoseconds until the next iteration is due, unless a task arrives earlier
     private long takeTurn() {
         try (var _ = stores.root().stay();
                 var _ = stores.staged().root().stay()) {
@@ -430,9 +436,9 @@ public final class FolderReplica implements AutoCloseable {
 
     // --- starting and stopping ---
 
-    /// Starts the control loop. The loop neither places nor proposes anything until [#caughtUp] is called. If the
-    /// previous run shut down cleanly and [#prefer] has set no other precedence, the loop waits at most 10 s for
-    /// that call.
+    /// Starts the control loop. The loop does not write to the folder or propose changes until [#caughtUp] is
+    /// called. There is one exception: after a clean shutdown, and with the default [Precedence], the loop waits
+    /// at most 10 s for that call.
     ///
     /// @param onSyncPoint receives each new sync point, on a worker thread
     public void start(PreviousRun before, Consumer<SyncPoint> onSyncPoint) {
@@ -446,14 +452,14 @@ public final class FolderReplica implements AutoCloseable {
         loop.start();
     }
 
-    /// Sets which side wins where the folder differs from the catalog. Set any value other than [Precedence#LOG]
-    /// before [#start], so that no file is compared before [#caughtUp].
+    /// Sets whether local files or the cluster's files win when they differ. Any value other than
+    /// [Precedence#LOG] has to be set before [#start], so that no file is compared before [#caughtUp].
     public void prefer(Precedence precedence) {
         proposing.localChanges().prefer(precedence);
     }
 
-    /// Reports that the catalog has every commit from before this start. The catalog is then at least as new as
-    /// the folder was when the previous run ended.
+    /// Tells the replica that the catalog has every commit that was made before the node started. The catalog is
+    /// then at least as new as the files in the folder.
     public void caughtUp() {
         loop.execute(() -> {
             first.endWait(scheduling.clock().getAsLong());
@@ -467,8 +473,8 @@ public final class FolderReplica implements AutoCloseable {
         return upkeep.recovery().isDone();
     }
 
-    /// Returns whether the files that a power loss has damaged have been restored, or the wait for them has timed
-    /// out.
+    /// Returns whether the repair after a power loss has ended. It ends when all damaged files are restored, or
+    /// after a timeout.
     public boolean isRepaired() {
         return upkeep.recovery().isRepaired();
     }
@@ -498,7 +504,7 @@ public final class FolderReplica implements AutoCloseable {
         proposing.intake().applied(applied);
     }
 
-    /// Reports that the log has advanced by an entry that contains no command.
+    /// Tells the replica that a Raft log entry without a command was applied.
     public void advanced(long logIndex) {
         loop.execute(() -> trees.backlog().handled(logIndex));
     }
@@ -526,8 +532,8 @@ public final class FolderReplica implements AutoCloseable {
         return ask(decided -> proposing.proposals().request(paths, change, new Requested(content, person, decided)));
     }
 
-    /// Makes a majority of the voters keep a large content for [#propose]. The lease lasts for two minutes, or
-    /// until this node loses its session.
+    /// Stores the content of a large file on a majority of the voters, so that it can be used in [#propose]. The
+    /// voters keep the content for two minutes, or until this node loses its Raft client session.
     ///
     /// @param copy makes the content durable on a majority; must not block
     public CompletableFuture<Void> lease(Digest content, Supplier<CompletableFuture<Void>> copy) {
@@ -559,18 +565,20 @@ public final class FolderReplica implements AutoCloseable {
         if (upkeep.recovery().isDone()) {
             var _ = upkeep.doubtful().returnWritten().thenRun(() -> barriers.add(subtree, passed));
         } else {
-            // Recovery renames some edited files, so the barrier has to wait for the events of those renames.
+            // Recovery renames some edited files. Wait for the inotify events of those renames before adding the
+            // barrier.
             upkeep.recovery().whenDone(() -> afterEvents(() -> addBarrier(subtree, rescan, passed)));
         }
     }
 
-    /// Returns the uncommitted changes that a barrier for the path would currently wait for or skip.
+    /// Returns the paths with uncommitted changes that [#barrier(RelativePath, boolean)] would currently wait for
+    /// or skip.
     public CompletableFuture<AwaitedPaths> uncommitted(RelativePath top) {
         return ask(answer -> answer.complete(barriers.uncommitted(new Subtree(top))));
     }
 
-    /// Returns the changes that a barrier for the path would skip: unreadable directories, files that keep
-    /// changing, and halted deletions.
+    /// Returns the changes that [#barrier(RelativePath, boolean)] would skip: unreadable directories, files that
+    /// keep changing, and halted deletions.
     public CompletableFuture<AwaitedPaths> skipped(RelativePath top) {
         return ask(answer -> answer.complete(barriers.skipped(new Subtree(top))));
     }
@@ -590,7 +598,7 @@ public final class FolderReplica implements AutoCloseable {
     /// Waits until the folder has every commit up to `logIndex`, except for entries that this node cannot write.
     ///
     /// @param entries the entries to wait for; an empty set means all entries
-    /// @return completes with the problems of some of the entries that cannot be written
+    /// @return completes with the paths and error reasons of some of the entries that cannot be written
     public CompletableFuture<List<Problem>> placed(long logIndex, Set<EntryId> entries) {
         return ask(placed -> barriers.addPlaced(logIndex, entries, placed));
     }
@@ -600,7 +608,7 @@ public final class FolderReplica implements AutoCloseable {
         return ask(answer -> answer.complete(barriers.passableIndex() >= logIndex));
     }
 
-    /// Requests a sync point.
+    /// Requests a sync point, which is a checkpoint that allows the Raft log to be truncated.
     ///
     /// @return completes once the contents of all commits up to `logIndex` are durable on this node outside the
     ///     log
@@ -649,8 +657,8 @@ public final class FolderReplica implements AutoCloseable {
                 disk.index().entries());
     }
 
-    /// Returns the entries that cannot be written to the folder. If there are none but the last sync has failed,
-    /// returns that failure as a problem of the whole folder.
+    /// Returns the entries that cannot be written to the folder. If there are none but the last sync to disk has
+    /// failed, returns that failure with the path of the folder's root.
     private List<Problem> unplaceable() {
         List<Problem> entries = placing.problems().unplaceable(PROBLEMS_SHOWN);
         return entries.isEmpty()
@@ -668,8 +676,7 @@ public final class FolderReplica implements AutoCloseable {
         return ask(answer -> answer.complete(trees.backlog().lacking(entries, logIndex)));
     }
 
-    /// Waits until the catalog has the commits from before this start, and has been compared with the folder
-    /// index.
+    /// Waits until the catalog has caught up after startup, and has been compared with the folder index.
     public CompletableFuture<Boolean> compared() {
         return ask(answer -> trees.backlog().whenComplete(() -> answer.complete(true)));
     }
@@ -681,7 +688,7 @@ public final class FolderReplica implements AutoCloseable {
         return ask(answer -> answer.complete(paths.of(path)));
     }
 
-    /// Returns the durations of the stages that the recent edits of a file have passed on this node.
+    /// Returns how long the recent edits of a file spent in each stage of replication on this node.
     public CompletableFuture<List<StageTimes.Passed>> trace(RelativePath path) {
         return ask(answer -> answer.complete(times.of(path)));
     }
@@ -694,8 +701,8 @@ public final class FolderReplica implements AutoCloseable {
         return trees.disk().rules().isIgnored(path, isDirectory);
     }
 
-    /// Returns whether the last sync to disk failed. If it did, superseded revisions may be needed again after a
-    /// power loss.
+    /// Returns whether the last sync to disk failed. In that case a power loss could destroy recent revisions, so
+    /// older revisions may be needed again.
     public boolean isSyncingFailing() {
         return upkeep.syncPoints().failure().isPresent();
     }

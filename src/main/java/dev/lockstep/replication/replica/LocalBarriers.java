@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Implements the local part of `verify.Barrier`: the waits that involve only this node and no call to a peer.
+/// Implements the waits of `verify.Barrier` (used by `lockstep sync`) that involve only this node.
 ///
 /// A caller waits either until earlier changes in this folder are committed, or until this folder has the commits
 /// up to a log index. Both kinds of wait can be limited to a [Subtree]. Only the control loop uses this class.
@@ -44,15 +44,15 @@ final class LocalBarriers implements TurnTaker {
     /// A caller that waits until commits are written to the folder.
     ///
     /// @param entries the entries to wait for; an empty set means all entries
-    /// @param placed completes with the problems of the entries that cannot be written
+    /// @param placed completes with the paths and error reasons of the entries that cannot be written
     private record Placing(long logIndex, Set<EntryId> entries, CompletableFuture<List<Problem>> placed) {}
 
     private static final class Waiting {
         private final Subtree subtree;
         private final long sequence;
         private final CompletableFuture<Void> passed;
-        /// The files whose changes this barrier is still waiting for. Null until the scan has handled all paths
-        /// that were reported before the barrier.
+        /// The files whose changes are not committed yet. Null until the scan has compared every path that had an
+        /// event before this barrier was added.
         private @Nullable Set<Inode> differing;
 
         /// The value of [Steps#replacedDirectories] at the time when `differing` was collected.
@@ -69,7 +69,8 @@ final class LocalBarriers implements TurnTaker {
         private final Subtree subtree;
         private final long logIndex;
         private final CompletableFuture<Void> arrived;
-        /// The entries that still have to be placed. Null until the backlog has all commits up to `logIndex`.
+        /// The entries that still have to be written to the folder. Null until the commits up to `logIndex` are
+        /// all known.
         private @Nullable Set<EntryId> left;
 
         private Arriving(Subtree subtree, long logIndex, CompletableFuture<Void> arrived) {
@@ -96,21 +97,23 @@ final class LocalBarriers implements TurnTaker {
         this.problems = problems;
     }
 
-    /// Adds a barrier for the local changes in a subtree.
+    /// Starts waiting for the local changes in a subtree to be committed.
     ///
-    /// @param passed completes when all paths reported so far are scanned, and their changes have an outcome
+    /// @param passed completes when every path that has had an event is scanned, and the cluster has accepted or
+    ///     rejected its change
     void add(Subtree subtree, CompletableFuture<Void> passed) {
         waiting.add(new Waiting(subtree, scans.lastSequence(), passed));
     }
 
-    /// Adds a wait for the commits in a subtree, including commits that this node currently cannot write.
+    /// Starts waiting for the commits in a subtree to be written to the folder. The wait continues even if this
+    /// node currently cannot write a file.
     ///
     /// @param arrived completes once all commits up to `logIndex` in the subtree are in the folder
     void addArrival(Subtree subtree, long logIndex, CompletableFuture<Void> arrived) {
         arriving.add(new Arriving(subtree, logIndex, arrived));
     }
 
-    /// Adds a wait for commits that skips the entries that this node cannot write to the folder.
+    /// Starts waiting for commits to be written to the folder. Entries that this node cannot write are skipped.
     ///
     /// @param entries the entries to wait for; an empty set means all entries
     /// @param placed completes once each commit up to `logIndex` is either in the folder or cannot be written
@@ -132,7 +135,7 @@ final class LocalBarriers implements TurnTaker {
     public void step(long nowNanos) {
         long handledIndex = backlog.isComplete() ? backlog.handledIndex() : 0;
         Set<EntryId> toPlace = backlog.dirty().entries();
-        // A caller that has stopped waiting has cancelled its future.
+        // Drop the waits that their callers have cancelled.
         placing.removeIf(one -> one.placed().isDone());
         if (!placing.isEmpty()) {
             long passable = passableIndex();
@@ -167,7 +170,7 @@ final class LocalBarriers implements TurnTaker {
             return false;
         }
         if (one.left == null && backlog.deferred().placedIndex() < one.logIndex) {
-            // The paths of deferred entries are unknown, so any of them may be in the subtree.
+            // Some pending entries are stored on disk without their paths, so any of them may be in the subtree.
             return false;
         }
         if (one.left == null) {
@@ -177,7 +180,7 @@ final class LocalBarriers implements TurnTaker {
         return one.left.isEmpty() && !hasUncommittedSurvivor(one.subtree) && one.arrived.complete(null);
     }
 
-    /// Returns whether the subtree has a file that another node has deleted, but that was kept because of a local
+    /// Returns whether the subtree has a file that was deleted on another node, but kept here because of a local
     /// change. Such a file is missing from the catalog until it is committed again.
     private boolean hasUncommittedSurvivor(Subtree subtree) {
         return observation.survivors().stream()
@@ -201,7 +204,8 @@ final class LocalBarriers implements TurnTaker {
                 .toList();
     }
 
-    /// Returns whether the change of a file is decided, or cannot be decided because deletions are halted.
+    /// Returns whether a barrier can ignore the file, either because the file has no uncommitted change or
+    /// because its change is halted.
     private boolean needsNoWait(Inode file) {
         return isHalted(file)
                 || !(observation.isDiffering(file) || proposals.files().contains(file));
@@ -217,7 +221,7 @@ final class LocalBarriers implements TurnTaker {
 
     // --- what a barrier is waiting for ---
 
-    /// Returns the paths in the subtree whose changes are not committed, but that barriers do not wait for.
+    /// Returns the uncommitted paths in the subtree that `lockstep sync` skips instead of waiting for them.
     AwaitedPaths skipped(Subtree subtree) {
         return AwaitedPaths.of(Stream.empty(), obstacles(subtree));
     }

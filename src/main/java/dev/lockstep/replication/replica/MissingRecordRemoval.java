@@ -9,9 +9,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /// Removes the records of missing files from the folder index, including the files that were in missing
-/// directories. The next plans then write their entries to the folder like new entries.
+/// directories. The node then treats the files as never received, and writes them to the folder again.
 ///
-/// The whole folder may be missing, so the work is split into steps. Files on a disk that is not mounted do not
+/// The whole folder may be missing, so the work is split into batches. Files on a disk that is not mounted do not
 /// count as missing. Only the control loop uses this class.
 
 final class MissingRecordRemoval {
@@ -29,9 +29,9 @@ final class MissingRecordRemoval {
         this.missing = observation.missing();
     }
 
-    /// Removes the next batch of records.
+    /// Removes the next batch of index records.
     ///
-    /// @return whether another step is needed
+    /// @return whether this method has to be called again
     boolean step() {
         for (int i = 0; i < observation.bounds().filesMax() / 2; i++) {
             Level level = open.peekFirst();

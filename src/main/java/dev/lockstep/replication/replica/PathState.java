@@ -5,7 +5,8 @@ import java.util.Optional;
 
 /// Describes how far the latest change of one path has progressed on this node.
 ///
-/// @param cause a clause without a subject, such as "is being read"; empty if there is nothing to explain
+/// @param cause the reason for the delay, worded to follow the path, such as "is being read"; empty if there is
+///     nothing to explain
 /// @param logIndex the log index of the path's last change in this node's catalog; 0 if the path is not in the
 ///     catalog
 /// @param openFile the file that a program has open, if an open file is the cause
@@ -21,11 +22,12 @@ public record PathState(Stage stage, String cause, long logIndex, Optional<Relat
         OPEN,
         /// A local change is not committed yet.
         UNCOMMITTED,
-        /// A local change cannot be committed until a person removes the obstacle.
+        /// A local change cannot be committed until an administrator fixes a problem, such as a full disk.
         BLOCKED,
         /// A committed change has not been written to this folder yet.
         UNPLACED,
-        /// A committed change cannot be written to this folder until a person removes the obstacle.
+        /// A committed change cannot be written to this folder until somebody fixes a problem, such as a denied
+        /// permission.
         UNPLACEABLE
     }
 }

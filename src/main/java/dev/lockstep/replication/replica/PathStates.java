@@ -25,8 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Explains why a path differs between this folder and the catalog, for `lockstep status PATH`. The explanation
-/// comes from the state of the scan and from the decisions of the last plan. Only the control loop uses this
-/// class.
+/// comes from the state of the scan and from the last reconciliation plan. Only the control loop uses this class.
 record PathStates(FolderTrees trees, Scans scans, ProposalGate gate, PlacingOrder order, PlacementProblems problems) {
 
     PathState of(RelativePath path) {
@@ -117,8 +116,8 @@ record PathStates(FolderTrees trees, Scans scans, ProposalGate gate, PlacingOrde
                         .filter(_ -> isLacking(id)));
     }
 
-    /// Returns whether the folder lacks the entry's current content or name. The backlog cannot answer this,
-    /// because an entry stays in the backlog for one more plan after it has been placed.
+    /// Returns whether the folder lacks the entry's current content or name. Being in the backlog does not prove
+    /// this, because an entry leaves the backlog only one reconciliation plan after it was written.
     private boolean isLacking(EntryId id) {
         Entry entry = trees.catalog().<@Nullable Entry>read(view -> view.entry(id));
         IndexRecord record = trees.index().main(id);
@@ -128,7 +127,7 @@ record PathStates(FolderTrees trees, Scans scans, ProposalGate gate, PlacingOrde
                 || !record.diskName().name().equals(entry.name());
     }
 
-    /// Returns the first `limit` local changes that are held, each with its reason.
+    /// Returns the first `limit` local changes that are held back, each with the reason.
     List<Problem> held(int limit) {
         return gate.held()
                 .limit(limit)

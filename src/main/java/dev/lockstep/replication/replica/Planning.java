@@ -20,8 +20,9 @@ import dev.lockstep.replication.scan.observed.Observation;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/// Has [Reconciler] make a plan for the backlog. [Steps] then runs the steps that change the folder, and
-/// [ProposalGate] receives the changes to propose. Only the control loop uses this class.
+/// Asks [Reconciler] for a reconciliation plan, which is a list of steps that bring the folder and the catalog
+/// into agreement. [Steps] runs the steps that change the folder, and [ProposalGate] receives the changes to
+/// propose. Only the control loop uses this class.
 final class Planning implements TurnTaker {
     private final Catalog catalog;
     private final FolderIndex index;
@@ -36,7 +37,8 @@ final class Planning implements TurnTaker {
     private final ProposalGate gate;
     private final LongSupplier clock;
     private long nextNanos;
-    /// Whether a plan was due, but has to wait for a task, such as a commit that has not reached the loop yet.
+    /// Whether reconciliation is due but cannot run yet, for example because a commit is still in the control
+    /// loop's task queue.
     private boolean isHeldUp;
 
     Planning(
@@ -81,10 +83,10 @@ final class Planning implements TurnTaker {
                 : backlog.deleted().restNanos(clock.getAsLong());
     }
 
-    /// After a power loss, has the damaged files marked before each plan. That requires the control loop to have
-    /// all applied commits, and the folder to be scanned completely.
+    /// Marks the files that a power loss has damaged, so that reconciliation replaces them. Marking has to wait
+    /// until the control loop has received all applied commits and the folder is completely scanned.
     ///
-    /// @return whether a plan may be made now
+    /// @return whether reconciliation may run now
     private boolean prepareRepair(long nowNanos) {
         if (recovery.isDone()) {
             return true;
@@ -97,20 +99,22 @@ final class Planning implements TurnTaker {
                 && recovery.markDamaged(nowNanos);
     }
 
-    /// Makes a plan and runs it.
+    /// Computes a reconciliation plan and runs its steps.
     ///
-    /// @return false if no plan was made, because the catalog has a commit that the loop has not received yet
+    /// @return false if nothing was done, because the catalog has a commit that the control loop has not received
+    ///     yet
     private boolean plan(long begunNanos) {
         Reconciler.Plan plan = catalog.walk(view -> view.appliedIndex() > backlog.handledIndex() ? null : plan(view));
         if (plan == null) {
             return false;
         }
 
-        // Spend at most half of the time on planning: even after a small change, a slow plan is slow again.
+        // Pause for as long as planning took, so that planning uses at most half of the time. If this plan was
+        // slow to compute, the next plan will be slow too.
         nextNanos = 2 * clock.getAsLong() - begunNanos;
         backlog.planned(plan.left(), steps::isPaused);
         run(plan);
-        // A file with a pending proposal returns to the backlog when that proposal is decided.
+        // Skip files with a pending proposal. They are reconciled again when the outcome of the proposal arrives.
         backlog.dirty().files().removeIf(this::isWaiting);
         backlog.planIf(backlog.hasMissed() && !proposals.isFull());
         return true;
@@ -133,7 +137,7 @@ final class Planning implements TurnTaker {
         intake.admitAll();
     }
 
-    /// Returns whether the file, or the directory that it is in now, has a pending proposal.
+    /// Returns whether the file or its current parent directory has a pending proposal.
     private boolean isWaiting(Inode inode) {
         ProposedFiles proposed = proposals.files();
         Item item = proposed.isEmpty() ? null : observation.item(inode);

@@ -20,7 +20,8 @@ import java.util.concurrent.Executor;
 /// Repair actions on a folder. They are requested by an administrator, or by a check that has found damage.
 /// Thread-safe: each action is handed over to the control loop.
 public final class Repairs {
-    /// The maximum number of duplicate index records that one call removes. The next check finds the rest.
+    /// The maximum number of duplicate index records that one call of [#compareAgain] removes. A later call
+    /// removes the rest.
     private static final int SURPLUS_MAX = 8192;
 
     private final FolderIndex index;
@@ -49,9 +50,9 @@ public final class Repairs {
 
     /// Restores a file whose content was corrupted on disk.
     ///
-    /// The corrupt content is written to the file's index record. It therefore does not count as an edit, and the
-    /// next plan replaces it. The record keeps its revision, so an edit that is made before the replacement does
-    /// not cause a conflict.
+    /// This method stores the corrupt content in the file's index record. The file then looks outdated instead of
+    /// edited, so reconciliation replaces it. The index record keeps its revision, so a user can still edit the
+    /// file without causing a conflict.
     ///
     /// @param now the corrupt content
     public void replaceDamaged(IndexRecord record, Content.File now) {
@@ -64,9 +65,9 @@ public final class Repairs {
         });
     }
 
-    /// Compares the catalog, the folder index and the folder again, after a check has found differences that no
-    /// change explains. If two files are recorded for the same entry, the second file is proposed as a new file,
-    /// so that all nodes receive it.
+    /// Compares the catalog, the folder index and the folder again. This is needed when a consistency check has
+    /// found differences without a pending change. If the index maps two files to the same catalog entry, the
+    /// second file is proposed as a new file, so that all nodes receive it.
     public void compareAgain() {
         background.run(this::findSurplus, surplus -> {
             for (IndexRecord record : surplus) {
@@ -110,15 +111,16 @@ public final class Repairs {
         });
     }
 
-    /// Replicates the files of a folder that is older than its index to all nodes, at an administrator's request.
+    /// Reverts the cluster to the state of this folder, which was restored from an older backup. An administrator
+    /// requests this with `lockstep resume --rollback`.
     public void rollBack() {
         loop.execute(older::accept);
         resumeDeletions();
     }
 
-    /// Restores the missing files and brings an older folder up to date, at an administrator's request. This
-    /// removes the index records of the missing files, so their entries are written to the folder like new
-    /// entries.
+    /// Restores missing files from the cluster, and updates a folder that was restored from an older backup. An
+    /// administrator requests this with `lockstep resume --restore`. The index records of the missing files are
+    /// removed, so that the files are written to the folder again.
     public void restoreMissing() {
         loop.execute(() -> {
             // The folder must not count as up to date until it has been compared with the catalog again.
@@ -137,8 +139,8 @@ public final class Repairs {
         }
     }
 
-    /// Accepts the disk that is currently at a directory, after an administrator has copied the directory's files
-    /// to it.
+    /// Accepts a replacement for the disk that was mounted at `directory`. Call this after an administrator has
+    /// copied the files to the new disk.
     public void acceptDisk(RelativePath directory) {
         loop.execute(() -> {
             disks.accept(directory);

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param handledIndex the log index up to which the control loop has received every commit
 /// @param placedIndex the log index up to which every commit is in the folder
-/// @param pending the number of undecided changes plus the number of paths that wait to be scanned
+/// @param pending the number of uncommitted local changes plus the number of paths that wait to be scanned
 /// @param pendingPaths some of the paths that wait to be scanned
-/// @param waiting some of the local changes that are held, each with its reason
+/// @param waiting some of the local changes that are held back, each with the reason
 /// @param isFindingMore whether directories with changes have not been listed yet, so that `pending` is too low
 /// @param toPlace the number of entries whose current revision is not in the folder
-/// @param placedEntries the number of steps that have succeeded since the node started
+/// @param placedEntries the number of successful write operations on the folder since the node started
 /// @param unplaceable entries that could not be written to the folder
 /// @param noRoom files that are not committed because a majority does not have enough free space for them
 /// @param unreadable paths that could not be read
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// @param ownersUnset a message about the users and groups that this node could not set; empty if there are none
 /// @param deletionsHalted the reason why deletions are not proposed; null if they are proposed
 /// @param missing the number of missing entries, if they are the reason for the halt; otherwise 0
-/// @param isOlder whether the reason for the halt is a disk that is older than the folder index. In that case no
-///     change at all is proposed
+/// @param isOlder whether the reason for the halt is a disk that is older than the folder index, such as a
+///     restored backup. In that case no change at all is proposed
 /// @param isFirstScanDone whether the whole folder has been scanned since the node started
 public record ReplicaStatus(
         long handledIndex,

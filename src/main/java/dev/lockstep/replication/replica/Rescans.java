@@ -58,7 +58,7 @@ final class Rescans implements TurnTaker {
         this.everyNanos = every.toNanos();
     }
 
-    /// Starts both comparisons for the first time in this run.
+    /// Starts the first full scan and the first comparison with the catalog after the node has started.
     void begin(long nowNanos) {
         begunNanos = nowNanos;
         backlog.handled(catalog.appliedIndex());
@@ -66,10 +66,11 @@ final class Rescans implements TurnTaker {
             findDifferences();
             scans.folder();
         } else {
-            // After a power loss, the comparison runs first, because it marks files as missing for the scan.
+            // After a power loss, compare the index with the catalog before scanning. The comparison marks files
+            // as missing, and the scan needs those marks.
             continueComparison(new Differences(catalog, index, true), scans::folder);
-            // Recovery may give a directory a new record. No directory listing then reaches the records below the
-            // old record, so only another comparison finds them.
+            // Recovery may give a directory a new index record. A scan cannot reach the children of the old index
+            // record, so compare with the catalog again to find them.
             recovery.whenDone(this::compareWithCatalog);
         }
     }
@@ -79,17 +80,19 @@ final class Rescans implements TurnTaker {
         findDifferences();
     }
 
-    /// Starts a comparison of the folder index with the catalog. The backlog must already expect this comparison.
+    /// Starts a comparison of the folder index with the catalog. The comparison must already have been announced,
+    /// see [Backlog#expectComparison].
     void findDifferences() {
         continueComparison(new Differences(catalog, index, false), () -> {});
     }
 
-    /// Has a worker find the next page of differences. The worker starts on a page only after the control loop
-    /// has processed the previous page.
+    /// Finds the next batch of differences on a worker thread. The worker starts only after the control loop has
+    /// processed the previous batch.
     private void continueComparison(Differences differences, Runnable ended) {
         background.run(differences::next, page -> {
             page.shadowed().stream()
-                    // After a power loss, the index may have records of two files that used one name in turn.
+                    // After a power loss, the index may list two files under the same name, because one file had
+                    // replaced the other.
                     .filter(record -> !observation.isDiffering(record.inode()))
                     .filter(record -> !record.equals(index.at(record.diskName())))
                     .forEach(record -> observation.miss(record.inode()));

@@ -16,13 +16,13 @@ import dev.lockstep.replication.scan.observed.Subtree;
 /// as fit into memory. Only the control loop uses this class.
 ///
 /// Pausing the scan does not always reduce the number of changes, because some changes wait for the end of the
-/// scan. If nothing can be proposed, this class marks the observation as [overfull][Observation#isOverfull],
-/// which lets the plan propose more changes without waiting. If that does not help either, this class raises its
-/// limit so that the scan continues.
+/// scan. If nothing can be proposed, this class sets [Observation#isOverfull], which allows changes to be
+/// proposed before the scan has ended. If that does not help either, this class raises its limit so that the scan
+/// continues.
 final class Scanning implements TurnTaker {
-    /// The number of plans without progress after which the scan counts as stalled. Several are allowed, because
-    /// one plan can prepare the next. The number is limited, because commits from other nodes keep causing new
-    /// plans.
+    /// The paused scan is considered stalled after this many reconciliation plans without progress. One plan is
+    /// not enough, because a plan may only prepare the next plan. A limit is needed, because commits from other
+    /// nodes can trigger plans indefinitely.
     private static final int PLANS_AWAITED_MAX = 4;
 
     private final Hints hints;
@@ -34,9 +34,9 @@ final class Scanning implements TurnTaker {
     private final FirstTurn first;
     private final Recovery recovery;
     private final int changesMax;
-    /// The scan pauses while the observation has more than this number of changes.
+    /// The scan pauses while more than this number of detected changes are in memory.
     private int limit;
-    /// The value of the plan counter when progress was last made.
+    /// The value of [Backlog#plans] when the scan was last able to make progress.
     private long plansBefore;
 
     Scanning(
@@ -91,7 +91,8 @@ final class Scanning implements TurnTaker {
         }
     }
 
-    /// Returns whether the scan is paused although no pending proposal or plan will reduce the number of changes.
+    /// Returns whether the scan is paused by backpressure, and nothing is in progress that would reduce the
+    /// number of pending changes.
     private boolean isStalled() {
         boolean isPlanAwaited =
                 recovery.isDone() && backlog.isPlanDue() && backlog.plans() - plansBefore < PLANS_AWAITED_MAX;
@@ -106,7 +107,7 @@ final class Scanning implements TurnTaker {
         return gate.isCrowded() ? Scans.Capacity.CROWDED : Scans.Capacity.PLENTY;
     }
 
-    /// Ends the debounce delay of every path in the subtree that had an event.
+    /// Scans the changed paths in the subtree immediately, without waiting for their debounce delay.
     ///
     /// @param rescan whether to scan the whole folder as well
     void hurry(Subtree subtree, boolean rescan) {

@@ -23,8 +23,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the local changes in a [Subtree], and its entries that are not in the folder yet. A file that is renamed
-/// into or out of a subtree counts as part of that subtree. Only the control loop uses this class.
+/// Finds the pending changes in a [Subtree]: local changes that are not committed, and commits that are not
+/// written to the folder. A file that is renamed into or out of a subtree counts as part of that subtree. Only
+/// the control loop uses this class.
 record SubtreeFiles(
         Catalog catalog,
         FolderIndex index,
@@ -33,7 +34,7 @@ record SubtreeFiles(
         ProposedFiles proposals,
         Backlog backlog) {
 
-    /// Returns the files in the subtree that have a detected change without an outcome yet.
+    /// Returns the files in the subtree that have an uncommitted local change.
     Set<Inode> changed(Subtree subtree) {
         Set<Inode> files = new HashSet<>(observation.differing());
         files.addAll(proposals.files());
@@ -43,9 +44,9 @@ record SubtreeFiles(
         return files;
     }
 
-    /// Returns a path of the file that is in the subtree, or empty if there is none. The candidates are the
-    /// file's paths on disk, in the folder index, in its proposal, and after the committed renames of its
-    /// directories.
+    /// Returns the file's path if the file is in the subtree, and empty otherwise. During renames a file can have
+    /// four different paths, so this method tries them all: the path on disk, in the folder index, in a pending
+    /// proposal, and after committed renames of parent directories.
     Optional<RelativePath> path(Inode file, Subtree subtree) {
         Item item = observation.item(file);
         IndexRecord record = index.record(file);
@@ -55,7 +56,8 @@ record SubtreeFiles(
                 .or(() -> item == null ? Optional.empty() : within(futurePath(item), subtree));
     }
 
-    /// Returns the path that the file will have once the committed renames of its directories are placed.
+    /// Returns the path that the file will have once the committed renames of its parent directories are applied
+    /// to the folder.
     ///
     /// @return null if none of the file's ancestors has an entry in the catalog
     private @Nullable RelativePath futurePath(Item file) {
@@ -75,8 +77,8 @@ record SubtreeFiles(
         return null;
     }
 
-    /// Returns the entries in the subtree that have a commit up to `logIndex` that is not in the folder yet. Each
-    /// entry is mapped to its path in the catalog or in the folder.
+    /// Returns the entries in the subtree for which the folder still lacks a commit up to `logIndex`. Each entry
+    /// is mapped to its path in the catalog or in the folder.
     Map<EntryId, RelativePath> unplaced(Subtree subtree, long logIndex) {
         Map<EntryId, RelativePath> entries = new HashMap<>();
         for (EntryId id : backlog.dirty().entries()) {
@@ -92,8 +94,8 @@ record SubtreeFiles(
         return entries;
     }
 
-    /// Checks two paths, because the indexed path and the path on disk differ while the rename of an ancestor is
-    /// undecided.
+    /// Returns the file's path if the file is in the subtree. Both the indexed path and the path on disk are
+    /// tried, because they differ while the rename of a parent directory is not committed.
     private Optional<RelativePath> path(IndexRecord record, Subtree subtree) {
         return within(index.path(record), subtree).or(() -> within(locations.path(record.diskName()), subtree));
     }

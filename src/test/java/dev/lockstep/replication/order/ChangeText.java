@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 ///
 /// - `>target` and `<oldTarget` give the targets of a symlink.
 /// - `@first..last` or `@position` gives the position. The default is the number of the change in its list.
-/// - `!OBSTACLE` gives the change an obstacle of its own.
+/// - `!OBSTACLE` blocks the change with the [HoldReason] of that name.
 /// - `slow` marks a slow file, and `beside` marks a file that was saved during a bulk copy in other directories.
 /// - `unlisted` means that earlier files may be unknown, and `from:node` names the server that made the change.
 ///

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests barriers. Once a barrier has completed, all earlier changes in the folder are committed, so they survive
-/// the loss of this node.
+/// Tests barriers, which implement `lockstep sync`. Once a barrier has completed, all earlier changes in the
+/// folder are committed, so they survive the loss of this node.
 final class BarrierTest {
     @TempDir
     private Path home;
@@ -109,7 +109,8 @@ final class BarrierTest {
         assertThat(solo.files()).containsEntry("open", "three");
     }
 
-    /// The node never tries to write the file itself, because its directory does not exist.
+    /// The parent directory cannot be created, so the node never even tries to write the file. The wait has to
+    /// end anyway.
     @Test
     void syncReportsAnIncomingDirectoryThatCannotBeCreated() throws Exception {
         solo.stop();

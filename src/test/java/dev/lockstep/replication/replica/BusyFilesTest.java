@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests a file that a program writes again while its previous change is undecided. The test controls the clock.
+/// Tests a file that is modified again before its previous change is committed. The test controls the clock.
 final class BusyFilesTest {
     private static final RelativePath A = RelativePath.of("a");
 
@@ -41,7 +41,7 @@ final class BusyFilesTest {
         solo.close();
     }
 
-    /// Without this delay, a file that changes constantly would cause an endless series of proposals.
+    /// Without the debounce delay, a file that changes constantly would cause an endless series of proposals.
     @Test
     void fileModifiedDuringACommitIsProposedAfterTheDebounceDelay() throws Exception {
         int proposals = writeDuringProposal(Hint.Cause.CLOSED, Hint.Cause.MODIFIED);
@@ -69,9 +69,9 @@ final class BusyFilesTest {
         assertCommitted("third");
     }
 
-    /// Saves the file, and writes to it again while the proposal for the first save is held.
+    /// Saves the file, and writes to it again while the commit of the first save is delayed.
     ///
-    /// @return the total number of proposals, including the one for the first save
+    /// @return the total number of proposals, including the proposal for the first save
     private int writeDuringProposal(Hint.Cause first, Hint.@Nullable Cause secondCause) throws IOException {
         int before = solo.proposals();
         CompletableFuture<Void> hold = solo.holdProposals();

@@ -92,8 +92,8 @@ final class ChangingFilesTest {
         solo.awaitSettled();
     }
 
-    /// Writes to the file, and sets its mtime explicitly so that it changes even if the kernel's clock has not
-    /// ticked.
+    /// Writes to the file. The mtime is set explicitly, because the kernel's coarse clock could give two writes
+    /// the same timestamp.
     private void write() {
         try (FileChannel file = FileChannel.open(image, StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, ++writes), 0);

@@ -117,7 +117,8 @@ final class DeletedDirectoryTest {
         assertThat(directory).doesNotExist();
     }
 
-    /// A program can still write to the renamed directory if that is its working directory.
+    /// The node removes the directory by renaming it out of the folder. A program that has it as its working
+    /// directory can still write to it afterwards.
     @Test
     void directoryIsRestoredIfAProgramAddsAFileDuringRemoval() throws IOException {
         afterRename = () -> {

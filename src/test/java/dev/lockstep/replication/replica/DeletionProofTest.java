@@ -104,7 +104,8 @@ class DeletionProofTest {
         awaitEntries(51);
     }
 
-    /// The scan does not check the files in a missing directory one by one, but it still has to count them.
+    /// The scan does not visit the files in a missing directory one by one. They still have to be included in the
+    /// number of missing files.
     @Test
     void filesInMissingDirectoriesCountTowardsTheHaltThreshold() throws Exception {
         makeFiles("a", 100);
@@ -130,7 +131,8 @@ class DeletionProofTest {
         assertThat(entries()).isEqualTo(201);
     }
 
-    /// An API request scans its own path, even before the first scan has listed the folder.
+    /// An API request scans the requested path immediately, so the request can find the directory missing before
+    /// the first scan does.
     @Test
     void apiRequestAtStartupDoesNotBypassTheDeletionHalt() throws Exception {
         makeFiles("d", 200);
@@ -196,7 +198,8 @@ class DeletionProofTest {
         awaitCatalog(51);
     }
 
-    /// A node without inotify watches scans every ten seconds, so it finds the same missing files again.
+    /// A node without inotify watches scans every ten seconds. Such a scan finds the missing files again before
+    /// their deletions are committed.
     @Test
     void rescanDoesNotHaltConfirmedDeletionsAgain() throws Exception {
         makeFiles("d", 200);
@@ -224,7 +227,8 @@ class DeletionProofTest {
         awaitEntries(31);
     }
 
-    /// The scan lists the directories during a rename, and finds neither name. The test requests no further scan.
+    /// This simulates a scan that runs during a rename, and sees the directory under neither name. The node has
+    /// to scan again by itself, because the test requests no further scan.
     @Test
     void haltEndsAutomaticallyIfFilesWereMissingOnlyBriefly() throws Exception {
         makeFiles("d", 200);
@@ -247,8 +251,8 @@ class DeletionProofTest {
         awaitEntries(201);
     }
 
-    /// While an administrator restores lost files, the event queue may overflow. That overflow does not explain
-    /// why the other files are missing.
+    /// The inotify queue may overflow while an administrator is restoring lost files. The node must not conclude
+    /// that it merely missed the deletion events of the files that are still missing.
     @Test
     void eventOverflowDoesNotEndADeletionHalt() throws Exception {
         makeFiles("d", 200);
@@ -264,7 +268,8 @@ class DeletionProofTest {
         assertThat(entries()).isEqualTo(201);
     }
 
-    /// The test uses many files, so that the event queue overflows during the scan.
+    /// The test simulates an inotify overflow as soon as the scan finds the first file missing. There are many
+    /// files, so the scan is still running then.
     @Test
     void deletionsDetectedJustBeforeAnEventOverflowAreNotHalted() throws Exception {
         makeFiles("d", 1000);
@@ -276,7 +281,8 @@ class DeletionProofTest {
         awaitCatalog(301);
     }
 
-    /// The event queue overflows during the first scan, which does not explain files that were missing before.
+    /// The files were deleted while the node was stopped. An inotify overflow during the first scan therefore
+    /// does not prove that a user deleted them on purpose.
     @Test
     void eventOverflowDuringTheFirstScanDoesNotPreventAHalt() throws Exception {
         makeFiles("d", 200);
@@ -326,7 +332,8 @@ class DeletionProofTest {
         assertThat(solo.proposals()).isZero();
     }
 
-    /// After `mv d t; mkdir d; mv t d/in`, the scan sees the final state before all events have arrived.
+    /// A user runs `mv d t; mkdir d; mv t d/in`. The scan sees the final state before all inotify events have
+    /// arrived.
     @Test
     void directoryThatIsBeingMovedIsNotDeleted() throws Exception {
         makeFiles("d", 1);
@@ -395,7 +402,8 @@ class DeletionProofTest {
         awaitCatalog(51);
     }
 
-    /// Waits until the catalog has `count` entries. It requests no scan, because a scan could halt deletions.
+    /// Waits until the catalog has `count` entries. This method requests no scan, because a scan could halt
+    /// deletions.
     private void awaitCatalog(long count) {
         solo.until(() -> entries() == count);
         assertThat(solo.status().deletionsHalted()).isNull();
@@ -411,7 +419,7 @@ class DeletionProofTest {
         assertThat(entries()).isEqualTo(201);
     }
 
-    /// While deletions are halted, no deletion is proposed, even if it has an event.
+    /// While deletions are halted, no deletion is proposed, even if inotify has reported it.
     @Test
     void haltAlsoBlocksLaterDeletionsThatInotifyReports() throws Exception {
         makeFiles("d", 200);
@@ -440,7 +448,8 @@ class DeletionProofTest {
         awaitEntries(5);
     }
 
-    /// The replaced file cannot be deleted from the catalog yet, so its name cannot be reused either.
+    /// While deletions are halted, the overwritten file stays in the catalog. The rename that reuses its name
+    /// therefore has to wait too.
     @Test
     void renamingOverAFileDuringAHaltCausesNoConflict() throws Exception {
         makeFiles("d", 5);
@@ -496,7 +505,7 @@ class DeletionProofTest {
         awaitEntries(5);
     }
 
-    /// The folder's marker disappears after the scan has found a file missing, but before the deletion is
+    /// The marker file `.lockstep` disappears after the scan has found a file missing, but before the deletion is
     /// proposed.
     @Test
     void folderMarkerIsCheckedAgainBeforeADeletionIsProposed() throws Exception {
@@ -545,7 +554,7 @@ class DeletionProofTest {
         void run() throws IOException;
     }
 
-    /// Returns a root that runs an action as soon as the path is found missing.
+    /// Wraps a folder root so that `action` runs whenever a stat call finds that the path does not exist.
     private static FolderRoot whenMissed(FolderRoot root, String path, Action action) {
         RelativePath missed = RelativePath.of(path);
         return (FolderRoot) Proxy.newProxyInstance(

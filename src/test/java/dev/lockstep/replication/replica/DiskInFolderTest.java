@@ -275,7 +275,8 @@ class DiskInFolderTest {
         assertThat(solo.conflictCopies()).isEmpty();
     }
 
-    /// The folder index has no files below the directory, so any disk may be mounted there.
+    /// No replicated files are in the directory, so mounting a disk there hides nothing and must not halt
+    /// deletions.
     @Test
     void anyDiskCanBeMountedOnAnEmptyDirectory() throws Exception {
         solo.stop();

@@ -18,11 +18,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Wraps a real folder root, so that a test can make its operations fail by name, or run an action before a path
-/// is read. Thread-safe.
+/// Wraps a real folder root, so that a test can make selected operations fail, or run an action before a path is
+/// read. Thread-safe.
 public final class FaultyRoot implements InvocationHandler {
-    /// The operations that currently fail, by method name, such as `syncfs`. A rename into another root has the
-    /// name `renameOut`.
+    /// The operations that currently fail, by method name, such as `syncfs`. The special name `renameOut` stands
+    /// for a rename from one root into another.
     public static final class Faults {
         private final Map<String, Errno> byOperation = new ConcurrentHashMap<>();
         private final AtomicInteger met = new AtomicInteger();
@@ -83,7 +83,8 @@ public final class FaultyRoot implements InvocationHandler {
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
         if (Set.of("look", "openFound", "isMarked", "unlinkIfThere").contains(method.getName())) {
-            // Run default methods on the proxy, so that each operation that they call can fail.
+            // Run default methods on the proxy instead of the real root, so that faults also apply to the
+            // operations that those methods call.
             return InvocationHandler.invokeDefault(proxy, method, arguments);
         }
         Errno errno = faults.byOperation.get(operation(proxy, method, arguments));

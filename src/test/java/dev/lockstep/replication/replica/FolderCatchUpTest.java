@@ -25,8 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that a node has caught up only when the files are in its folder, not when their commits are in its
-/// catalog.
+/// Tests when a node reports that it has caught up. The files have to be in the folder. Having their commits in
+/// the catalog is not enough.
 final class FolderCatchUpTest {
     @TempDir
     private Path home;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests a file that a program truncates and rewrites in place during a scan.
 final class FreshWritesTest {
     private static final RelativePath A = RelativePath.of("a");
-    /// The delay before the program writes the new content. It is shorter than the settle time of a file.
+    /// The delay before the program writes the new content. This is shorter than the node's debounce delay.
     private static final long LATER_NANOS = 150_000_000;
 
     private static final RelativePath MARKER = RelativePath.of(".lockstep");
@@ -57,7 +57,8 @@ final class FreshWritesTest {
         assertThat(solo.proposals() - before).isEqualTo(1);
     }
 
-    /// The attempt to write the peer's edit also detects that the file differs from its index record.
+    /// Here the node finds the empty file not only through the scan, but also when it tries to write the peer's
+    /// edit.
     @Test
     void brieflyEmptyFileIsNotProposedDuringAConflict() throws Exception {
         solo.stop();

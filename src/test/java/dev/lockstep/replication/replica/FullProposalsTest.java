@@ -50,8 +50,8 @@ final class FullProposalsTest {
         solo.close();
     }
 
-    /// Makes the replica detect all changes before it proposes any, as on a busy machine, and waits for their
-    /// commits.
+    /// Lets the replica detect all changes before it proposes any, as happens on a busy machine. Then waits until
+    /// the changes are committed.
     private void awaitAgreed() {
         solo.holdCommits();
         solo.peerMakesDirectory("other");
@@ -118,7 +118,7 @@ final class FullProposalsTest {
         assertThat(entries()).isEqualTo(12);
     }
 
-    /// The proposal is large because each deletion contains the names of all its deleted ancestors.
+    /// The proposal is large because each deletion contains the names of all directories above the deleted file.
     @Test
     void deepDirectoriesWithLongNamesAreDeleted() throws IOException {
         List<String> names =

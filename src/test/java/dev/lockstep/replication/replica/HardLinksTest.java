@@ -100,8 +100,8 @@ final class HardLinksTest {
         assertThat(solo.files()).isEqualTo(Map.of("b", "edited"));
     }
 
-    /// Returns whether the index has the current stat data of a file with one remaining link. Requests no full
-    /// scan.
+    /// Returns whether the file has only one hard link left, and the folder index has its current stat data. This
+    /// method does not trigger a scan.
     private boolean isKnownAsItIs(String name) throws IOException {
         try (NativeFolderRoot root = NativeFolderRoot.open(solo.folder)) {
             Stamp stamp = root.stat(RelativePath.of(name));

@@ -24,8 +24,8 @@ class HintsTest {
         return new Hint.Dirty(RelativePath.of("f" + number), Hint.Cause.CLOSED);
     }
 
-    /// Otherwise a node that gets events for a million files would process no commits, and its own proposals
-    /// would stay undecided.
+    /// The control loop must not process all queued events at once. Otherwise a node with events for a million
+    /// files would process no commits for a long time, not even the commits of its own proposals.
     @Test
     void controlLoopAnswersRequestsWhileManyFileEventsAreQueued() throws Exception {
         SoloFolder solo = new SoloFolder(home);

@@ -57,8 +57,8 @@ final class LargeChangesTest {
         assertThat(solo.conflictCopies()).isEmpty();
     }
 
-    /// The contents of the files that were read again are already committed, so they must not count against the
-    /// memory limit for proposals.
+    /// The node rereads files whose contents are already committed. Those contents must not use up the memory
+    /// limit for proposals.
     @Test
     void rereadingUnchangedFilesDoesNotBlockApiChanges() throws Exception {
         for (int i = 0; i < 300; i++) {
@@ -103,7 +103,7 @@ final class LargeChangesTest {
         assertCatalogIsFolder(0);
     }
 
-    /// The directory contains no files, but more subdirectories than one plan can handle.
+    /// The directory contains no files, but more subdirectories than fit into one reconciliation plan.
     @Test
     void directoryWithThousandsOfSubdirectoriesIsDeleted() throws Exception {
         make("gone", 2500);
@@ -113,8 +113,8 @@ final class LargeChangesTest {
         solo.until(() -> solo.catalog.<Long>read(Catalog.View::entries) == 0);
     }
 
-    /// Otherwise the cluster would refuse to delete the directory because of the undecided files in it, and the
-    /// directory would reappear.
+    /// If the deletion did not wait, the cluster would refuse it because of the new file, and the directory would
+    /// reappear.
     @Test
     void directoryDeletionWaitsUntilNewFilesInsideAreCommitted() throws Exception {
         Files.createDirectory(solo.folder.resolve("x"));
@@ -147,7 +147,8 @@ final class LargeChangesTest {
         assertThat(solo.entry("to/d2499").id()).isEqualTo(before.id());
     }
 
-    /// The replacement of a directory is proposed after the deletion of everything in the old directory.
+    /// The old directory has to be emptied first. The rename that replaces it is proposed only after all those
+    /// deletions.
     @Test
     void directoryCanReplaceALargeDirectoryWithoutConflicts() throws Exception {
         make("build", 150);

@@ -66,8 +66,8 @@ final class LateOutcomeTest {
         assertNoConflict();
     }
 
-    /// The catalog stores only a limited number of outcomes. Here the first outcome of the new run replaces the
-    /// outcome of the edit.
+    /// The catalog stores only a limited number of outcomes. Here the first proposal after the restart evicts the
+    /// outcome of the edit, so the node never sees that outcome.
     @Test
     void editWhoseCommitArrivesInARaftSnapshotCausesNoConflict() throws Exception {
         int before = solo.allProposals();

@@ -13,8 +13,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests an upgrade from builds up to `b8556545`. When an entry had to free its name, those builds moved it into
-/// the staging directory.
+/// Tests an upgrade from builds up to `b8556545`. Those builds temporarily moved a file or directory into the
+/// staging directory if its name was needed.
 final class LegacySetAsideTest {
     @Test
     void directoryLeftInStagingIsRestoredWithItsUncommittedFile(@TempDir Path home) throws Exception {

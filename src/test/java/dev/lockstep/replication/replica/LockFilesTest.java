@@ -94,7 +94,8 @@ final class LockFilesTest {
         assertThat(solo.proposals()).isEqualTo(proposals);
     }
 
-    /// The proposal is decided while the node is down, so only the folder index remembers it.
+    /// The cluster rejects this node's lock file while the node is down. After the restart, only the folder index
+    /// shows that the proposal was sent.
     @Test
     void losingLockFileIsReplacedEvenAfterARestart() throws Exception {
         CompletableFuture<Void> held = openButHold();

@@ -171,7 +171,7 @@ final class OwnerNumbersTest {
             Files.writeString(at("tmp/key"), " and more", StandardOpenOption.APPEND);
             solo.awaitSettled();
             assertThat(agreed("tmp/key")).isEqualTo("600 +0:+0");
-            // The test thread still belongs to the group root, so that group can be set.
+            // Only the group root can be set, because the test thread is still a member of that group.
             assertQuiet("group 33 is not set here, user 33 is not set here, user root is not set here");
             return null;
         });

@@ -184,7 +184,8 @@ final class OwnersTest {
         assertThat(unset()).isEmpty();
     }
 
-    /// The user who has this id on this node is not the user who had it on the other node.
+    /// The id has no user name on the other node, but belongs to `www-data` on this node. The two are therefore
+    /// different users.
     @Test
     void numericOwnerIsNotSetIfALocalUserHasThatId() throws Exception {
         assumeMayChown();
@@ -205,8 +206,8 @@ final class OwnersTest {
         assertThat(owners("f")).isEqualTo("+" + web + ":+" + web);
     }
 
-    /// Older releases did not replicate numeric owners. An upgrade must not cause a proposal for each of their
-    /// files.
+    /// Older releases did not replicate numeric owners. After an upgrade, the node must not propose an owner
+    /// change for every existing file.
     @Test
     void inheritedNumericOwnerIsProposedOnlyAfterAnExplicitChown() throws Exception {
         assumeMayChown();

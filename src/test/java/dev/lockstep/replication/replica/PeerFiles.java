@@ -53,7 +53,8 @@ final class PeerFiles implements PeerContents {
         solo.installSnapshot();
     }
 
-    /// Commits a file. The node receives the commit without the content, as it would for a large file.
+    /// Commits a file. The commit does not include the content, so the node has to download it, as with a large
+    /// file.
     void commit(String path) {
         String content = path + " ".repeat(padding);
         Content.File file = SoloFolder.file(content);

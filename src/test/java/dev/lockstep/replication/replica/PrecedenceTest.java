@@ -42,8 +42,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class PrecedenceTest {
-    /// A clock that is an hour ahead. The tests send no close events, so files must look old to count as
-    /// complete.
+    /// A clock that is an hour ahead. The tests send no close events, so the node treats a file as complete only
+    /// if the file looks old.
     private static final InstantSource LATER = InstantSource.offset(InstantSource.system(), Duration.ofHours(1));
 
     private static final String LARGE = "123456789\n".repeat(4000);
@@ -133,7 +133,7 @@ final class PrecedenceTest {
         }
         node.awaitSettled();
         for (String text : agreed.values()) {
-            // The local history stands in for the servers from which a reader would fetch the contents.
+            // This test has no peers to download from, so put the contents into the local history.
             node.contents().keepHistory(Digest.of(Bytes.utf8(text)), Bytes.utf8(text));
         }
         Random random = new Random(seed);
@@ -297,7 +297,7 @@ final class PrecedenceTest {
         return node;
     }
 
-    /// Stages a content locally. This stands in for the servers from which a reader would fetch it.
+    /// Puts a file content into the staging directory, because this test has no peers to download from.
     private static void serve(SoloFolder node, String text) throws IOException {
         node.contents().stage(SoloFolder.file(text).digest(), Bytes.utf8(text));
     }

@@ -71,7 +71,7 @@ final class RacyStampsTest {
         assertThat(holds("two")).isTrue();
     }
 
-    /// The edit changes only the ctime, which programs cannot set.
+    /// The size and the mtime stay the same. Only the ctime changes, because programs cannot set it.
     @Test
     void editWithARestoredMtimeIsDetectedAfterRestart() throws Exception {
         Files.writeString(file, "one");

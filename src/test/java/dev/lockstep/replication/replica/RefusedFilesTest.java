@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that files for which a majority has no free space do not delay later files.
+/// Tests files that the other nodes refuse because their disks are full. Such files must not delay later files.
 final class RefusedFilesTest {
     private static final String LARGE = "x".repeat(Limits.INLINE_BYTES_MAX + 1);
 

@@ -107,7 +107,8 @@ final class ReplacedFilesTest {
                 return null;
             }));
             opens.await();
-            // By now the program is probably blocked in its open call. Its write must be kept in any case.
+            // Give the program time to block in its open call. The test also has to pass if the program has not
+            // got that far.
             LockSupport.parkNanos(2_000_000);
             return null;
         });
@@ -164,7 +165,7 @@ final class ReplacedFilesTest {
         assertThat(lastEvents(() -> replaceByPeer("two")).get("a")).isEqualTo(Inotify.CLOSE_WRITE);
     }
 
-    /// Files swap their names, for example, after a cycle of renames on another node.
+    /// A swap can occur, for example, when another node has renamed two files in a cycle.
     @Test
     void lastInotifyEventOfSwappedFilesIsNotARemoval() throws Exception {
         Files.writeString(solo.folder.resolve("b"), "two");
@@ -182,7 +183,8 @@ final class ReplacedFilesTest {
         void run() throws Exception;
     }
 
-    /// Runs an action, and returns for each name the last inotify event that shows whether the file exists.
+    /// Runs an action, and returns the last inotify event for each file name. Only renames, deletions and closes
+    /// after writing are considered.
     private Map<String, Integer> lastEvents(Act act) throws Exception {
         int telling = Inotify.MOVED_TO | Inotify.MOVED_FROM | Inotify.CLOSE_WRITE | Inotify.DELETE;
         Map<String, Integer> last = new HashMap<>();

@@ -25,16 +25,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Compares the cost of a folder with the cost of a folder that is ten times as large. Three measures must not
-/// grow much: the number of live objects, the work in the longest turn of the control loop, and the work per
+/// grow much: the number of live objects, the work in the longest iteration of the control loop, and the work per
 /// file.
 ///
-/// Work is measured in operations on the store of the folder index. The limits of the loop are lowered, so that
-/// even the small folder exceeds them.
+/// Work is measured in reads and writes of the folder index's database. The memory limits of the control loop are
+/// lowered, so that even the small folder exceeds them.
 final class ScalingTest {
     private static final int FILES = 1200;
     private static final int IN_DIRECTORY = 200;
-    /// The types whose objects are not counted: the stores, the test fixtures, and caches with a fixed limit that
-    /// the small folder does not reach.
+    /// The types whose objects are not counted: the storage classes, the test fixtures, and bounded caches that
+    /// the small folder does not fill.
     private static final List<Class<?>> NOT_COUNTED = List.of(
             SoloFolder.class,
             SteppedLoop.class,

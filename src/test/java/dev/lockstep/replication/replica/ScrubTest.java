@@ -152,8 +152,8 @@ class ScrubTest {
         assertThat(file).hasContent(LARGE);
     }
 
-    /// No intact copy exists. If the edit became a conflict copy, the original name would wait forever for its
-    /// content.
+    /// No intact copy of the old content exists. If the edit became a conflict copy, the original file could
+    /// never be restored.
     @Test
     void editOfACorruptFileIsCommittedWithoutAConflict() throws Exception {
         Path file = damagedWithoutACopy();

@@ -76,16 +76,16 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/// A test fixture with a real folder, a real replica and an in-memory log, but no other nodes. [#stop] works like
-/// a kill: the catalog, the folder index and the files survive.
+/// A test fixture with a real folder, a real replica and an in-memory log, but no other nodes. [#stop] simulates
+/// a killed process: the catalog, the folder index and the files survive.
 ///
 /// The replica has no thread and no clock of its own. It runs only inside methods such as [#turn], [#pass] and
-/// [#until], so a test sees the same order of events in every run. Use it from one test thread.
+/// [#until], so a test sees the same order of events in every run. Use this fixture from one test thread.
 public final class SoloFolder {
     public static final NodeId SELF = new NodeId("node1");
     private static final NodeId PEER = new NodeId("node2");
-    /// The timeout for waits, on the replica's clock. It is shorter than the rescan interval, so that a rescan
-    /// cannot hide a change that an event should have reported.
+    /// The timeout for waits, in simulated time. It is shorter than the rescan interval, so that a rescan cannot
+    /// hide a change that an event should have reported.
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     public final Path folder;
@@ -97,13 +97,14 @@ public final class SoloFolder {
     public UnaryOperator<FolderRoot> seen = root -> root;
     /// Wraps the transfer of contents, so that a test can simulate peers.
     UnaryOperator<PeerContents> peers = transfer -> transfer;
-    /// Simulates draining the inotify watch.
+    /// Replaces the call that waits until all queued inotify events have been delivered.
     Supplier<CompletableFuture<Void>> drain = () -> CompletableFuture.completedFuture(null);
-    /// Whether commits reach only the catalog and not the replica, as if they were part of a snapshot.
+    /// While this is true, commits update the catalog but are not passed to the replica. This simulates commits
+    /// that arrive in a Raft snapshot.
     boolean isLogCut;
 
     /// The wall clock that the replica uses to compute the age of a change. Files have real timestamps, so this
-    /// is the real time plus the simulated time that the current wait has skipped.
+    /// clock is the real time plus the simulated time that has passed in the current wait.
     InstantSource wallClock = () -> Instant.now().plusNanos(waitedNanos());
 
     /// The precedence that the replica gets at its next start.
@@ -111,15 +112,15 @@ public final class SoloFolder {
 
     /// The thresholds that the replica gets at its next start.
     FolderReplica.Thresholds thresholds = FolderReplica.Thresholds.USUAL;
-    /// Runs each turn of the control loop. A test can replace it to observe the turns.
+    /// Runs each iteration of the control loop. A test can replace this executor to observe the iterations.
     Executor aroundTurn = Runnable::run;
     /// Whether to simulate a member that cannot read the newest log format.
     boolean hasOlderMember;
 
-    /// The log index of the last sync point.
+    /// The log index of the last checkpoint (sync point).
     public final AtomicLong syncedIndex = new AtomicLong();
 
-    /// The sync failure that would make a real node exit; null if there was none.
+    /// The failed sync to disk that would make a real node exit; null if there was none.
     public final AtomicReference<@Nullable IOException> lostWrites = new AtomicReference<>();
 
     private final SteppedLoop loop = new SteppedLoop();
@@ -167,7 +168,7 @@ public final class SoloFolder {
 
     /// Starts the replica as after a power loss. The whole log is durable, and is replayed first.
     ///
-    /// @param syncedIndex the log index of the last sync point
+    /// @param syncedIndex the log index of the last checkpoint (sync point)
     public void startAfterPowerLoss(long syncedIndex) throws Exception {
         startAfterPowerLoss(syncedIndex, TimeUnit.MILLISECONDS.toNanos(nextMillisecond()));
     }
@@ -187,8 +188,8 @@ public final class SoloFolder {
         replica().caughtUp();
     }
 
-    /// Starts the replica and replays the log, as after a restart. The catalog is unchanged, and the replica is
-    /// not told that it was killed.
+    /// Starts the replica and replays the log, as after a restart. Unlike [#startAfterKill], this does not tell
+    /// the replica that the previous run was killed.
     void startWithLog() throws Exception {
         launch();
         replay();
@@ -284,7 +285,7 @@ public final class SoloFolder {
         return restNanos.get();
     }
 
-    /// Blocks until each transfer has finished, so that its result arrives at the same point in every test run.
+    /// Makes transfers synchronous, so that their results arrive at the same point in every test run.
     private record Awaited(PeerContents transfer) implements PeerContents {
         @Override
         public CompletableFuture<Void> makeDurable(Content.File content) {
@@ -374,8 +375,8 @@ public final class SoloFolder {
         awaitTick();
     }
 
-    /// Runs the replica until another thread, which depends on the replica's answers, has made the condition
-    /// true.
+    /// Runs the replica until the condition is true. Use this if the condition depends on another thread that
+    /// calls the replica.
     public void untilOtherThread(Callable<Boolean> fact) {
         Awaitility.await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
             pass(Duration.ofMillis(10));
@@ -409,7 +410,7 @@ public final class SoloFolder {
         answer(replica().barrier(rescan));
     }
 
-    /// Scans the whole folder, and waits until every change is decided and placed.
+    /// Scans the whole folder, and waits until every change is committed and written to the folder.
     public void awaitSettled() {
         untilAsserted(() -> {
             barrier(true);
@@ -421,7 +422,7 @@ public final class SoloFolder {
         return loop.nowNanos();
     }
 
-    /// Returns an executor that runs each job after the current turn.
+    /// Returns an executor that runs each job after the current iteration of the control loop.
     Executor workers() {
         return loop.workers();
     }
@@ -434,8 +435,9 @@ public final class SoloFolder {
         return loop.nowNanos() - waitBeganNanos;
     }
 
-    /// Waits for a real tick of the file system's clock if simulated time has passed. The replica assumes that
-    /// the skipped time was real, so it would miss a following write that left the stat data unchanged.
+    /// If simulated time has passed, waits in real time for one tick of the file system's clock. The replica
+    /// believes that the simulated time really passed. Without this wait, the next write could get an unchanged
+    /// timestamp, and the replica would miss it.
     private void awaitTick() {
         long beganNanos = System.nanoTime();
         while (waitedNanos() > 0 && System.nanoTime() - beganNanos < tickNanos) {
@@ -511,8 +513,8 @@ public final class SoloFolder {
         }
     }
 
-    /// Withholds all following commits from the replica until [#tellCommits]. The replica makes no plan while the
-    /// catalog has a commit that the replica has not received.
+    /// Withholds all following commits from the replica until [#tellCommits] is called. This pauses
+    /// reconciliation, which does not run while the replica lags behind the catalog.
     void holdCommits() {
         untold = new ArrayList<>();
     }
@@ -523,7 +525,7 @@ public final class SoloFolder {
         held.forEach(this::tell);
     }
 
-    /// Delivers the commits since [#isLogCut] was set to the replica as a snapshot.
+    /// Ends [#isLogCut], and tells the replica that the commits it has missed arrived in a Raft snapshot.
     void installSnapshot() {
         isLogCut = false;
         replica().installed(logIndex());
@@ -571,7 +573,7 @@ public final class SoloFolder {
         peerCommits(new Change.Delete(before.id(), before.revision(), entryPath(path)));
     }
 
-    /// Commits another node's removal of an ignored file from the catalog.
+    /// Simulates another node that removes a file from the catalog because the file is now ignored.
     void peerReleases(String path, String rules) {
         Entry before = entry(path);
         peerCommits(new Change.Release(before.id(), before.revision(), entryPath(path), file(rules)));
@@ -585,7 +587,8 @@ public final class SoloFolder {
         return entry(path);
     }
 
-    /// Commits a new file from a third node. That file does not have to wait for the files of the usual peer.
+    /// Commits a new file from a third node. Changes from different nodes are not ordered, so this file does not
+    /// wait for files from [#peerCreates].
     void otherPeerCreates(String path, String content) {
         Change put = new Change.Put(
                 entryPath(path), Optional.empty(), Revision.NONE, file(content), new Attributes(0644, 1_000_000_000L));

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 final class SteppedLoop {
     private static final int TASKS_AT_ONCE = 256;
     private static final long REST_NANOS_MAX = Duration.ofSeconds(1).toNanos();
-    /// The simulated duration of a turn that requests the next turn immediately.
+    /// The simulated time that passes in a loop iteration that asks to run again immediately.
     private static final long TURN_NANOS = 10_000;
 
     private static final int TURNS_MAX = 200_000;
@@ -54,7 +54,7 @@ final class SteppedLoop {
         return loop;
     }
 
-    /// Returns an executor that runs its jobs between the turns.
+    /// Returns an executor that runs its jobs between the iterations of the control loop.
     Executor workers() {
         return jobs::add;
     }
@@ -68,7 +68,7 @@ final class SteppedLoop {
         return isInTurn;
     }
 
-    /// Runs tasks, turns and jobs until all remaining work is scheduled for a later time.
+    /// Runs the control loop and the worker jobs until all remaining work is scheduled for a later time.
     void runUntilIdle() {
         for (int turns = 0; turns < TURNS_MAX; turns++) {
             restNanos = loop.isRunning ? turn() : REST_NANOS_MAX;
@@ -102,7 +102,8 @@ final class SteppedLoop {
         return isAny;
     }
 
-    /// Advances the clock to the time of the idle loop's next turn, and runs everything that is due then.
+    /// Advances the clock to the time at which the control loop wants to run next, and runs everything that is
+    /// due then.
     ///
     /// @param nanosMax the maximum amount by which the clock advances
     void rest(long nanosMax) {

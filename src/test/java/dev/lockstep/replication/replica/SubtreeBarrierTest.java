@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests that a barrier for one path waits for every change that affects the path, and for no other change.
+/// Tests `lockstep sync PATH`, which has to wait for every change that affects the path, and for no other change.
 final class SubtreeBarrierTest {
     private static final RelativePath WORK = RelativePath.of("jobs/work");
 
@@ -77,7 +77,7 @@ final class SubtreeBarrierTest {
         assertThat(solo.entry(paths[1])).isNotNull();
     }
 
-    /// The scan queues files separately from directories, so the barrier has to check both queues.
+    /// The scan queues files separately from directories, so the sync has to check both queues.
     @Test
     void syncWaitsUntilTheRequestedFileIsScanned() throws Exception {
         for (int i = 0; i < 3000; i++) {

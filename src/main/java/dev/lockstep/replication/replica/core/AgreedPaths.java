@@ -87,8 +87,8 @@ public final class AgreedPaths {
                 .map(directory -> directory.child(entry.name()));
     }
 
-    /// Returns the ordered directory that contains the path. The result is empty if that directory has itself
-    /// been deleted, because its files can then be removed in any order.
+    /// Returns the ordered directory that contains the path. Returns empty if that directory was deleted from the
+    /// catalog, because the files of a deleted directory can be removed in any order.
     public Optional<RelativePath> orderedAbove(RelativePath path) {
         update();
         return ordered.above(path)
@@ -98,8 +98,9 @@ public final class AgreedPaths {
                                 _ -> catalog.read(view -> view.find(directory).isPresent())));
     }
 
-    /// Returns the key under which [DeferredEntries] tracks the ordered directory of an entry. A deleted
-    /// directory gets no key, because no change waits for the removal of an empty directory.
+    /// Returns a hash of the path of the ordered directory that contains the entry. [DeferredEntries] uses the
+    /// hash as a key. Returns empty if the entry is a deleted directory, because no change waits for the removal
+    /// of an empty directory.
     public OptionalInt orderedKey(EntryId id) {
         Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(id));
         IndexRecord record = entry == null ? index.main(id) : null;

@@ -34,12 +34,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The entries and files that may differ between the catalog, the folder index and the disk. They are the input
-/// of the next plan. Only the control loop uses this class.
+/// of the next reconciliation plan. Only the control loop uses this class.
 ///
 /// The heap usage is bounded. Only a limited number of entries, called the window, is on the heap, and the rest
-/// are [DeferredEntries]. Missing files are stored in the `Workspace` until a plan has capacity for them.
+/// are [DeferredEntries]. Missing files are stored in the `Workspace` until their deletions can be proposed.
 public final class Backlog {
-    /// The maximum number of committed changes that the control loop admits at a time.
+    /// The maximum number of committed changes that may wait for the control loop. Beyond this number, applying
+    /// the Raft log blocks.
     public static final int ADMITTED_CHANGES_MAX = 8192;
 
     private final Catalog catalog;
@@ -51,22 +52,23 @@ public final class Backlog {
     private final DeferredEntries deferred;
     /// For each entry, the first commit that has not been written to the folder yet.
     private final Map<EntryId, Since> since = new HashMap<>();
-    /// The files that a scan has found missing. They are added to the dirty set in batches after the scan has
-    /// ended.
+    /// The files that a scan has found missing. After the scan has ended, they are moved to `dirty` in batches.
     private final SpillingSet<Inode> missed;
-    /// New files that are held behind other changes. They are kept out of the dirty set, so that plans skip them.
+    /// New files that have to wait for earlier changes. They are kept out of `dirty`, so that reconciliation
+    /// skips them.
     private Set<Inode> resting = Set.of();
 
     private final DeletedEntries deleted = new DeletedEntries();
     private final CommitPositions positions = new CommitPositions();
     private final List<Runnable> whenComplete = new ArrayList<>();
-    /// A cache of the entries that commits have changed since the last plan, in their state at [#handledIndex]. A
-    /// deleted entry has an empty value.
+    /// A cache of the entries that commits have changed since the last reconciliation plan, in their state at
+    /// [#handledIndex]. A deleted entry has an empty value.
     private Map<EntryId, Optional<Entry>> committed = new HashMap<>();
     /// The number of comparisons between folder index and catalog that are in progress or expected. One
     /// comparison is expected when the node starts.
     private int comparisons = 1;
-    /// Whether the backlog has exceeded the window, and still contains entries that a comparison has found.
+    /// Whether the backlog has outgrown its memory limit. The flag stays set while the backlog contains entries
+    /// from a full comparison with the catalog.
     private boolean hasOverflowed;
 
     private boolean isComparisonDue;
@@ -74,12 +76,12 @@ public final class Backlog {
     private long plans;
     private volatile long handledIndex;
 
-    /// The first commit of an entry that is not in the folder yet.
+    /// Describes the earliest commit of an entry that has not been written to the folder yet.
     ///
     /// @param node the node that proposed the commit
     public record Since(long logIndex, long nanos, Optional<NodeId> node) {}
 
-    /// @param dirty the dirty set, to which the observation also adds changed files
+    /// @param dirty the entries and files to reconcile. `observation` adds changed files to the same set
     public Backlog(Catalog catalog, FolderIndex index, Observation observation, DirtySet dirty, LongSupplier clock) {
         this.windowMax = observation.bounds().filesMax();
         this.deferred = new DeferredEntries(observation.bounds().workspace(), windowMax);
@@ -107,7 +109,7 @@ public final class Backlog {
         return positions;
     }
 
-    /// Returns the maximum number of entries that one plan should cover.
+    /// Returns the maximum number of entries that one reconciliation plan should cover.
     public int windowMax() {
         return windowMax;
     }
@@ -126,10 +128,10 @@ public final class Backlog {
         isPlanDue = true;
     }
 
-    /// Removes the files that need no further plan after one of this node's commits. These are the files that the
-    /// commit has deleted, or that are now equal in the catalog, the folder index and the folder.
+    /// Removes files from the backlog after this node's own proposal was committed. A file is removed if the
+    /// commit has deleted it, or if it is now the same in the catalog, in the folder index and on disk.
     ///
-    /// @param files the files of the commit's changes. Their outcomes must already be recorded
+    /// @param files the files that the commit has changed. The folder index must already reflect the commit
     public void settle(List<IndexRecord> files, Applied commit, ProposedFiles undecided) {
         for (IndexRecord file : files) {
             IndexRecord record = index.record(file.inode());
@@ -164,15 +166,16 @@ public final class Backlog {
                 && record.attributes().equals(entry.attributes());
     }
 
-    /// Notes that the deletion of a file is being proposed. Plans can skip the file's entry until the outcome is
-    /// known, unless a commit has changed that entry.
+    /// Skips a file's entry in reconciliation while the deletion of the file is being proposed. The entry is not
+    /// skipped if a commit has changed it in the meantime.
     public void deleting(IndexRecord file) {
         if (!since.containsKey(file.id())) {
             dirty.entries().remove(file.id());
         }
     }
 
-    /// Has a file and its entry planned again, for example because its index record was written.
+    /// Schedules a file and its catalog entry to be reconciled again, for example because the file's index record
+    /// has changed.
     public void changed(IndexRecord record) {
         recorded(record.inode());
         if (record.content().isDirectory()) {
@@ -181,15 +184,16 @@ public final class Backlog {
         dirty.entries().add(record.id());
     }
 
-    /// Notes that the index record of a file was written or removed.
+    /// Schedules a file to be reconciled again after its index record was written or removed.
     public void recorded(Inode inode) {
         observation.refresh(inode);
         dirty.files().add(inode);
         isPlanDue = true;
     }
 
-    /// Passes the index records of a directory's children to `each`, so that they are planned again. For a large
-    /// directory, passes only the first records, and requests a full comparison to find the rest.
+    /// Passes the index records of a directory's children to `each`, so that the children are reconciled again.
+    /// For a large directory, passes only the first records, and requests a full comparison with the catalog to
+    /// find the rest.
     public void changedBelow(Inode directory, Consumer<IndexRecord> each) {
         Cursor<IndexRecord> children = index.children(directory);
         for (int i = 0; i < windowMax / 8 && children.hasNext(); i++) {
@@ -205,8 +209,8 @@ public final class Backlog {
         return isComparisonDue;
     }
 
-    /// Returns whether [#changedBelow] has requested a comparison since the last call. The caller has to start
-    /// that comparison, but must not call [#expectComparison] for it.
+    /// Returns whether [#changedBelow] has requested a full comparison with the catalog, and clears the request.
+    /// The caller has to start the comparison, but must not call [#expectComparison] for it.
     public boolean takeComparisonDue() {
         boolean isDue = isComparisonDue;
         isComparisonDue = false;
@@ -219,7 +223,7 @@ public final class Backlog {
         comparisons++;
     }
 
-    /// Adds one page of the differences that a comparison has found.
+    /// Adds a batch of differences between the folder index and the catalog to the backlog.
     public void found(Differences.Page page) {
         page.entries().stream()
                 .filter(one -> !dirty.entries().contains(one.id()))
@@ -236,7 +240,8 @@ public final class Backlog {
         }
     }
 
-    /// Returns whether all differing entries are known, which is not the case during a comparison.
+    /// Returns whether the backlog contains every entry that differs from the catalog. Returns false while a full
+    /// comparison is pending or running.
     public boolean isComplete() {
         return comparisons == 0;
     }
@@ -251,9 +256,9 @@ public final class Backlog {
 
     // --- the window ---
 
-    /// Moves a deferred entry into the window, so that the next plan includes it.
+    /// Loads a deferred entry into memory, so that the next reconciliation plan includes the entry.
     ///
-    /// @return whether the entry was deferred
+    /// @return false if the entry was not among the [DeferredEntries]
     public boolean hurry(EntryId id) {
         DeferredEntries.Deferred entry = deferred.remove(id);
         if (entry != null) {
@@ -262,12 +267,12 @@ public final class Backlog {
         return entry != null;
     }
 
-    /// Moves up to `limit` deferred entries into the window, so that the next plan includes them.
+    /// Loads up to `limit` deferred entries into memory, so that the next reconciliation plan includes them.
     public void load(int limit) {
         deferred.take(limit).forEach(this::resume);
     }
 
-    /// Moves all deferred entries into the window, if they fit.
+    /// Loads all deferred entries into memory, if the whole backlog fits within [#windowMax].
     ///
     /// @return whether no deferred entries remain
     public boolean loadIfAllFit() {
@@ -285,7 +290,7 @@ public final class Backlog {
         isPlanDue = true;
     }
 
-    /// Removes an entry and its files from the window.
+    /// Removes an entry and its files from the in-memory part of the backlog.
     public void remove(EntryId id) {
         dirty.entries().remove(id);
         since.remove(id);
@@ -301,8 +306,9 @@ public final class Backlog {
                 id);
     }
 
-    /// Returns whether the entry has to be placed in commit order. Entries that a comparison has found are exempt
-    /// while they overflow the window, because later commits would otherwise have to wait for all of them.
+    /// Returns whether the entry has to be written to the folder in commit order. A full comparison with the
+    /// catalog may add more entries than fit into memory. Those entries are exempt, because otherwise every later
+    /// commit would have to wait for all of them.
     public boolean isInOrder(EntryId id) {
         return since.containsKey(id) || !(hasOverflowed || size() > windowMax);
     }
@@ -318,8 +324,8 @@ public final class Backlog {
 
     // --- plans ---
 
-    /// Excludes the given new files from the next plans. Previously excluded files that are not in `files` return
-    /// to the dirty set.
+    /// Excludes the given new files from reconciliation. The set replaces the set from the previous call, so
+    /// files that are no longer listed are reconciled again.
     public void rest(Set<Inode> files) {
         resting.stream().filter(file -> !files.contains(file)).forEach(dirty.files()::add);
         dirty.files().removeIf(files::contains);
@@ -330,13 +336,13 @@ public final class Backlog {
         return resting;
     }
 
-    /// Returns whether there are postponed missing files whose deletions a plan could propose now.
+    /// Returns whether missing files are queued whose deletions can be proposed now.
     public boolean hasMissed() {
         return !missed.isEmpty() && observation.isComplete() && dirty.files().size() < windowMax + observation.items();
     }
 
-    /// Chooses the missing files and the deleted entries that the next plan covers. Missing files are postponed
-    /// until the scan has ended, because a plan cannot propose their deletion earlier.
+    /// Chooses the missing files and the deleted entries that the next reconciliation plan covers. Missing files
+    /// are postponed until the scan has ended, because their deletion cannot be proposed earlier.
     ///
     /// @param hasCapacity whether more deletions may be proposed
     public void prepare(boolean hasCapacity) {
@@ -350,7 +356,7 @@ public final class Backlog {
         deleted.release(clock.getAsLong(), this::directoryOf);
     }
 
-    /// Returns the input of the next plan.
+    /// Returns the input of the next reconciliation plan.
     ///
     /// @param held the files whose rename or deletion has to wait, see [Reconciler.Scope]
     /// @param isPaused selects the entries that the plan has to skip
@@ -370,8 +376,8 @@ public final class Backlog {
         return isPaused.test(id) || deleted.held().contains(id);
     }
 
-    /// Removes missing files from the dirty set while a scan is in progress, or if there are too many for one
-    /// plan.
+    /// Moves missing files from `dirty` to the queue `missed` while a scan is in progress, or if there are too
+    /// many files for one reconciliation plan.
     public void postponeMissing() {
         boolean isFull = dirty.files().size() > 2 * windowMax + observation.items();
         if (isFull || !observation.isComplete()) {
@@ -408,12 +414,13 @@ public final class Backlog {
         return isPlanDue;
     }
 
-    /// Returns the number of plans that have been made so far.
+    /// Returns the number of reconciliation plans that have been computed so far.
     public long plans() {
         return plans;
     }
 
-    /// Reduces the dirty set to the entries and files that still differ after a plan.
+    /// Keeps only the entries and files that still differ after a reconciliation plan, and the entries that the
+    /// plan skipped.
     public void planned(DirtySet left, Predicate<EntryId> isPaused) {
         plans++;
         isPlanDue = false;
@@ -424,7 +431,8 @@ public final class Backlog {
         dirty.files().addAll(left.files());
     }
 
-    /// Drops the bookkeeping of entries that have left the window. Call this after the steps of a plan have run.
+    /// Forgets the commit positions of entries that are no longer in the in-memory backlog. Call this after a
+    /// reconciliation plan has run.
     public void endPlan() {
         since.keySet().retainAll(dirty.entries());
         positions.retain(dirty.entries());
@@ -443,8 +451,9 @@ public final class Backlog {
         handledIndex = Math.max(handledIndex, logIndex);
     }
 
-    /// Advances [#handledIndex] to a commit, and caches the commit's entries so that the next plan does not have
-    /// to read them. Nothing is cached on a witness, whose replica uses a separate, empty catalog.
+    /// Advances [#handledIndex] to a commit, and caches the commit's entries so that reconciliation does not have
+    /// to read them again. Nothing is cached on a witness, because a witness's replica uses a separate, empty
+    /// catalog.
     public void handled(Applied commit) {
         boolean isNext = commit.logIndex() > handledIndex && commit.logIndex() <= catalog.appliedIndex();
         if (!isNext || committed.size() > ADMITTED_CHANGES_MAX) {
@@ -457,7 +466,8 @@ public final class Backlog {
         handledIndex = commit.logIndex();
     }
 
-    /// Returns and clears the cached entries. They are valid only for a plan that has all commits of the catalog.
+    /// Returns and clears the cached catalog entries. The cache is valid only if [#handledIndex] has reached the
+    /// catalog's applied index.
     public Map<EntryId, Optional<Entry>> takeCommitted() {
         Map<EntryId, Optional<Entry>> taken = committed;
         committed = new HashMap<>();
@@ -473,7 +483,7 @@ public final class Backlog {
         return lowest;
     }
 
-    /// Returns the last log index at which the folder had the current state of the entry; 0 if that is unknown.
+    /// Returns the last log index at which the folder's copy of the entry was up to date; 0 if that is unknown.
     public long indexBefore(EntryId id) {
         Since first = since.get(id);
         // The root id is a placeholder for files that have no entry.
@@ -493,7 +503,7 @@ public final class Backlog {
         return left;
     }
 
-    /// Returns the subset of `contents` that entries in the dirty set refer to.
+    /// Returns the subset of `contents` that the entries in the in-memory backlog refer to.
     public Set<Digest> awaited(Set<Digest> contents) {
         Set<Digest> awaited = new HashSet<>();
         if (contents.isEmpty()) {
@@ -520,8 +530,8 @@ public final class Backlog {
                         .count();
     }
 
-    /// Returns the number of entries that wait to be written to the folder, plus the number of other files that
-    /// wait for a step although they have no local change.
+    /// Returns the number of entries that still have to be written to the folder. Files without a local change
+    /// that still have to be reconciled are counted too.
     public int toPlace() {
         return (int) size()
                 + (int) dirty.files().stream()

@@ -7,7 +7,7 @@ import dev.lockstep.replication.propose.Proposer;
 import dev.lockstep.replication.transfer.PeerContents;
 import java.util.function.Function;
 
-/// The identity and the connections through which a replica reaches the cluster.
+/// The identity of this node, and the connections through which its replica reaches the cluster.
 ///
 /// @param name the name of the cluster, without spaces
 /// @param incarnation the number of times that this node has started. A number can repeat after a disk is

@@ -15,17 +15,17 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers the log positions of committed changes that are not in the folder yet, for the entries in the window
-/// of the [Backlog]. The catalog cannot provide these positions, because it has only the latest state of an entry
-/// and no state of a deleted entry. Only the control loop uses this class.
+/// Remembers the Raft log positions of committed changes that are not written to the folder yet. Only the entries
+/// that the [Backlog] has in memory are tracked. The catalog cannot provide these positions, because it has only
+/// the latest state of an entry and no state of a deleted entry. Only the control loop uses this class.
 public final class CommitPositions {
     /// The maximum number of ranges in `skipped`. Beyond this number, the latest ranges are merged.
     private static final int SKIPPED_MAX = 64;
 
     private final Map<EntryId, Range> ranges = new HashMap<>();
 
-    /// The lifetimes of entries that were deleted before they were placed. The ranges are sorted and do not
-    /// overlap.
+    /// The log ranges of entries that were changed and then deleted before this node could write the change to
+    /// the folder. The ranges are sorted and do not overlap.
     private final Deque<Range> skipped = new ArrayDeque<>();
 
     /// The range of log positions in which an entry has changes that are not in the folder yet.
@@ -35,18 +35,18 @@ public final class CommitPositions {
     /// @param name a hash of the entry's name and directory at `last`; 0 if they are unknown
     public record Range(Revision first, Revision last, int name) {}
 
-    /// Returns a position for a deletion that is only known to have happened at or before a log index.
+    /// Returns the latest possible log position of a deletion that happened at or before `logIndex`.
     static Revision deletedBy(long logIndex) {
         return new Revision(logIndex, Integer.MAX_VALUE);
     }
 
-    /// Estimates the position of an entry whose commits are unknown. For a directory, this is the position of its
-    /// revision rather than of its last change, so that the directory comes before its files.
+    /// Estimates the log position of an entry whose commits are unknown. A directory gets the position of its
+    /// revision rather than of its last change, so that the directory is sorted before its files.
     static Revision estimate(Entry entry) {
         return entry.content().isDirectory() ? entry.revision() : entry.changed();
     }
 
-    /// Records the positions of a commit's changes. Call this before the commit's entries are added to the
+    /// Stores the log positions of a commit's changes. Call this before the commit's entries are added to the
     /// backlog.
     ///
     /// @param wasPlaced tells whether the folder had all earlier changes of an entry
@@ -106,16 +106,17 @@ public final class CommitPositions {
         skipped.addLast(new Range(first, range.last(), 0));
     }
 
-    /// Restores the range of a deferred entry that returns to the window.
+    /// Restores the log range of an entry when the entry is loaded from [DeferredEntries] back into memory.
     void resume(DeferredEntries.Deferred entry) {
         Revision first =
                 entry.since().map(since -> new Revision(since.logIndex(), 0)).orElse(Revision.NONE);
         ranges.putIfAbsent(entry.id(), new Range(first, entry.position().revision(), 0));
     }
 
-    /// Returns the range of an entry, and estimates it if none of the entry's commits is known.
+    /// Returns the log range of an entry's pending changes. The range is estimated if none of the entry's commits
+    /// is known.
     ///
-    /// @param entry supplies the entry for the estimate, or null if the entry was deleted
+    /// @param entry supplies the catalog entry for the estimate; supplies null if the entry was deleted
     public Range of(EntryId id, Supplier<@Nullable Entry> entry, long handledIndex) {
         return ranges.computeIfAbsent(id, _ -> {
             Entry now = entry.get();
@@ -123,7 +124,8 @@ public final class CommitPositions {
         });
     }
 
-    /// Returns the lifetimes of skipped entries that end at or after `first`, and forgets the earlier lifetimes.
+    /// Returns the log ranges of entries that were deleted before this node could write them. Ranges that end
+    /// before `first` are dropped permanently.
     ///
     /// @param first the position of the earliest change that is pending in an ordered directory
     public List<Range> skippedSince(Revision first) {

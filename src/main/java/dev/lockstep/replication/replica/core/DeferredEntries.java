@@ -26,11 +26,12 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The entries of the [Backlog] that do not fit into its window, sorted by their revisions. They still have to be
-/// placed, but plans ignore them for now. They are stored in the [Workspace], so their number is unlimited.
+/// The entries of the [Backlog] that do not fit into memory, sorted by their revisions. They still have to be
+/// written to the folder, but reconciliation ignores them for now. They are stored in the [Workspace], so their
+/// number is unlimited.
 ///
-/// A pass moves a cursor over the entries and returns them to the window in batches. `BacklogWindow` decides when
-/// the cursor moves. Only the control loop uses this class.
+/// A cursor moves over the entries and loads them back into memory in batches. One sweep of the cursor is called
+/// a pass. `BacklogWindow` decides when the cursor moves. Only the control loop uses this class.
 
 public final class DeferredEntries {
     private static final Codec<Revision> REVISION = new Codec<>(
@@ -53,12 +54,13 @@ public final class DeferredEntries {
 
     private final SpillingMap<Position, Deferred> inOrder;
     private final SpillingMap<EntryId, Revision> revisions;
-    /// The directories of the entries that the current pass has not reached yet, grouped by the proposing node.
+    /// The directories that contain deferred files ahead of the cursor, grouped by the node that proposed the
+    /// files.
     private final Map<Optional<NodeId>, DirectoriesAbove<RelativePath>> predecessors = new HashMap<>();
 
     /// The deferred entries that are in ordered directories.
     private final SpillingSet<InDirectory> ordered;
-    /// The position after which the current pass continues; null once the pass has ended.
+    /// The position after which loading continues; null once the cursor has reached the end.
     private @Nullable Position cursor;
     private final LowestIndex placeable = new LowestIndex();
     private final LowestIndex refused = new LowestIndex();
@@ -93,7 +95,7 @@ public final class DeferredEntries {
         }
     }
 
-    /// The kinds of later changes that have to wait until an entry is placed.
+    /// The kinds of later changes that have to wait until an entry is written to the folder.
     public enum Followers {
         NONE,
         /// Only deletions wait for the entry, because it is a symlink.
@@ -113,10 +115,11 @@ public final class DeferredEntries {
 
     /// One deferred entry.
     ///
-    /// @param since the first commit that the folder lacks; empty if a comparison with the catalog found the
-    ///     entry
+    /// @param since the entry's earliest commit that is not written to the folder. Empty if that commit is
+    ///     unknown, because the difference was discovered by a full comparison with the catalog
     /// @param ordered the key of the entry's ordered directory, see [AgreedPaths#orderedKey]
-    /// @param refusal the reason why this node cannot write the entry to the folder, if there is one
+    /// @param refusal the reason why this node cannot write the entry to the folder, or empty if no error is
+    ///     known
     public record Deferred(
             Position position,
             Optional<Backlog.Since> since,
@@ -137,7 +140,8 @@ public final class DeferredEntries {
         }
     }
 
-    /// Tracks a lower bound of a multiset of log indexes. To save memory, it counts the indexes in ranges.
+    /// Tracks a lower bound of a changing collection of log indexes. To save memory, it stores only a count and a
+    /// minimum for each range of 256 indexes.
     private static final class LowestIndex {
         private static final int RANGE = 256;
 
@@ -154,7 +158,8 @@ public final class DeferredEntries {
                             : new Counted(Math.min(before.lowest(), logIndex), before.count() + by));
         }
 
-        /// Returns a log index that precedes all counted indexes; [Long#MAX_VALUE] if there are none.
+        /// Returns a log index below every index in the collection, but at least 0. Returns [Long#MAX_VALUE] if
+        /// the collection is empty.
         private long before() {
             return ranges.isEmpty()
                     ? Long.MAX_VALUE
@@ -170,9 +175,10 @@ public final class DeferredEntries {
 
     // --- adding and taking ---
 
-    /// Adds an entry, and moves the cursor back if necessary so that the current pass reaches the entry.
+    /// Adds an entry. If the cursor is already past the entry, the cursor is moved back so that the entry is not
+    /// skipped.
     ///
-    /// @param directory the directory of the entry, if later files from the same node have to wait for the entry
+    /// @param directory the entry's parent directory; empty if later files do not have to wait for the entry
     public void addPending(Deferred entry, Optional<RelativePath> directory) {
         add(entry);
         Position before = entry.position().before();
@@ -182,7 +188,8 @@ public final class DeferredEntries {
                 .add(path, path));
     }
 
-    /// Adds an entry that cannot be placed now. A later pass tries the entry again.
+    /// Adds an entry that cannot be written to the folder now, without moving the cursor back. The entry is
+    /// retried when the cursor next reaches it.
     public void addBlocked(Deferred entry) {
         add(entry);
     }
@@ -227,12 +234,12 @@ public final class DeferredEntries {
         (entry.refusal().isPresent() ? refused : placeable).count(entry.logIndex(), by);
     }
 
-    /// Begins a new pass by moving the cursor to the first entry.
+    /// Moves the cursor back to the first entry.
     public void beginPass() {
         cursor = isEmpty() ? null : Position.START;
     }
 
-    /// Removes and returns the next entries of the current pass.
+    /// Removes and returns up to `limit` entries after the cursor, and advances the cursor.
     List<Deferred> take(int limit) {
         List<Deferred> taken = cursor == null
                 ? List.of()
@@ -269,12 +276,13 @@ public final class DeferredEntries {
         return cursor == null;
     }
 
-    /// Returns whether the current pass has not reached a position yet.
+    /// Returns whether the cursor has yet to reach `position`.
     public boolean isAhead(Position position) {
         return cursor != null && position.compareTo(cursor) > 0;
     }
 
-    /// Returns the directories of the deferred files from `node` that a file at `position` may have to wait for.
+    /// Returns the directories that contain deferred files from `node`. A file at `position` may have to wait for
+    /// those files. Returns empty if the cursor is already past `position`.
     public Optional<DirectoriesAbove<RelativePath>> before(Position position, Optional<NodeId> node) {
         return isAhead(position) ? Optional.ofNullable(predecessors.get(node)) : Optional.empty();
     }
@@ -286,7 +294,8 @@ public final class DeferredEntries {
                 .map(first -> inOrder.get(first.position()));
     }
 
-    /// Returns whether a deferred file or symlink that was committed up to `logIndex` may still be placed.
+    /// Returns whether a file or symlink that was committed up to `logIndex` is still deferred. Entries that this
+    /// node cannot write are ignored.
     public boolean isAnyArriving(long logIndex) {
         return arriving.before() < logIndex;
     }
@@ -305,7 +314,7 @@ public final class DeferredEntries {
         return entry == null ? Optional.empty() : entry.refusal();
     }
 
-    /// Returns a log index up to which no commit is deferred.
+    /// Returns a log index that is below the pending commits of all deferred entries.
     public long placedIndex() {
         return Math.min(placeable.before(), refused.before());
     }

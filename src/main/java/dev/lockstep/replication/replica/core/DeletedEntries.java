@@ -10,15 +10,16 @@ import java.util.function.UnaryOperator;
 /// stay in the folder until the directory itself is deleted, so that the whole directory can be removed at once.
 /// Only the control loop uses this class.
 public final class DeletedEntries {
-    /// How long the files are held after the latest commit of the series. The wait is limited because the
-    /// deletion of the directory may be overruled, or may never be proposed.
+    /// How long the removal of the files is delayed after the latest commit of the series. The delay is limited
+    /// because the deletion of the directory may be rejected, or may never be proposed.
     private static final long PATIENCE_NANOS = 1_000_000_000;
 
     private final Set<EntryId> held = new HashSet<>();
     private final Set<EntryId> directories = new HashSet<>();
     private long untilNanos;
 
-    /// Processes a commit. Call this for every commit from another node.
+    /// Starts or ends the delay according to the deletions in a commit. Call this for every commit from another
+    /// node.
     public void take(Applied commit, long nowNanos) {
         boolean isOver = directories.removeIf(
                 id -> commit.touched().contains(id) && !commit.entries().containsKey(id));
@@ -38,7 +39,7 @@ public final class DeletedEntries {
         return held;
     }
 
-    /// Returns the nanoseconds until [#release] will release entries; [Long#MAX_VALUE] if no entry is held.
+    /// Returns the nanoseconds until the delay ends; [Long#MAX_VALUE] if no removal is being delayed.
     public long restNanos(long nowNanos) {
         return held.isEmpty() ? Long.MAX_VALUE : isFull() ? 0 : Math.max(0, untilNanos - nowNanos);
     }
@@ -47,8 +48,8 @@ public final class DeletedEntries {
         return held.size() >= Backlog.ADMITTED_CHANGES_MAX;
     }
 
-    /// Releases the held entries if the wait has ended. If a tree is too large for one plan, the entries in
-    /// subdirectories that are already deleted are released first.
+    /// Allows the delayed files to be removed once the delay has ended. If too many files accumulate before then,
+    /// the files in subdirectories that are already deleted are released first.
     ///
     /// @param directory maps a file to its parent directory, and a directory to itself
     void release(long nowNanos, UnaryOperator<EntryId> directory) {

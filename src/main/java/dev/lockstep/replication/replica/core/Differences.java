@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One comparison of the folder index with the whole catalog. It finds the commits that the folder lacks and that
-/// the control loop did not receive, because they are from before this run or were part of a snapshot.
+/// One comparison of the folder index with the whole catalog. The comparison finds changes that the control loop
+/// never received as commits. Such changes were committed before the node started, or arrived in a Raft snapshot.
 ///
 /// The result is returned in pages, so the heap usage is bounded. Concurrent changes can cause false positives.
 /// Any thread may call this class, but only one at a time.
@@ -32,8 +32,8 @@ public final class Differences {
     private final boolean isAfterPowerLoss;
     /// The applied index when the comparison began. Later commits are added to the backlog when they are applied.
     private final long logIndex;
-    /// Whether the index may have records without an entry. That is impossible if every entry has its record, and
-    /// the numbers of entries and records are equal.
+    /// Whether the index may have records for which the catalog has no entry. This is ruled out if every catalog
+    /// entry has a matching index record and the two totals are equal.
     private boolean mayHaveSurplus;
 
     private EntryId lastEntry = EntryId.ROOT;
@@ -42,11 +42,12 @@ public final class Differences {
 
     /// One batch of differences.
     ///
-    /// @param files the differing files that a plan would not find through their entries
-    /// @param shadowed after a power loss, the records whose name now belongs to another record
+    /// @param files the differing files that cannot be looked up through a catalog entry
+    /// @param shadowed after a power loss, the index records of files whose name has been taken over by another
+    ///     file
     public record Page(List<Deferred> entries, List<Inode> files, List<IndexRecord> shadowed, boolean isLast) {
-        /// Returns this page with the ordered directory of each entry filled in. Only the control loop knows
-        /// these.
+        /// Returns a copy of this page in which each entry has the key of its ordered directory. The keys are
+        /// added afterwards because only the control loop can look them up.
         public Page in(Function<EntryId, OptionalInt> ordered) {
             return new Page(
                     entries.stream()
@@ -103,7 +104,8 @@ public final class Differences {
             }
         }
         if (some.size() < AT_ONCE) {
-            // The records are counted last, because entries may have been placed during the comparison.
+            // Count the index records last, because files may have been written to the folder during the
+            // comparison.
             long recorded = index.entries();
             mayHaveSurplus |= catalog.read(view -> view.appliedIndex() != logIndex || view.entries() != recorded);
             records = index.all();

@@ -11,7 +11,7 @@ import dev.lockstep.disk.index.FolderIndex;
 
 /// The folder, and everything that this node stores about it.
 ///
-/// @param staged the directory for revisions that are about to be written to the folder
+/// @param staged the staging directory, where files are prepared before they are renamed into the folder
 /// @param undone keeps copies of the files whose local changes are reverted
 /// @param durability syncs the folder and the state directory to disk
 public record FolderStores(
@@ -23,8 +23,8 @@ public record FolderStores(
         UndoneFiles undone,
         Durability durability) {
 
-    /// Returns the stores for a witness, whose replica gets an empty catalog. The replica therefore places no
-    /// files, and its sync points save the contents from the log to the history.
+    /// Returns a copy with an empty catalog, for use on a witness. With an empty catalog, the replica writes no
+    /// files to the folder, and its checkpoints save file contents from the Raft log to the history.
     public FolderStores ofWitness() {
         return new FolderStores(new Catalog(new MemoryStore()), index, root, staged, contents, undone, durability);
     }

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Measures the longest task or turn of a control loop within the last five to ten minutes. This matters because
-/// the node cannot propose or place anything else while a task is running. Thread-safe.
+/// Measures the longest task or iteration of a control loop within the last five to ten minutes. This matters
+/// because the node cannot propose changes or write files while a task is running. Thread-safe.
 
 public final class LongestTask {
     private static final long PERIOD_NANOS = Duration.ofMinutes(5).toNanos();
@@ -20,7 +20,7 @@ public final class LongestTask {
         this.periodBeganNanos = clock.getAsLong();
     }
 
-    /// Creates a control loop whose tasks and turns are measured by this object.
+    /// Creates a control loop whose tasks and iterations are timed by this object.
     public ControlLoop measured(ControlLoop.Factory loops, LongSupplier work, Consumer<Throwable> failed) {
         ControlLoop loop = loops.make(
                 () -> {

@@ -7,11 +7,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The thread of a folder's control loop. It runs the queued tasks, and calls `work` between batches of tasks.
-/// The queue is unbounded, so callers that submit many tasks (commits, hints) have to limit their number.
+/// The queue is unbounded, so callers that submit many tasks (commits, inotify events) have to apply their own
+/// limit.
 public final class LoopThread implements ControlLoop {
     private static final int TASKS_AT_ONCE = 256;
-    /// The time limit for one batch of tasks. A long job queues its next step as a task, and must not starve
-    /// `work`.
+    /// The time limit for one batch of tasks. Without a limit, a long job that keeps queuing follow-up tasks
+    /// would starve `work`.
     private static final long TASKS_NANOS_MAX = 200_000_000;
     private static final long REST_NANOS_MAX = 1_000_000_000;
 

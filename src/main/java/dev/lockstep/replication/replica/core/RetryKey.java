@@ -8,7 +8,8 @@ import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Step;
 import java.util.stream.Stream;
 
-/// Identifies a step across plans, so that [StepRetries] can count its failed attempts.
+/// Identifies a reconciliation step even if it is planned again, so that [StepRetries] can count the step's
+/// failed attempts.
 public sealed interface RetryKey {
     /// The key of a step that writes a revision of this catalog entry to the folder. A step that waits for other
     /// steps is also tracked under the key of its entry.

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 
 /// Finds the files that take longer than [OrderRules#PATIENCE_NANOS] to transfer, even on an idle link.
 ///
-/// The speed of the link is known only as a range. If that range does not settle the question, the time that the
-/// file has taken so far decides. Concurrent transfers are charged for the elapsed time in proportion to their
+/// The speed of the link is known only as a range. If a file would be slow only at the low end of that range, its
+/// transfer time so far decides. The elapsed time is divided among concurrent transfers in proportion to their
 /// sizes. Only the control loop uses this class.
 public final class SlowFiles<K> {
     private static final long SECONDS = OrderRules.PATIENCE_NANOS / 1_000_000_000L;
@@ -31,8 +31,8 @@ public final class SlowFiles<K> {
         return sizeBytes > Limits.INLINE_BYTES_MAX && sizeBytes > SECONDS * speed.mostBytesPerSecond();
     }
 
-    /// Returns the slow files among those that are being transferred. A small file also counts as slow once it
-    /// has been charged more than a minute.
+    /// Returns the slow files among those that are being transferred. A small file is also slow once its share of
+    /// the transfer time exceeds a minute.
     ///
     /// @param sizes the sizes of all files that are being transferred now
     public Set<K> among(Map<K, Long> sizes, long nowNanos) {

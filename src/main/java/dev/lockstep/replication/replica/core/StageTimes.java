@@ -29,8 +29,8 @@ public final class StageTimes {
 
     /// The time from when a program closes a file until this node has read the file.
     public final Stage read = new Stage("read");
-    /// The time from the end of `read` until the change is proposed. It includes reading a large file and copying
-    /// it to a majority, and the wait behind earlier changes.
+    /// The time from the end of the stage `read` until the change is proposed. This includes hashing a large
+    /// file, copying it to a majority of the voters, and waiting for earlier changes.
     private final Stage queued = new Stage("queued");
 
     /// The time from the proposal of a change until its outcome is known.
@@ -42,10 +42,11 @@ public final class StageTimes {
     private final LongestTask longestTask;
     private final Deque<Recent> recent = new ArrayDeque<>();
 
-    /// The time at which each undecided change was proposed.
+    /// For each file with a pending proposal, the time at which its change was proposed.
     private final Map<Inode, Long> proposedNanos = new HashMap<>();
 
-    /// @param path supplies the file's path, or null if the file was deleted. It is called only for a trace
+    /// @param path supplies the file's path, or null if the file was deleted. The path is looked up only when
+    ///     [#of] is called
     private record Recent(Supplier<@Nullable RelativePath> path, String stage, long endedNanos, long tookNanos) {}
 
     /// A stage that a recent edit has completed.
@@ -74,14 +75,14 @@ public final class StageTimes {
         return Arrays.asList(read.times(), queued.times(), agreed.times(), placed.times());
     }
 
-    /// Records that the change of a closed file is being proposed, which ends its stage `queued`.
+    /// Ends the stage `queued` for a file whose change is being proposed, and remembers the time.
     public void proposed(Inode file, RelativePath path, long queuedNanos) {
         queued.ended(() -> path, queuedNanos);
         proposedNanos.put(file, clock.getAsLong());
     }
 
-    /// Returns and forgets the time at which the change of a file was proposed, which may be long before it was
-    /// sent. Returns `sentNanos` if that time is unknown.
+    /// Returns and forgets the time at which a file's change was queued as a proposal. That can be long before
+    /// the proposal was sent. Returns `sentNanos` if the time is unknown.
     public long takeProposed(Inode file, long sentNanos) {
         return Objects.requireNonNullElse(proposedNanos.remove(file), sentNanos);
     }

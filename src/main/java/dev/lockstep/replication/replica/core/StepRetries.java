@@ -14,28 +14,31 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/// Schedules the retries of failed steps. A step is retried with exponential backoff, or as soon as the cause of
-/// its failure has disappeared. A [RetryKey] identifies the step. Only the control loop uses this class.
+/// Schedules the retries of failed reconciliation steps, such as writing or removing a file. A step is retried
+/// with exponential backoff, or as soon as the cause of the failure has disappeared. A [RetryKey] identifies the
+/// step. Only the control loop uses this class.
 public final class StepRetries {
     private static final long FIRST_NANOS = 2_000_000;
     private static final int DOUBLINGS_MAX = 10;
-    /// How long a problem must last before it counts as a refusal. Many problems end sooner without help, for
-    /// example when a program closes the file that it has saved.
+    /// How long an error must last before the file is reported as unwritable. Many errors end sooner without
+    /// help, for example when a program closes the file that it has saved.
     private static final long REFUSED_AFTER_NANOS = 500_000_000;
 
-    /// @param problem the explanation for the user, if the user can fix the cause
+    /// @param problem the error to show to the user; empty if there is nothing that the user could fix
     private record Attempt(int count, long dueNanos, Optional<Problem> problem) {}
 
     private final Map<RetryKey, Attempt> failed = new HashMap<>();
-    /// The time at which each step first had a problem. A newer revision of the entry does not reset this time.
+    /// For each failed reconciliation step, the time of its first reported error. A newer revision of the entry
+    /// does not reset this time.
     private final Map<RetryKey, Long> explainedNanos = new HashMap<>();
-    /// For each step, the time at which a fetch of its content first failed.
+    /// For each reconciliation step, the time at which downloading its file content first failed.
     private final Map<RetryKey, Long> unfetchedNanos = new HashMap<>();
-    /// The steps that are held in the current plan. `wereHeld` also includes those of the previous plan.
+    /// The steps of the current reconciliation plan that are waiting for other steps. `wereHeld` also includes
+    /// the waiting steps of the previous plan.
     private final Set<RetryKey> held = new HashSet<>();
 
     private final Set<RetryKey> wereHeld = new HashSet<>();
-    /// Steps that are not planned until their content has been fetched.
+    /// The reconciliation steps that are suspended until their file content has been downloaded.
     private final Set<RetryKey> paused = new HashSet<>();
 
     private final LongSupplier clock;
@@ -45,7 +48,8 @@ public final class StepRetries {
         this.clock = clock;
     }
 
-    /// Marks the start of a plan. The plan may try every step whose retry is due at this time.
+    /// Marks the start of a reconciliation plan. Only the steps whose backoff has expired by now may be retried
+    /// in this plan.
     public void beginPlan() {
         planNanos = clock.getAsLong();
     }
@@ -74,8 +78,8 @@ public final class StepRetries {
                 && attempt.problem().filter(one -> one.reason().equals(reason)).isPresent();
     }
 
-    /// Returns the problem of a step that has kept failing for a while and may fail indefinitely. Callers that
-    /// wait for commits to be placed can skip such a step.
+    /// Returns the error of a reconciliation step that has been failing for at least 500 ms, or empty if there is
+    /// none. Callers such as `lockstep sync` may stop waiting for such a step.
     public Optional<Problem> refusal(RetryKey key) {
         Long sinceNanos = explainedNanos.get(key);
         Attempt attempt = failed.get(key);
@@ -88,7 +92,7 @@ public final class StepRetries {
         return explainedNanos.containsKey(key);
     }
 
-    /// Returns the reason why a failed step is still pending, derived from its recorded problem.
+    /// Converts the last error of a failed reconciliation step into the reason why its change is held back.
     public HoldReason obstacle(RetryKey key) {
         Attempt attempt = failed.get(key);
         if (attempt != null
@@ -100,7 +104,7 @@ public final class StepRetries {
         return isHopeless(key) ? HoldReason.UNWRITABLE : HoldReason.FETCHING;
     }
 
-    /// Suspends the retries of a failed step until the fetch of its content has ended.
+    /// Suspends the retries of a failed reconciliation step until the download of its file content has ended.
     public void pause(RetryKey key) {
         paused.add(key);
     }
@@ -116,7 +120,8 @@ public final class StepRetries {
         unfetchedNanos.putIfAbsent(key, clock.getAsLong());
     }
 
-    /// Returns whether the step may fail indefinitely, in which case later files do not wait for it.
+    /// Returns whether a reconciliation step has a reported error, or has been unable to download its content for
+    /// a minute. Later files do not wait for such a step, because it may fail indefinitely.
     public boolean isHopeless(RetryKey key) {
         Long sinceNanos = unfetchedNanos.get(key);
         return isExplained(key) || (sinceNanos != null && clock.getAsLong() - sinceNanos >= OrderRules.SLOW_NANOS_MAX);
@@ -134,7 +139,7 @@ public final class StepRetries {
                 .toList();
     }
 
-    /// Forgets the steps that were due but were not tried, because the plan no longer contains them.
+    /// Forgets the failed steps that were due for a retry but are no longer in the reconciliation plan.
     public void dropUntried() {
         wereHeld.retainAll(held);
         held.clear();
@@ -143,8 +148,8 @@ public final class StepRetries {
         unfetchedNanos.keySet().retainAll(failed.keySet());
     }
 
-    /// Notes that a step is waiting for another step. The step still counts as waiting after this plan, but it
-    /// does not request a new plan.
+    /// Marks a reconciliation step as waiting for another step. [#isWaiting] then returns true for the step, but
+    /// no retry is scheduled.
     public void hold(RetryKey key) {
         held.add(key);
         wereHeld.add(key);

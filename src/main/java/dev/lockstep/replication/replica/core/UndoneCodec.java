@@ -12,8 +12,8 @@ import dev.lockstep.disk.content.UndoneFiles;
 import java.util.List;
 import java.util.Optional;
 
-/// Encodes and decodes the history records of reverted files, which wait in `UnsentRecords` until they are
-/// committed.
+/// Encodes and decodes the history records of reverted files. The encoded records are queued in `UnsentRecords`
+/// until they are committed.
 public final class UndoneCodec {
     private static final OperationId NO_OPERATION = new OperationId(new NodeId("undone"), 1, 1);
 
@@ -22,8 +22,8 @@ public final class UndoneCodec {
     /// Encodes the history record of a reverted file. The record is stored as a log command, because every later
     /// release can read that format.
     ///
-    /// An erasure finds the copy of the file by the path in this record. The record therefore keeps that path,
-    /// even if a directory is renamed before the record is committed.
+    /// `lockstep erase` uses the path in this record to find the saved copy of the file. The record therefore
+    /// keeps that path, even if a directory is renamed before the record is committed.
     public static Bytes encode(UndoneFiles.Written file) {
         Change.Undone change = new Change.Undone(
                 EntryPath.byNames(file.historyPath()),

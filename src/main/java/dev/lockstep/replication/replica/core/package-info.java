@@ -1,6 +1,7 @@
 /// The state that all parts of the control loop share, and the thread that runs the loop. In: the entries that
-/// commits have changed, the files that scans have found changed, and failed steps. Out: the input of the next
-/// plan, the log index up to which the folder is current, and the times at which failed steps are retried.
+/// commits have changed, the files that scans have found changed, and failed reconciliation steps. Out: the input
+/// of the next reconciliation plan, the log index up to which the folder is current, and the times at which
+/// failed steps are retried.
 ///
 /// Start reading at [Backlog], which holds the entries and files that may differ between the three [FolderTrees].
 /// Each part of the loop implements [TurnTaker].

@@ -30,23 +30,25 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Limits the number of entries that one plan covers. The [Backlog] keeps a window of entries on the heap, and
-/// stores the rest as [DeferredEntries]. If the whole backlog fits into the window, nothing is deferred.
-/// Otherwise these rules apply:
+/// Limits the number of entries that one reconciliation plan covers. The [Backlog] keeps a window of entries on
+/// the heap, and stores the rest as [DeferredEntries]. If the whole backlog fits into the window, nothing is
+/// deferred. Otherwise these rules apply:
 ///
-/// - A full window keeps its earliest entries, so that files are still placed in commit order.
-/// - When most entries in the window have been placed, the next deferred entries are loaded.
+/// - A full window keeps its earliest entries, so that files are still written in commit order.
+/// - When most entries in the window have been written to the folder, the next deferred entries are loaded.
 /// - Blocked entries are deferred to make space. They are tried again in the next pass over the deferred entries.
-///   That pass begins immediately if the previous pass placed anything, and after a pause otherwise.
+///   That pass begins immediately if the previous pass made progress, and after a pause otherwise.
 ///
 /// Only the control loop uses this class.
 
 public final class BacklogWindow implements TurnTaker {
-    /// An entry that has had no step for this long counts as blocked, even if plans are busy with other entries.
+    /// How often the entries in memory are checked for progress. An entry that has been idle for this long is
+    /// treated as blocked, even while other entries are being written.
     private static final long CHECK_EVERY_NANOS = 1_000_000_000L;
-    /// If nothing is placed or fetched for this long, all entries in the window count as blocked.
+    /// If no file is written or downloaded for this long, all backlog entries in memory are treated as blocked.
     private static final long STALLED_NANOS = 30_000_000_000L;
-    /// The pause after a pass that has placed nothing, as a multiple of the duration of that pass.
+    /// The pause after a sweep over the deferred entries that made no progress, as a multiple of the duration of
+    /// that sweep.
     private static final int PAUSE = 10;
 
     private static final long PAUSE_NANOS_MAX = 300_000_000_000L;
@@ -65,7 +67,7 @@ public final class BacklogWindow implements TurnTaker {
 
     private long checkedPlans;
     private long checkedNanos;
-    /// The entries that had no step at the last review. `reviewedNanos` is the time of that review.
+    /// The entries that were making no progress at the last check. `reviewedNanos` is the time of that check.
     private Set<Position> idle = Set.of();
 
     private long reviewedNanos;
@@ -73,14 +75,14 @@ public final class BacklogWindow implements TurnTaker {
     private long stepsDone;
     private Pass pass = new Pass(Long.MAX_VALUE, 0, OptionalLong.empty());
 
-    /// One pass over the deferred entries.
+    /// One sweep over all deferred entries.
     ///
-    /// @param entries the size of the backlog when the pass began
-    /// @param endedNanos the time at which the pass ended; empty while it is in progress
+    /// @param entries the size of the backlog when the sweep began
+    /// @param endedNanos the time at which the sweep ended; empty while the sweep is in progress
     private record Pass(long entries, long begunNanos, OptionalLong endedNanos) {}
 
-    /// @param isFirstScanDone tells whether the first scan has ended. The window does not advance before that,
-    ///     because the folder may already have the files
+    /// @param isFirstScanDone tells whether the first scan has ended. The window does not advance earlier,
+    ///     because the scan may find that the folder already has the files
     public BacklogWindow(FolderTrees trees, Steps steps, PlacementProblems problems, BooleanSupplier isFirstScanDone) {
         this.catalog = trees.catalog();
         this.index = trees.index();
@@ -121,8 +123,8 @@ public final class BacklogWindow implements TurnTaker {
         return deferred.isEmpty() ? NEVER : Math.max(0, checkedNanos + CHECK_EVERY_NANOS - nowNanos);
     }
 
-    /// Limits the size of the window while commits arrive but no plan is made. The limit is twice the usual size,
-    /// so that entries normally get one plan before they are deferred.
+    /// Limits the number of backlog entries in memory while commits arrive but reconciliation does not run. The
+    /// limit is twice the usual size, so that an entry is normally tried once before it is moved to disk.
     public void limit() {
         if (size() > 2 * entriesMax) {
             deferLatest();
@@ -153,8 +155,8 @@ public final class BacklogWindow implements TurnTaker {
         }
     }
 
-    /// Returns the entries in the window that may be deferred, earliest first. An entry with a local change is
-    /// not deferrable, because its file has to stay in the plans.
+    /// Returns the backlog entries that may be moved from memory to disk, earliest first. An entry with a local
+    /// change has to stay in memory, so that the change is still proposed.
     private List<Position> deferrable() {
         return backlog.dirty().entries().stream()
                 .filter(id ->
@@ -181,7 +183,7 @@ public final class BacklogWindow implements TurnTaker {
         return new DeferredEntries.Deferred(position, since, followers, ordered, refusal);
     }
 
-    /// Loads the next deferred entries if too few entries in the window are making progress.
+    /// Loads the next deferred entries from disk if too few of the entries in memory are making progress.
     private void advance(long nowNanos) {
         if (steps.done() != stepsDone || steps.isFetching()) {
             stepsDone = steps.done();
@@ -209,9 +211,9 @@ public final class BacklogWindow implements TurnTaker {
         progressNanos = nowNanos;
     }
 
-    /// Returns the entries that count as blocked because they have no step in progress. While another plan is
-    /// due, an entry has to be idle in two reviews. That plan may give it a step, for example because its
-    /// directory was just created.
+    /// Returns the entries that are making no progress. If another reconciliation plan is due, an entry is
+    /// returned only if it was also idle at the previous check. The next plan may unblock the entry, for example
+    /// because the entry's directory was just created.
     private Set<Position> blocked(List<Position> entries, long nowNanos) {
         boolean isReviewDue = nowNanos - reviewedNanos >= CHECK_EVERY_NANOS;
         if (backlog.isPlanDue() && !isReviewDue) {
@@ -232,8 +234,8 @@ public final class BacklogWindow implements TurnTaker {
         return backlog.size() < pass.entries() || nowNanos - endedNanos >= pauseNanos;
     }
 
-    /// Defers the blocked entries, with two limited exceptions. Some entries that cannot be written stay in the
-    /// window, so that the status lists them. Some symlinks stay too, because deletions wait for them.
+    /// Moves blocked entries from memory to disk. A limited number of unwritable entries stays in memory, so that
+    /// the status can list them. A limited number of symlinks also stays, because deletions wait for symlinks.
     private void deferBlocked(List<Position> blocked) {
         int listed = 0;
         int links = 0;

@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 /// folder that the contents of the commits fill the memory. Other threads call [#applied] and [#close], and only
 /// the control loop calls the remaining methods.
 public final class CommitIntake {
-    /// The estimated memory usage of one change until its step runs, excluding its content.
+    /// The estimated memory that one committed change occupies until it is written to the folder, excluding the
+    /// file content.
     private static final int BYTES_EACH = 1024;
 
     private static final int BYTES_MAX = Backlog.ADMITTED_CHANGES_MAX * BYTES_EACH;
@@ -86,13 +87,13 @@ public final class CommitIntake {
             take(applied);
             takenBytes += permits;
         });
-        // Block only after queuing the commit. The loop makes no plan, and so frees no permits, until it has
-        // every commit of the catalog.
+        // Queue the commit before blocking. The control loop releases permits only after it has received every
+        // applied commit, so the opposite order would deadlock.
         memoryPermits.acquire(permits);
     }
 
-    /// Releases the backpressure for the commits received so far. Call this after they have been planned, or
-    /// while no plans can be made.
+    /// Releases the memory permits of the commits received so far, which unblocks [#applied]. Call this after a
+    /// reconciliation plan has run, and also while reconciliation is suspended.
     public void admitAll() {
         memoryPermits.release(takenBytes);
         takenBytes = 0;
@@ -109,7 +110,7 @@ public final class CommitIntake {
         if (!proposals.files().isEmpty()) {
             keepMovedAlong(applied);
         }
-        // The commit has changed these entries, so their failed steps may succeed now.
+        // The commit has changed these entries, so writes that failed before may succeed now.
         applied.touched().forEach(id -> retries.renew(RetryKey.of(id)));
         backlog.positions().take(applied, id -> backlog.isComplete() && !backlog.contains(id));
         backlog.touched(
@@ -125,9 +126,9 @@ public final class CommitIntake {
         backlog.settle(decided, applied, proposals.files());
     }
 
-    /// Keeps the files that another node has deleted while a local move of their directory is still uncommitted.
-    /// Each such file is proposed again as a new file. Call this before the move is decided, because the order of
-    /// the two changes is unknown afterwards.
+    /// Rescues files that another node has deleted while a user was moving their directory on this node. Each
+    /// such file is proposed again as a new file. Call this before the outcome of the move arrives, because the
+    /// order of the move and the deletion is unknown afterwards.
     private void keepMovedAlong(Applied applied) {
         List<EntryId> deleted = applied.touched().stream()
                 .filter(id -> !applied.entries().containsKey(id))
@@ -145,10 +146,11 @@ public final class CommitIntake {
         }
     }
 
-    /// Saves revisions to the history that were superseded before this node placed them. No file in the folder
-    /// holds such a revision, so its content is taken from the log or from the staging directory.
+    /// Saves a revision to the history if it was superseded before this node could write it to the folder. No
+    /// file in the folder holds such a revision, so its content is taken from the log or from the staging
+    /// directory.
     ///
-    /// @param own the files of the commit, if this node proposed it
+    /// @param own the files that the commit has changed; empty unless this node proposed the commit
     private void keepSuperseded(Applied applied, List<IndexRecord> own) {
         Set<Content> deleted = applied.superseded().isEmpty()
                 ? Set.of()
@@ -165,7 +167,7 @@ public final class CommitIntake {
                     contents.keepHistory(digest, bytes);
                 }
             } catch (IOException failure) {
-                // The content is not lost: the log keeps it until a sync point has confirmed that it is on disk.
+                // The content is not lost: it stays in the Raft log until a checkpoint has saved it to disk.
                 log.atWarn()
                         .addKeyValue("cause", failure.toString())
                         .log("could not save a superseded version to the history yet");
@@ -173,8 +175,9 @@ public final class CommitIntake {
         }
     }
 
-    /// Evicts small contents from memory while they exceed their memory limit. This covers contents from the log
-    /// and fetched contents. An evicted content that is not on disk yet is written to the history.
+    /// Evicts the contents of small files from memory until the cache is within its limit. The cache holds
+    /// contents from the Raft log and from downloads. An evicted content that is not on disk yet is written to
+    /// the history.
     static void spill(ContentStore contents) {
         try {
             for (var one = contents.inline().takeSurplus();
@@ -185,7 +188,7 @@ public final class CommitIntake {
                 }
             }
         } catch (IOException failure) {
-            // The content is not lost: other nodes have it, and it is fetched when a step needs it.
+            // The content is not lost: it can be downloaded from another node when it is needed.
             log.atWarn().addKeyValue("cause", failure.toString()).log("could not save a file's content to the history");
         }
     }

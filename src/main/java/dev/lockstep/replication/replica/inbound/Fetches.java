@@ -29,13 +29,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gets the contents that steps need onto the disk of their target, either from other nodes or from another local
-/// disk. Small contents are fetched in batches and kept in memory, like contents from the log. Only the control
-/// loop uses this class.
+/// Obtains the file contents that have to be written to the folder. A content is either downloaded from another
+/// node, or copied from another local disk. Small files are downloaded in batches and kept in memory. Only the
+/// control loop uses this class.
 final class Fetches {
     private static final int ALONE_MAX = 64;
     private static final int WAITING_MAX = 8192;
-    /// The maximum total size of the small contents that are being fetched or have arrived since the last plan.
+    /// The maximum total size of the small files that are being downloaded, or have arrived since the last
+    /// reconciliation plan.
     private static final int SMALL_BYTES_MAX = 4 << 20;
     private static final String NOBODY =
             "no server has the content of this file; save it again, restore an older version, or delete it";
@@ -49,14 +50,14 @@ final class Fetches {
     private final Map<Content.File, Wanted> waiting = new HashMap<>();
     private final Deque<Content.File> small = new ArrayDeque<>();
     private final Deque<Content.File> alone = new ArrayDeque<>();
-    /// The steps whose contents are being copied to another local disk.
+    /// The reconciliation steps whose file contents are being copied from one local disk to another.
     private final Set<RetryKey> copying = new HashSet<>();
     private int aloneInFlight;
     private long requestedBytes;
     private long arrivedBytes;
     private long handledIndex;
 
-    /// @param keys the [StepRetries] keys of the steps that are waiting for the content
+    /// @param keys the [StepRetries] keys of the reconciliation steps that are waiting for this download
     private record Wanted(RelativePath path, Set<RetryKey> keys) {}
 
     Fetches(ContentStore contents, PeerContents peers, StepRetries retries, Background background) {
@@ -66,7 +67,8 @@ final class Fetches {
         this.background = background;
     }
 
-    /// Returns whether the content is already being fetched. If it is, the step is retried when that fetch ends.
+    /// Returns whether the content is already being downloaded. If so, the reconciliation step `key` is retried
+    /// when the download ends.
     boolean joinFetch(Content.File content, RetryKey key) {
         Wanted wanted = waiting.get(content);
         if (wanted != null) {
@@ -75,7 +77,8 @@ final class Fetches {
         return wanted != null;
     }
 
-    /// Returns whether further fetches are waiting for a plan to place the contents that have already arrived.
+    /// Returns whether further downloads of small files are paused until the files that have arrived are written
+    /// to the folder.
     boolean isWaitingForPlan() {
         return arrivedBytes > 0 && !small.isEmpty();
     }
@@ -84,7 +87,7 @@ final class Fetches {
         return waiting.isEmpty();
     }
 
-    /// Returns whether so many contents are waiting to be fetched that no more steps should be tried.
+    /// Returns whether the download queue is full.
     boolean isFull() {
         return waiting.size() >= WAITING_MAX;
     }
@@ -119,7 +122,8 @@ final class Fetches {
         });
     }
 
-    /// Queues a content for fetching. A new content is ignored while the queue [is full][#isFull].
+    /// Queues a file content for download. The request is ignored if the queue [is full][#isFull] and does not
+    /// already contain the content.
     void fetch(Content.File content, RelativePath path, RetryKey key) {
         boolean isSmall = content.sizeBytes() <= SmallContents.EACH_BYTES_MAX;
         if (!joinFetch(content, key) && !isFull()) {
@@ -128,7 +132,7 @@ final class Fetches {
         }
     }
 
-    /// Sends the requests for the queued contents. Call this after each plan.
+    /// Starts the queued downloads. Call this after each reconciliation plan.
     ///
     /// @param handled the log index up to which the control loop has received every commit
     void start(long handled) {
@@ -172,7 +176,7 @@ final class Fetches {
         }
     }
 
-    /// Returns the reason why a fetch has failed, if a person has to act before it can succeed.
+    /// Returns the error message for a failed download if a user has to fix the cause. Otherwise returns empty.
     private Optional<String> reason(Content.File content, @Nullable Throwable failure) {
         return failure != null && contents.lost().contains(content)
                 ? Optional.of(NOBODY)
@@ -187,8 +191,8 @@ final class Fetches {
                 // The batch did not include this content. A separate fetch may find it on another peer.
                 alone.add(content);
             } else {
-                // The higher log index keeps the content in memory past a running sync point, which does not
-                // cover it.
+                // A checkpoint that is already running will not save this content. Use a higher log index, so
+                // that the end of that checkpoint does not evict the content from memory.
                 contents.inline().add(content.digest(), bytes, handledIndex + 1);
                 arrivedBytes += content.sizeBytes();
                 ended(content, true);

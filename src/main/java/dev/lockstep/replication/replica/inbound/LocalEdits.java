@@ -16,26 +16,25 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the entries that remain in the backlog only because of a local edit. Committing a large file can take
-/// indefinitely long, so a caller that waits for commits to be placed must not wait for these entries. Only the
-/// control loop uses this class.
+/// Finds the entries that differ from the catalog only because of a local edit. Committing a large file can take
+/// indefinitely long, so a caller that waits for incoming changes must skip these entries. Only the control loop
+/// uses this class.
 public record LocalEdits(Catalog catalog, FolderIndex index, Observation observation, ChangingFiles changing) {
-    /// Returns whether a caller that waits for commits to be placed may skip the entry.
+    /// Returns whether a caller that waits for incoming changes may skip the entry.
     boolean isPassable(EntryId id) {
         return isOnlyEditedHere(id)
                 || changing.all().stream().flatMap(this::entries).anyMatch(id::equals);
     }
 
-    /// Returns the files that change faster than they can be read, and that therefore prevent a revision of one
-    /// of the `waiting` entries from being placed.
+    /// Returns the files that change faster than they can be read, if they prevent one of the `waiting` entries
+    /// from being written to the folder.
     public List<Problem> obstacles(Set<EntryId> waiting) {
         return changing.all().stream()
                 .filter(file -> entries(file).anyMatch(id -> waiting.contains(id) && !isOnlyEditedHere(id)))
                 .toList();
     }
 
-    /// Returns whether the entry is a large file whose current revision was placed and has since been edited
-    /// locally.
+    /// Returns whether the entry is a large file that was up to date and has since been edited on this node.
     private boolean isOnlyEditedHere(EntryId id) {
         IndexRecord record = index.main(id);
         Item item = record == null ? null : observation.item(record.inode());
@@ -49,7 +48,8 @@ public record LocalEdits(Catalog catalog, FolderIndex index, Observation observa
         return entry != null && entry.revision().equals(record.revision());
     }
 
-    /// Returns the entries that the folder index and the catalog have at the file's path.
+    /// Looks up the file's path in both the folder index and the catalog, and returns the ids of the entries
+    /// found.
     private Stream<EntryId> entries(Problem file) {
         return Stream.concat(
                 Optional.ofNullable(index.at(file.path())).map(IndexRecord::id).stream(),

@@ -25,8 +25,8 @@ import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when the content that a step needs is fetched, and makes the step wait until the content has arrived. Only
-/// the control loop uses this class.
+/// Decides when to download the file content that a reconciliation step needs. The step is held back until the
+/// content has arrived. Only the control loop uses this class.
 public final class NeededContents {
     private final FolderIndex index;
     private final Observation observation;
@@ -60,7 +60,8 @@ public final class NeededContents {
         return fetches;
     }
 
-    /// Starts fetching the content of a file in an ordered directory, before any step of the plan is tried.
+    /// Starts downloading a file in an ordered directory. Call this before any step of the reconciliation plan
+    /// runs.
     ///
     /// @return the reason why the file has to wait; empty if its content is available or is not needed
     Optional<HoldReason> lackOfContent(PendingChange<RemoteChanges.Lacking> change) {
@@ -84,13 +85,13 @@ public final class NeededContents {
         try {
             return contents.locate(file.digest()).isPresent();
         } catch (IOException unreadable) {
-            // The step will run into the same error and report it.
+            // Writing the file will fail with the same error, which is reported then.
             return true;
         }
     }
 
-    /// Returns whether the previous plan also held a step for this content, and so has already requested the
-    /// content.
+    /// Returns whether the download of this content was already requested. That is the case if the previous
+    /// reconciliation plan held back the same content.
     boolean wasRequested(Entry entry) {
         return order.held(entry.id())
                 .map(one -> one.change().subject())
@@ -100,11 +101,11 @@ public final class NeededContents {
                 .isPresent();
     }
 
-    /// Fetches a small new file without first searching for its content locally, if the backlog is large. A node
-    /// in that state rarely has the content, and the search costs more than the fetch. If the fetch fails, the
-    /// next attempt does search.
+    /// Downloads a small new file without first searching for an identical local file, if the backlog is large. A
+    /// node that is far behind rarely has the content, and the search costs more than the download. If the
+    /// download fails, the next attempt does search.
     ///
-    /// @return whether the fetch was requested, in which case the step has to wait
+    /// @return whether the download was requested, in which case the step has to wait
     boolean fetchAtOnce(Step step, Entry entry) {
         if (!(step instanceof Step.Create create)
                 || !(entry.content() instanceof Content.File file)
@@ -121,8 +122,8 @@ public final class NeededContents {
         return true;
     }
 
-    /// Fetches the content of a held step in advance. Contents are thus transferred in parallel, although their
-    /// files are placed one after another.
+    /// Downloads a file in advance, while it is still waiting for earlier changes. Files are thus downloaded in
+    /// parallel, although they are written to the folder one after another.
     void prefetch(Entry entry, DiskName diskName) {
         RelativePath path = locations.path(diskName);
         if (entry.content() instanceof Content.File file
@@ -132,8 +133,8 @@ public final class NeededContents {
         }
     }
 
-    /// Returns whether the step has to wait, because its content is being fetched or because the fetch queue is
-    /// full.
+    /// Returns whether a reconciliation step has to wait, either because its file is still being downloaded or
+    /// because the download queue is full.
     boolean holdForContent(Step step, RetryKey key) {
         Entry entry = placedEntry(step);
         if (entry == null
@@ -149,8 +150,8 @@ public final class NeededContents {
         return isAwaited || fetches.isFull();
     }
 
-    /// Excludes an entry from plans while its content is being fetched, unless other files have to wait for the
-    /// entry.
+    /// Excludes an entry from reconciliation while its content is being downloaded. An entry that other files
+    /// have to wait for is not excluded.
     void pauseIfFetched(Content.File content, RetryKey key) {
         if (key instanceof RetryKey.OfEntry(EntryId id)
                 && !backlog.isInOrder(id)
@@ -164,7 +165,8 @@ public final class NeededContents {
         }
     }
 
-    /// Returns the catalog entry whose revision the step writes to the folder, or null if it writes none.
+    /// Returns the catalog entry that a reconciliation step creates or replaces in the folder, or null for any
+    /// other kind of step.
     static @Nullable Entry placedEntry(Step step) {
         return switch (step) {
             case Step.Create(Entry placed, var _) -> placed;

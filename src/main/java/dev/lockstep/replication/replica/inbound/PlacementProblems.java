@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Explains why a committed entry is not in the folder yet, and whether waiting for it makes sense. This class only
-/// reads the state of the steps. Only the control loop uses it.
+/// Explains why a committed entry has not been written to the folder yet, and whether the delay is likely to end
+/// by itself. This class changes no state. Only the control loop uses it.
 public final class PlacementProblems {
     static final String OPEN = "a program has it open for writing";
 
@@ -48,8 +48,8 @@ public final class PlacementProblems {
                 || refusal.filter(problem -> problem.reason().equals(OPEN)).isPresent();
     }
 
-    /// Returns whether the entry has a step that will probably succeed, or whose problem is too recent to count
-    /// as a refusal.
+    /// Returns whether the entry is likely to be written to the folder soon. An error that has lasted less than
+    /// 500 ms is ignored.
     boolean isUnderWay(EntryId id) {
         return (!order.isBlocked(id) || retries.isExplained(RetryKey.of(id)))
                 && RetryKey.all(id, index)
@@ -59,14 +59,13 @@ public final class PlacementProblems {
                                         : !retries.isHopeless(key)));
     }
 
-    /// Returns whether the entry's step may fail indefinitely, see [StepRetries#isHopeless].
+    /// Returns whether writing the entry to the folder may fail indefinitely, see [StepRetries#isHopeless].
     boolean isHopeless(EntryId id) {
         return retries.isHopeless(RetryKey.of(id));
     }
 
-    /// Like [Backlog#placedIndex], but ignores the entries that this node cannot write, and those that
-    /// [LocalEdits] allows a caller to skip. These entries are not in the folder, so no durability decision may
-    /// rely on this index.
+    /// Like [Backlog#placedIndex], but ignores unwritable entries and the entries that [LocalEdits] skips. The
+    /// ignored entries are missing from the folder, so never use the result to decide what is durable.
     public long passableIndex(long handledIndex, Set<EntryId> waiting) {
         long lowest = handledIndex;
         for (EntryId id : waiting) {
@@ -78,8 +77,8 @@ public final class PlacementProblems {
         return lowest;
     }
 
-    /// Returns some of the reasons why entries that were committed up to `logIndex` cannot be placed, sorted by
-    /// path.
+    /// Returns some of the reasons why entries that were committed up to `logIndex` cannot be written to the
+    /// folder, sorted by path.
     public List<Problem> refusals(long logIndex, Set<EntryId> waiting) {
         return !isAnyRefused()
                 ? List.of()
@@ -92,8 +91,8 @@ public final class PlacementProblems {
                         .toList();
     }
 
-    /// Returns the reason why an entry cannot be placed. The cause may be the entry itself, an entry that it
-    /// waits for, or a missing ancestor directory that cannot be created.
+    /// Returns the reason why an entry cannot be written to the folder. The cause may be the entry itself, an
+    /// earlier entry that has to be written first, or a missing ancestor directory that cannot be created.
     public Optional<Problem> refusal(EntryId id) {
         if (!isAnyRefused()) {
             return Optional.empty();
@@ -116,7 +115,8 @@ public final class PlacementProblems {
                 });
     }
 
-    /// Returns a problem for an entry that is blocked because it waits for another entry that cannot be placed.
+    /// If the entry is waiting for another entry that cannot be written, returns a message that names the other
+    /// entry and its error.
     private Optional<Problem> behindRefusal(EntryId id) {
         return order.blocker(id)
                 .flatMap(this::ownRefusal)
@@ -139,7 +139,8 @@ public final class PlacementProblems {
         return retries.isAnyExplained() || backlog.deferred().isAnyRefused();
     }
 
-    /// Returns the entries that cannot be placed, followed by the entries that are waiting for them.
+    /// Returns the entries that cannot be written to the folder, followed by the entries that are blocked behind
+    /// them.
     public List<Problem> unplaceable(int limit) {
         List<Problem> own = retries.problems(limit);
         Stream<Problem> behind = isAnyRefused()

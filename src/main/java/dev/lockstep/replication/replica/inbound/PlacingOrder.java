@@ -37,10 +37,12 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Asks [OrderRules] which steps of a plan may change the folder now, and in which order. One such evaluation is
-/// called a pass, and its verdicts are kept until the next plan. Only the control loop uses this class.
+/// Asks [OrderRules] which steps of a reconciliation plan may change the folder now, and in which order. One such
+/// evaluation is called a pass, and its verdicts are kept until the next evaluation. Only the control loop uses
+/// this class.
 public final class PlacingOrder implements RemoteChanges.Conditions {
-    /// The pause before a pass that is triggered by a timer, as a multiple of the duration of the previous pass.
+    /// The extra pause before a timer re-evaluates the ordering rules, as a multiple of the duration of the
+    /// previous evaluation.
     private static final int PAUSE = 10;
 
     private final FolderTrees trees;
@@ -51,13 +53,14 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
     private final SlowFiles<EntryId> longFiles;
     private final UnplannedChanges<EntryId> unplanned = new UnplannedChanges<>();
 
-    /// The entries that the last pass has held.
+    /// The entries that were held back when the ordering rules were last evaluated.
     private Map<EntryId, HeldEntry> held = new LinkedHashMap<>();
 
-    /// The entries that are the root causes of the holds in `held`, by path.
+    /// The entries that are blocked by a problem of their own, by path. Other entries in `held` may be waiting
+    /// for them.
     private Map<RelativePath, EntryId> causes = new HashMap<>();
 
-    /// The entries that the last pass has evaluated.
+    /// All entries that were considered when the ordering rules were last evaluated.
     private Set<EntryId> seen = Set.of();
 
     private OptionalLong nextNanos = OptionalLong.empty();
@@ -77,7 +80,8 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
         this.longFiles = new SlowFiles<>(peers::fetchingSpeed);
     }
 
-    /// Returns the nanoseconds until a plan is due; [Long#MAX_VALUE] if every hold needs an event to end.
+    /// Returns the nanoseconds until the changes that are held back have to be checked again. Returns
+    /// [Long#MAX_VALUE] if no timer is needed.
     long restNanos() {
         return nextNanos.isEmpty() ? Long.MAX_VALUE : Math.max(0, nextNanos.getAsLong() - clock.getAsLong());
     }
@@ -119,7 +123,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
         return held.values();
     }
 
-    /// Returns the entry that `id` is waiting for, if that entry cannot be written to the folder.
+    /// Returns the unwritable entry that `id` is waiting for, or empty if there is none.
     Optional<EntryId> blocker(EntryId id) {
         return held(id).map(one -> one.hold().cause())
                 .filter(cause -> cause.reason() == HoldReason.UNWRITABLE || cause.reason() == HoldReason.NO_SPACE)
@@ -127,15 +131,16 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
                 .filter(cause -> !cause.equals(id));
     }
 
-    /// Returns whether the entry is waiting for something that no step in the backlog window can provide.
+    /// Returns whether the entry is held back by a lasting problem, or by deferred entries that are not in
+    /// memory.
     boolean isBlocked(EntryId id) {
         return held(id).map(one -> one.hold().cause().reason())
                 .filter(cause -> !cause.isTemporary() || cause == HoldReason.BACKLOG)
                 .isPresent();
     }
 
-    /// Returns whether the last pass evaluated the entry, and did not make later changes in its ordered directory
-    /// wait for it.
+    /// Returns whether the last evaluation of the ordering rules allowed later changes in an ordered directory to
+    /// overtake the entry.
     boolean isPassedOver(EntryId id) {
         return seen.contains(id)
                 && held(id).map(one -> one.hold().cause().reason())
@@ -145,12 +150,12 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
 
     // --- one pass ---
 
-    /// Begins a pass over the steps of a plan.
+    /// Begins to evaluate the ordering rules for the steps of a reconciliation plan.
     Pass pass(Reconciler.Plan plan) {
         return new Pass(plan);
     }
 
-    /// Orders the steps of one plan, and decides which of them may run.
+    /// Sorts the steps of one reconciliation plan, and decides which steps may run now.
     final class Pass {
         private final long begunNanos = clock.getAsLong();
         private final RemoteChanges changes;
@@ -198,14 +203,15 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             };
         }
 
-        /// Adds the pending entries that have no step, and returns all changes in the order in which they are to
-        /// be tried. Call this after the unordered steps have run.
+        /// Returns all pending changes in the order in which they should be tried. The result includes the
+        /// entries for which the reconciliation plan has no step. Call this after the steps that need no ordering
+        /// have run.
         ///
-        /// @param lacksContent checks whether a file in an ordered directory is waiting for its content. The
-        ///     other changes in the file's batch then wait, too
+        /// @param lacksContent checks whether a file in an ordered directory still has to be downloaded. If so,
+        ///     the other changes in the same [OrderPass.Batch] wait too
         List<OrderPass.Turn<Lacking>> sort(Function<PendingChange<Lacking>, Optional<HoldReason>> lacksContent) {
-            // Files in a directory that is being deleted can delay only changes in ordered directories, so they
-            // are added only if there is such a change.
+            // A file in a directory that is being deleted can only delay changes in ordered directories. Add such
+            // files only if one of those changes is pending.
             Set<EntryId> deleting = backlog.deleted().held();
             backlog.dirty().entries().stream()
                     .filter(id -> !deleting.contains(id))
@@ -221,7 +227,8 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
                                 .isEmpty();
                 PendingChange<Lacking> known =
                         mayLack ? lacksContent.apply(change).map(change::heldBy).orElse(change) : change;
-                // A rename has to wait for the end of the scan. That may take long, so the rename counts as slow.
+                // A rename has to wait for the end of the scan, which may take long. Treat the rename like a slow
+                // file, so that other changes can overtake it.
                 boolean isSlow = slow.contains(change.subject().id())
                         || (known.has(HoldReason.NOT_PLANNED)
                                 && OrderRules.isOverdue(known, begunNanos)
@@ -266,7 +273,8 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             return slow;
         }
 
-        /// Returns whether the step may run now. If it may not, the hold is recorded.
+        /// Returns whether the change may be applied to the folder now. If not, remembers why the change is held
+        /// back.
         boolean admit(OrderPass.Turn<Lacking> turn) {
             if (Objects.requireNonNull(order).decide(turn) instanceof OrderVerdict.Hold hold) {
                 hold(turn, hold);
@@ -275,7 +283,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             return true;
         }
 
-        /// Records that an entry is still pending, because its step has failed or because it needs another step.
+        /// Marks an entry as still pending, because writing it has failed or needs a further reconciliation step.
         void failed(OrderPass.Turn<Lacking> turn, HoldReason reason) {
             hold(turn, Objects.requireNonNull(order).failed(turn, reason));
         }
@@ -286,8 +294,8 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             }
         }
 
-        /// Returns whether the entry's name or content still differs from the catalog after its step has
-        /// succeeded.
+        /// Returns whether the entry's name or content still differs from the catalog after a successful
+        /// reconciliation step.
         boolean needsAnotherStep(Lacking lacking) {
             IndexRecord record = lacking.step() instanceof Step.OnItem ? index.main(lacking.id()) : null;
             return lacking.entry() != null
@@ -296,10 +304,10 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
                             || !record.content().equals(lacking.entry().content()));
         }
 
-        /// Ends the pass, and stores its verdicts.
+        /// Ends the evaluation, and stores which changes are held back.
         ///
-        /// @param isQuiet true if the pass has created no directory and freed no name
-        /// @return whether another plan may be able to run more steps
+        /// @param isQuiet true if the steps that ran have created no directory and freed no name
+        /// @return whether another reconciliation plan may be able to run more steps
         boolean end(boolean isQuiet) {
             held = nowHeld;
             seen = described;

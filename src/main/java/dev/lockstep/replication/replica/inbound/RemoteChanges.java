@@ -42,7 +42,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Describes the committed changes that are not in this folder yet, as input for the ordering rules. One instance
-/// serves one plan. This class only collects facts and makes no decisions.
+/// serves one reconciliation plan. This class only collects facts and makes no decisions.
 final class RemoteChanges {
     private final FolderTrees trees;
     private final Backlog backlog;
@@ -57,12 +57,13 @@ final class RemoteChanges {
     private final Map<RelativePath, EntryId> deferredHeads = new HashMap<>();
     private final long nowNanos;
 
-    /// Provides the facts about an entry that are not part of the plan.
+    /// Provides the facts about an entry that the reconciliation plan does not contain.
     interface Conditions {
-        /// Returns why an entry is waiting, if the plan has no step for it and no local change is blocking it.
+        /// Returns the reason to report for a pending entry that has neither a reconciliation step nor a
+        /// conflicting local change.
         HoldReason withoutStep(EntryId id);
 
-        /// Returns whether the entry's step may fail indefinitely. Such a step is exempt from the order of files.
+        /// Returns whether writing the entry may fail indefinitely. Later files do not wait for such an entry.
         boolean isHopeless(EntryId id);
 
         /// Returns the time at which an entry began to wait. Used for entries whose commit is unknown.
@@ -77,7 +78,7 @@ final class RemoteChanges {
     ///
     /// @param entry the catalog entry; null if it was deleted
     /// @param record the index record; null if the folder does not have the entry
-    /// @param step the planned step; null if the plan has no step for the entry
+    /// @param step the reconciliation step; null if the plan has no step for the entry
     record Lacking(
             EntryId id,
             @Nullable Entry entry,
@@ -101,8 +102,8 @@ final class RemoteChanges {
                 .orElse(null);
     }
 
-    /// Returns the deferred entries that cannot be written and are blocking an ordered directory, by the path
-    /// that appears in the obstacle.
+    /// Returns the unwritable deferred entries that are blocking an ordered directory. The key is the path at
+    /// which the write failed.
     Map<RelativePath, EntryId> deferredHeads() {
         return deferredHeads;
     }
@@ -134,7 +135,7 @@ final class RemoteChanges {
         ChangeKind kind =
                 entry == null || isRemoval ? ofRemoval(entry, Objects.requireNonNull(record)) : kind(lacking, entry);
         if (isRemovedLater && kind == ChangeKind.OTHER) {
-            // The step of another entry will free this name.
+            // A new entry needs this name, so the file is removed when that entry is written.
             return Optional.empty();
         }
         PendingChange<Lacking> change = new PendingChange<>(
@@ -142,8 +143,8 @@ final class RemoteChanges {
         return Optional.of(obstacle(change).map(change::heldBy).orElse(change));
     }
 
-    /// Returns whether the folder lacks a change of the entry that other changes may wait for. The removal of a
-    /// directory does not count.
+    /// Returns whether the entry has a committed change that is not in the folder yet and could delay other
+    /// changes. The removal of a directory delays nothing, and is ignored.
     private boolean isPending(@Nullable Entry entry, @Nullable IndexRecord record) {
         if (entry == null || record == null) {
             return entry != null
@@ -189,8 +190,8 @@ final class RemoteChanges {
                 : ChangeKind.DELETION;
     }
 
-    /// Returns whether another entry now has the name of a deleted entry, or the name of one of its deleted
-    /// ancestors.
+    /// Returns whether a new catalog entry has taken over the name of the deleted file, or the name of a deleted
+    /// directory above the file.
     private boolean isWanted(IndexRecord gone) {
         Inode inode = gone.diskName().directory();
         Boolean isAbove = wanted.get(inode);
@@ -210,9 +211,9 @@ final class RemoteChanges {
         return trees.catalog().read(view -> view.child(parent, gone.diskName().name()) != null);
     }
 
-    /// Returns the location of a change, including the old and new target of a symlink. The plan itself makes a
-    /// symlink wait for the files below its target. The new target is used here only to explain why the symlink
-    /// has no step.
+    /// Returns the paths that a change affects, including the old and the new target of a symlink. The reconciler
+    /// already makes a symlink wait for the files below the new target. The new target is included here only so
+    /// that the status can explain that wait.
     private Place place(Lacking lacking, RelativePath path, Optional<RelativePath> ordered) {
         Entry entry = lacking.entry();
         IndexRecord record = lacking.record();
@@ -232,7 +233,8 @@ final class RemoteChanges {
         Entry entry = lacking.entry();
         Backlog.Since since = backlog.since(id);
         CommitPositions.Range range = backlog.positions().of(id, lacking::entry, backlog.handledIndex());
-        // A directory has to be created before its files, even if it was renamed after they were committed.
+        // A directory has to be created before the files in it. Ignore later renames, which would sort the
+        // directory behind those files.
         Revision last = entry != null && kind == ChangeKind.NEW_DIRECTORY ? entry.revision() : range.last();
         Optional<NodeId> origin = since == null ? Optional.empty() : since.node();
         return new Span(
@@ -262,8 +264,8 @@ final class RemoteChanges {
                                 plan.awaitingLater().contains(id)
                                         ? HoldReason.LATER_FILES
                                         : conditions.withoutStep(id)))
-                        // A waiting symlink keeps its old target, so deletions must wait for it even if it is
-                        // stuck.
+                        // A stuck symlink still points to its old target. Change the reason, so that deletions
+                        // keep waiting for the symlink.
                         .map(own -> own.reason() == HoldReason.STUCK && change.kind() == ChangeKind.SYMLINK
                                 ? new Obstacle(own.path(), HoldReason.LATER_FILES)
                                 : own));
@@ -288,7 +290,8 @@ final class RemoteChanges {
         return undecided.contains(name) || (occupant != null && observation.isDiffering(occupant.inode()));
     }
 
-    /// Returns an obstacle if the change may have to wait for entries that are not in the backlog window.
+    /// Returns a reason to hold back the change if it may have to wait for backlog entries that are not in
+    /// memory.
     private Optional<Obstacle> inBacklog(PendingChange<Lacking> change) {
         DeferredEntries deferred = backlog.deferred();
         if (backlog.isComplete() && deferred.isEmpty()) {
@@ -329,10 +332,13 @@ final class RemoteChanges {
 
     // --- skipped versions ---
 
-    /// Returns placeholder changes for versions that this folder never had, so that ordered directories keep
-    /// their batches together. A placeholder covers the time in which an entry had another name, or existed
-    /// without being placed. The paths of deleted entries are unknown, so their placeholders apply to every
-    /// ordered directory.
+    /// Returns placeholders for versions that were superseded before they reached this folder. In an ordered
+    /// directory, the changes that were committed during the lifetime of such a version have to be written
+    /// together. The placeholder joins them into one batch.
+    ///
+    /// A placeholder covers the log range in which an entry had an earlier name, or in which a deleted entry
+    /// still existed. The paths of deleted entries are unknown, so their placeholders apply to every ordered
+    /// directory.
     List<PendingChange<Lacking>> skipped(List<PendingChange<Lacking>> changes) {
         List<PendingChange<Lacking>> skipped = new ArrayList<>();
         Map<RelativePath, PendingChange<Lacking>> earliest = new LinkedHashMap<>();

@@ -27,8 +27,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Handles the result of each attempt to run a step. After a success, it updates whatever depends on the changed file.
-/// After a failure, it schedules a retry. Only the control loop uses this class.
+/// Processes the result of each attempt to run a reconciliation step. After a success, this class updates the
+/// state that depends on the changed file. After a failure, it schedules a retry. Only the control loop uses this
+/// class.
 public final class StepOutcomes {
     private final FolderIndex index;
     private final FolderRules rules;
@@ -57,17 +58,19 @@ public final class StepOutcomes {
         this.needed = needed;
     }
 
-    /// Returns the number of steps that have succeeded since the node started.
+    /// Returns the number of reconciliation steps that have succeeded since the node started.
     long done() {
         return done;
     }
 
-    /// Informs the scan that a step has created this directory and that it is still empty, so that it is not listed.
+    /// Tells the scan that this node has just created the directory and that the directory is still empty. The
+    /// scan then does not have to list it.
     void createdEmpty(RelativePath directory) {
         scans.made(directory);
     }
 
-    /// Handles the result of one attempt to run a step.
+    /// Updates the backlog after a reconciliation step has succeeded, or schedules a retry after the step has
+    /// failed.
     ///
     /// @return whether the step has changed the folder in a way that may enable other steps
     boolean ended(Step step, StepResult result, DirtySet dirty) {
@@ -79,7 +82,8 @@ public final class StepOutcomes {
                 placed(step);
                 if (step instanceof Step.Create(Entry entry, var _)
                         && !entry.content().isDirectory()) {
-                    // No other step depends on a new file or symlink, so no further plan is needed.
+                    // Nothing else depends on a new file or symlink, so reconciliation does not have to run
+                    // again.
                     dirty.entries().remove(entry.id());
                     return false;
                 }
@@ -118,8 +122,8 @@ public final class StepOutcomes {
         return false;
     }
 
-    /// Schedules the removal of the original directory and its files, after a move has recreated the directory on
-    /// another disk.
+    /// Finishes the move of a directory to another disk. The directory has been recreated there, so the original
+    /// directory and its files are scheduled for removal.
     private void follow(Inode moved, Set<Inode> dirty) {
         IndexRecord record = index.record(moved);
         if (record != null && record.isSpare()) {
@@ -164,8 +168,8 @@ public final class StepOutcomes {
         };
     }
 
-    /// Informs the scan if a new revision was written by appending to the existing file. In that case the old
-    /// inode still has its index record.
+    /// Informs the scan if this node wrote a new revision by appending to the existing file. An append is
+    /// recognized by the old inode still having an index record.
     private void noteAppend(Inode file) {
         IndexRecord record = index.record(file);
         RelativePath path = record == null ? null : index.path(record);
@@ -174,8 +178,8 @@ public final class StepOutcomes {
         }
     }
 
-    /// Scans the other hard links of a file that was replaced or removed. If only one link remains, that link is
-    /// identified by a different [Inode] from now on.
+    /// Scans the other hard links of a file that was replaced or removed. This is needed because the [Inode] key
+    /// of a file changes when its link count drops to one.
     private void compareOtherNames(Inode inode) {
         if (inode.name() != 0) {
             for (IndexRecord other : index.names(inode)) {

@@ -31,8 +31,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Runs the steps of a plan that change the folder or its index, and requests a new plan when failed steps are
-/// due for a retry. Only the control loop uses this class.
+/// Runs the steps of a reconciliation plan that change the folder or the folder index. Also requests a new plan
+/// when failed steps are due for a retry. Only the control loop uses this class.
 public final class Steps implements TurnTaker {
     private final FolderIndex index;
     private final Observation observation;
@@ -48,7 +48,8 @@ public final class Steps implements TurnTaker {
     private long replacedDirectories;
     private long restNanos;
 
-    /// The settings for handling a directory as a whole instead of file by file.
+    /// The settings for two optimizations: not listing a directory that was just created, and removing a large
+    /// directory with one rename.
     ///
     /// @param watchEmpty see `FolderReplica.Watching`
     /// @param wholeTreeFilesMin see `FolderReplica.Thresholds`
@@ -74,7 +75,7 @@ public final class Steps implements TurnTaker {
         this.shortcuts = shortcuts;
     }
 
-    /// Requests a plan if a failed or held step is due again.
+    /// Requests a reconciliation plan if a step that failed or was held back is due for a retry.
     @Override
     public void step(long nowNanos) {
         restNanos = Math.min(retries.restNanos(), order.restNanos());
@@ -86,10 +87,10 @@ public final class Steps implements TurnTaker {
         return restNanos == 0 ? NEVER : restNanos;
     }
 
-    /// Runs the steps of a plan, except those that propose changes.
+    /// Runs the steps of a reconciliation plan, except the steps that propose changes.
     ///
-    /// @param dirty the dirty set. Files whose records were written are added to it, and placed entries are
-    ///     removed
+    /// @param dirty the entries and files that remain to be reconciled. This method adds the files whose index
+    ///     records have changed, and removes the entries that are complete
     /// @return whether another plan may find more steps
     public boolean run(Reconciler.Plan plan, DirtySet dirty) {
         retries.beginPlan();
@@ -100,14 +101,14 @@ public final class Steps implements TurnTaker {
         return isAny;
     }
 
-    /// Runs the steps of one plan in their order.
+    /// Runs the steps of one reconciliation plan in the order that the ordering rules require.
     private final class Placing {
         private final PlacingOrder.Pass pass;
         private final DirtySet dirty;
         private final NewEntries batch = materializer.created();
 
-        /// The removals that run after all other steps, so that a tree can be removed as a whole. Removals in
-        /// ordered directories run earlier, in their order.
+        /// The removals. They run after all other steps, so that a directory tree can be removed as a whole. Only
+        /// removals in ordered directories run earlier, in commit order.
         private final List<Step> removals = new ArrayList<>();
 
         private final Set<Inode> kept = new HashSet<>();
@@ -170,10 +171,10 @@ public final class Steps implements TurnTaker {
             }
         }
 
-        /// Tries to run a step.
+        /// Tries to run a reconciliation step.
         ///
-        /// @return the reason why the entry is still pending; empty if it is done, or if no change has to wait
-        ///     for it
+        /// @return the reason why the entry is still pending. Empty if the entry is complete, or if no other
+        ///     change has to wait for the entry
         private Optional<HoldReason> attempt(Step step, PendingChange<RemoteChanges.Lacking> change) {
             RetryKey key = RetryKey.of(step);
             Entry entry = NeededContents.placedEntry(step);
@@ -206,8 +207,8 @@ public final class Steps implements TurnTaker {
                     : Optional.of(reason);
         }
 
-        /// Runs a step. New files are staged first, and are renamed into the folder in batches. In an ordered
-        /// directory, each file is renamed before the next step is tried.
+        /// Runs a reconciliation step. New files are staged first, and are renamed into the folder in batches. In
+        /// an ordered directory, each file is renamed before the next step is tried.
         private StepResult execute(Step step, boolean isOrdered) {
             if (step instanceof Step.Create create
                     && !isOrdered
@@ -232,7 +233,8 @@ public final class Steps implements TurnTaker {
             batch.reveal((one, result) -> outcomes.ended(one, result, dirty));
         }
 
-        /// Runs a removal, but skips the files that are held and the directories that contain them.
+        /// Removes a file or directory tree. Files whose deletion is held back are kept, together with their
+        /// parent directories.
         private void remove(Step step) {
             List<Step.Remove> all = step instanceof Step.RemoveTree tree ? tree.steps() : List.of((Step.Remove) step);
             if (all.stream()
@@ -305,7 +307,8 @@ public final class Steps implements TurnTaker {
         } else if (instead.equals(record.inode())) {
             index.put(record);
         } else {
-            // The new directory inherits the records below the old one, but it may not contain those files.
+            // The new directory inherits the index records of the old directory's children. Mark the children
+            // that are not on disk as missing.
             if (record.content().isDirectory()) {
                 missBelow(instead);
                 replacedDirectories++;
@@ -352,10 +355,12 @@ public final class Steps implements TurnTaker {
         return retries.isPaused(RetryKey.of(id));
     }
 
-    /// Starts fetching the contents that the steps of the last plan were missing, and cleans up after that plan.
+    /// Starts downloading the files that the last reconciliation plan needed, and discards state that is no
+    /// longer required.
     public void endPlan() {
         fetches.start(backlog.handledIndex());
-        // While the fetch queue is full, planned steps are skipped, so their retry state must not be dropped.
+        // While the download queue is full, steps are skipped although they are still needed. Keep their retry
+        // state.
         if (!fetches.isFull()) {
             retries.dropUntried();
         }
@@ -363,8 +368,8 @@ public final class Steps implements TurnTaker {
         observation.dropCommittedSurvivors();
     }
 
-    /// Returns a counter that increases whenever a new directory takes over the record of a deleted directory.
-    /// The files of the deleted directory count as missing only from that point on.
+    /// Returns how often a new directory has taken over the index record of a deleted directory. Each such event
+    /// can reveal more missing files, so barriers watch this counter.
     public long replacedDirectories() {
         return replacedDirectories;
     }
@@ -381,7 +386,7 @@ public final class Steps implements TurnTaker {
         return order;
     }
 
-    /// Forgets the retry state of an entry that is being removed from the backlog window.
+    /// Forgets the retry state of an entry that is being moved from the in-memory backlog to disk.
     void forget(EntryId id) {
         RetryKey.all(id, index).forEach(retries::forget);
     }

@@ -1,10 +1,10 @@
 /// Writes committed changes to the folder, which the code calls "placing" them. In: applied commits, and the
-/// steps of each plan. Out: requests for file contents, changed files in the folder, and the reasons why an entry
-/// is not in the folder yet.
+/// steps of each reconciliation plan. Out: requests for file contents, changed files in the folder, and the
+/// reasons why an entry is not in the folder yet.
 ///
 /// [CommitIntake] adds each commit to the backlog, and [BacklogWindow] limits how much of the backlog one plan
-/// covers. [Steps] runs the steps of the plan in the order that [PlacingOrder] allows, and [NeededContents] has
-/// the missing contents fetched. [PlacementProblems] explains the steps that fail.
+/// covers. [Steps] runs the steps of the plan in the order that [PlacingOrder] allows, and [NeededContents]
+/// requests the missing file contents. [PlacementProblems] reports why a step has failed.
 ///
 /// May use `catalog`, `content`, `content.space`, `folder.metadata`, `ignore`, `index`, `materialize`, `order`,
 /// `reconcile`, `replica.core`, `replica.outbound`, `scan`, `scan.compare`, `scan.observed` and `transfer`.

@@ -27,29 +27,30 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the contents of large files to a majority of the voters. The change of a large file is proposed only
-/// after its copy has succeeded. Only the control loop uses this class.
+/// after the copy has succeeded. Only the control loop uses this class.
 ///
-/// Each copy is a lease that is bound to this node's session. The node that holds the copy keeps it as long as
-/// this node claims it. If this node stops responding, the holder revokes the session before it deletes the copy.
-/// Copies are therefore made only while a session is open, and they are valid only in that session.
+/// Each copy is a lease that is bound to this node's Raft client session. The receiving voter keeps the copy as
+/// long as this node claims the lease. If this node stops responding, the voter revokes the session and then
+/// deletes the copy. Copies are therefore made only while a session is open, and are valid only in that session.
 public final class ContentCopies {
     /// The maximum number of concurrent copies. More copies would take CPU time away from small changes, and
     /// would delay responses so much that peers would seem unresponsive.
     static final int COPIES_IN_FLIGHT_MAX = 256;
 
-    /// The copies of a content are released if no proposal uses them for this long. The file has probably changed
-    /// again.
+    /// How long the copies on the voters are kept if no proposal uses them. An unused copy usually means that the
+    /// file has changed again.
     private static final long UNUSED_NANOS = Duration.ofSeconds(20).toNanos();
 
-    /// How long a refusal is remembered. The copy of a file that still exists is retried within this time.
+    /// How long a copy is reported as refused for lack of disk space. If the file still exists, the copy is
+    /// retried within this time.
     private static final long RETRIED_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /// The lifetime of an unused lease for a change that was not made in the folder. It is longer than
-    /// [#UNUSED_NANOS] because the caller may copy many contents before it proposes the first change.
+    /// How long the voters keep an unused content from outside the folder, such as an API upload. This is longer
+    /// than [#UNUSED_NANOS] because a client may upload many files before it proposes the first change.
     private static final long REQUESTED_UNUSED_NANOS = Duration.ofMinutes(2).toNanos();
 
-    /// How long a lease remains valid after its change was accepted, so that other changes can use the same
-    /// content.
+    /// How long the voters keep an uploaded content after a change with that content was accepted. Other changes
+    /// can reuse the content during this time.
     private static final long SPENT_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final PeerContents peers;
@@ -59,20 +60,22 @@ public final class ContentCopies {
     private final Ended ended;
 
     private final Map<Digest, Copy> copying = new HashMap<>();
-    /// The contents that a majority has, each with the time of its copy, oldest first.
+    /// The contents that a majority of the voters has stored, each with the time of the copy, oldest first.
     private final Map<Digest, Long> copied = new LinkedHashMap<>();
     /// The contents that a majority of the voters could not store on disk.
     private final Map<Digest, Refusal> refused = new HashMap<>();
 
     private final SequencedMap<Digest, Copy> waiting = new LinkedHashMap<>();
-    /// The leased contents of changes that were not made in the folder, each with its start time, oldest first.
+    /// The contents that the voters keep for changes from outside the folder, such as API uploads. The value is
+    /// the start time of the lease. The oldest lease comes first.
     private final Map<Digest, Long> leased = new LinkedHashMap<>();
-    /// The leases whose change was accepted, each with the time of that outcome.
+    /// The uploaded contents that an accepted change has already used, each with the time of the acceptance.
     private final Map<Digest, Long> spent = new LinkedHashMap<>();
 
     private final List<Awaited> whenOpen = new ArrayList<>();
     private int inFlight;
-    /// The number of sessions that were lost so far. It identifies the session in which a copy began.
+    /// A counter that increases whenever the Raft client session is lost. It is used to detect copies that began
+    /// in an earlier session.
     private long session;
     private boolean hasSession;
     private boolean hasLastFailed;
@@ -132,18 +135,18 @@ public final class ContentCopies {
         }
     }
 
-    /// Postpones the expiry of a copied content whose change is waiting behind other changes.
+    /// Extends the lease on a copied content, because the file's change is still waiting for earlier changes.
     void keep(Content.File content) {
         if (copied.remove(content.digest()) != null) {
             copied.put(content.digest(), clock.getAsLong());
         }
     }
 
-    /// Queues the copy of a content. If the content is already being copied, only the source path is updated,
-    /// because the file may have been renamed.
+    /// Queues a file content to be copied to the voters. If the content is already being copied, only the source
+    /// path is updated, because the file may have been renamed.
     ///
-    /// The exception is a rotated log file, whose copy starts again. The running copy may have failed to find the
-    /// renamed file, and would be retried only a second later.
+    /// The exception is an application's log file that was just rotated. Its copy starts again, because the
+    /// running copy may have failed to find the renamed file and would be retried only a second later.
     void add(Content.File content, IndexRecord file, RelativePath path, Optional<RelativePath> grownAt) {
         contents.inFolder().propose(content.digest(), path, file.stamp(), grownAt);
         Copy before = copying.get(content.digest());
@@ -195,7 +198,7 @@ public final class ContentCopies {
 
     // --- changes that were not made in the folder ---
 
-    /// Obtains or renews the lease on a content.
+    /// Asks the voters to keep a content for an upcoming change, or renews that lease.
     ///
     /// @param copy makes the content durable on a majority; must not block
     /// @param done completes once a change with the content may be proposed
@@ -234,8 +237,8 @@ public final class ContentCopies {
         return leased.containsKey(content.digest()) || spent.containsKey(content.digest());
     }
 
-    /// Shortens the lease on a content to 10 s, because a change with that content was accepted. An erasure of
-    /// that version has to wait until the lease has ended.
+    /// Shortens the lease on a content to 10 s, because a change with that content was accepted. A long lease
+    /// would delay `lockstep erase`, which has to wait until the lease has ended.
     void spend(Content.File content) {
         if (leased.remove(content.digest()) != null) {
             spent.put(content.digest(), clock.getAsLong());
@@ -269,7 +272,7 @@ public final class ContentCopies {
 
     /// Releases the copies that no proposal has used in time, so that the other nodes can delete them.
     ///
-    /// @param proposed supplies the contents of all undecided changes
+    /// @param proposed supplies the contents of all changes that are queued or in flight
     void expire(Supplier<Set<Digest>> proposed) {
         long nowNanos = clock.getAsLong();
         refused.entrySet().removeIf(one -> !isRecent(one.getKey(), one.getValue(), nowNanos));
@@ -307,7 +310,7 @@ public final class ContentCopies {
         return files.values().stream().limit(limit).toList();
     }
 
-    /// Forgets the copy of a content after its change is decided.
+    /// Stops tracking the copy of a content, because the outcome of the file's change has arrived.
     void forget(Content.File content) {
         copied.remove(content.digest());
         contents.inFolder().withdraw(content.digest());

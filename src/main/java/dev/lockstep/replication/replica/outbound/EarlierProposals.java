@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 
 /// The proposals from previous runs of this node that have no outcome yet. Only the control loop uses this class.
 ///
-/// Such a proposal may still reach the leader, so it counts as pending. If it were committed unnoticed, the next
-/// edit of the same file would conflict with it. Its fate is certain once the session of the current run is open.
+/// Such a proposal may still reach the leader, so it counts as pending. If this node missed the commit, the next
+/// edit of the same file would cause a conflict. Once the current run has opened its Raft client session, no
+/// earlier proposal can be committed any more.
 final class EarlierProposals {
     private final NodeId node;
     private final Catalog catalog;
@@ -32,7 +33,7 @@ final class EarlierProposals {
     private final Consumer<IndexRecord> changed;
     private final Map<OperationId, ProposalRecord> undecided = new LinkedHashMap<>();
 
-    /// @param changed receives each file of a proposal when that proposal is decided
+    /// @param changed is called for each file of a proposal once the outcome of the proposal is known
     EarlierProposals(NodeId node, FolderTrees trees, Outcomes records, Consumer<IndexRecord> changed) {
         this.node = node;
         this.catalog = trees.catalog();
@@ -47,15 +48,16 @@ final class EarlierProposals {
         return undecided.size();
     }
 
-    /// Returns the highest session number of this node that appears in the catalog or in one of these proposals.
+    /// Returns the highest session number of this node that appears in the catalog or in a pending proposal from
+    /// a previous run.
     long usedSession() {
         return undecided.keySet().stream()
                 .mapToLong(OperationId::incarnation)
                 .reduce(catalog.read(view -> view.session(node)).incarnation(), Math::max);
     }
 
-    /// Records the outcomes of the proposals that were decided after the previous run ended, and starts tracking
-    /// the proposals that are still undecided.
+    /// Recovers the proposals that were pending when the previous run ended. Outcomes that the catalog already
+    /// has are written to the folder index. The other proposals are tracked until their outcomes arrive.
     void resume(List<ProposalRecord> before) {
         for (ProposalRecord proposal : before) {
             List<Outcome> outcomes = storedOutcomes(proposal);
@@ -68,7 +70,8 @@ final class EarlierProposals {
             }
             for (int i = 0; i < outcomes.size(); i++) {
                 records.record(proposal.changes().get(i), outcomes.get(i));
-                // Discard the observation: the folder has not been scanned yet, so the file may have moved.
+                // Forget the observed state of the file. The folder has not been scanned yet, so the file may
+                // have been moved.
                 proposal.changes().get(i).agreed().forEach(agreed -> observation.settle(agreed.inode()));
             }
             index.decided(proposal.operation());
@@ -79,7 +82,8 @@ final class EarlierProposals {
         return catalog.read(view -> view.outcomes(proposal.receipt()));
     }
 
-    /// Records the outcomes of a commit if it decides one of these proposals. The commit may be from any node.
+    /// Writes the outcomes to the folder index if they belong to a proposal from a previous run. Commits of other
+    /// proposals are ignored.
     void answered(Receipt answered, List<Outcome> outcomes) {
         ProposalRecord late = undecided.get(answered.operation());
         if (late != null && !outcomes.isEmpty() && late.receipt().matches(answered)) {
@@ -87,8 +91,8 @@ final class EarlierProposals {
         }
     }
 
-    /// Decides all remaining proposals. Once a new session is open, a proposal from an earlier session has either
-    /// taken effect or never will.
+    /// Resolves all remaining proposals from previous runs. Once a new session is open, such a proposal has
+    /// either taken effect or never will.
     void sessionOpened() {
         List.copyOf(undecided.values()).forEach(late -> decided(late, storedOutcomes(late)));
     }
@@ -100,7 +104,8 @@ final class EarlierProposals {
             ProposalRecord.RecordedChange part = late.changes().get(i);
             files.remove(part.agreed());
             Optional<Outcome> outcome = i < outcomes.size() ? Optional.of(outcomes.get(i)) : records.committed(part);
-            // A deleted file can be marked as missing only after it has a record, which the outcome writes below.
+            // Collect the deleted files now, but mark them as missing later. Marking needs an index record, which
+            // is written only with the outcome below.
             List<Inode> gone = part.agreed().stream()
                     .map(IndexRecord::inode)
                     .filter(one -> observation.item(one) == null)

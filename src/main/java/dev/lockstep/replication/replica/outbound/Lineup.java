@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Arranges the planned changes that may be proposed. It sorts them into the order that the ordering rules have
-/// chosen, and combines them into groups that are committed together. The catalog requires three things:
+/// Sorts the local changes that are ready to be proposed, and combines them into groups that are committed
+/// together. The ordering rules determine the order. The catalog requires three things:
 ///
 /// - A name is freed before it is used again.
 /// - A directory is deleted after its entries.
@@ -33,8 +33,8 @@ final class Lineup {
     private final FolderIndex index;
     private final Map<Inode, Integer> groupOf = new HashMap<>();
 
-    /// For each name, the group that moves or deletes the entry with that name. `emptiedBy` lists the groups that
-    /// remove entries from each directory.
+    /// For each name, the number of the group of changes that frees the name by a move or a deletion. Similarly,
+    /// `emptiedBy` maps each directory to the groups that remove entries from it.
     private final Map<DiskName, Integer> freedBy = new HashMap<>();
 
     private final Map<Inode, List<Integer>> emptiedBy = new HashMap<>();
@@ -42,7 +42,7 @@ final class Lineup {
     /// The result of [#arrange].
     ///
     /// @param groups the groups to propose, in order
-    /// @param blocked the files that the ordering rules allow, but that depend on a change that is held
+    /// @param blocked the files that the ordering rules allow, but that depend on a change that is held back
     record Arranged(List<List<Step.ProposedChange>> groups, Set<Inode> blocked) {}
 
     Lineup(List<List<Step.ProposedChange>> planned, FolderIndex index) {
@@ -73,7 +73,8 @@ final class Lineup {
         return hasAny(group, Lineup::isDeletion);
     }
 
-    /// Uses a loop instead of a stream for speed: every plan tests every group, and most groups have one change.
+    /// Returns whether any change in the group passes the test. This method is called very often, mostly for a
+    /// single change, so it uses a loop instead of a slower stream.
     private static boolean hasAny(List<Step.ProposedChange> group, Predicate<Step.ProposedChange> test) {
         for (Step.ProposedChange change : group) {
             if (test.test(change)) {
@@ -120,7 +121,7 @@ final class Lineup {
         private final Set<OrderPass.Batch> open = new HashSet<>();
         private final List<List<Step.ProposedChange>> units = new ArrayList<>();
 
-        /// For each planned group, the index of the unit that contains its first changes.
+        /// Maps the number of each input group to the index in `units` at which its first changes were added.
         private final Map<Integer, Integer> unitOf = new HashMap<>();
 
         private final Set<Inode> taken = new HashSet<>();
@@ -163,8 +164,9 @@ final class Lineup {
                             && append(group, changes));
         }
 
-        /// Adds a new directory without the moves into it. Those moves may be waiting for an earlier new file in
-        /// the directory, and that file is planned only after the directory is committed.
+        /// Adds the creation of a directory on its own, without the files that were moved into the directory.
+        /// This avoids a deadlock: the moves may be waiting for an earlier new file, which in turn waits until
+        /// the directory is committed.
         private boolean takeAhead(Inode directory, int group) {
             return planned.get(group).stream()
                     .filter(change -> mayGoAhead(change) && inode(change).equals(directory))
@@ -182,9 +184,9 @@ final class Lineup {
                     && (name.directory().equals(Inode.ROOT) || index.record(name.directory()) != null);
         }
 
-        /// Returns whether a new directory has to be committed before the moves into it. All moves into new
-        /// directories form one change. In an ordered directory, each move needs its own position in the order,
-        /// which is possible only after its target directory is committed.
+        /// Returns whether a new directory has to be committed before files are moved into it. Normally all moves
+        /// into new directories are combined into one change. Inside an ordered directory, each move has to be
+        /// ordered separately, which requires the target directory to be committed already.
         private boolean mustGoAhead(Step.ProposedChange change) {
             return mayGoAhead(change)
                     && Objects.requireNonNull(allowed.get(inode(change)))
@@ -192,8 +194,8 @@ final class Lineup {
                             .isPresent();
         }
 
-        /// Adds a new file together with its new ancestors, and with the group's new directories that are not
-        /// ordered.
+        /// Adds a new file together with its new parent directories. Other new directories of the same group are
+        /// added too, unless they are inside an ordered directory.
         private boolean takeNew(Inode file, int group) {
             List<Step.ProposedChange> members = planned.get(group);
             if (isUnorderedDirectory(file)
@@ -227,8 +229,8 @@ final class Lineup {
             return allowed.containsKey(file) && !isUnorderedDirectory(file);
         }
 
-        /// First adds the groups that these changes depend on: those that free their names, and those that empty
-        /// the directories that they delete.
+        /// Adds the groups that have to be committed before `changes`. Such a group frees a name that `changes`
+        /// reuses, or empties a directory that `changes` deletes.
         private boolean takeNeeded(int group, List<Step.ProposedChange> changes) {
             for (Step.ProposedChange change : freedBy.isEmpty() ? List.<Step.ProposedChange>of() : changes) {
                 for (IndexRecord agreed : change.agreed()) {
@@ -244,10 +246,11 @@ final class Lineup {
             return true;
         }
 
-        /// Appends changes to the last unit or to a new unit. The changes of an unfinished batch share one unit,
-        /// as long as they fit into one proposal.
+        /// Appends changes to the last output group, or starts a new output group. The changes of one
+        /// [OrderPass.Batch] share an output group as long as they fit into one proposal.
         ///
-        /// @return false if the changes depend on a new directory whose unit they can no longer join
+        /// @return false if the changes have to be proposed together with their new directory, but the
+        ///     directory's output group is already full or closed
         private boolean append(int group, List<Step.ProposedChange> changes) {
             int bytes = 0;
             for (Step.ProposedChange change : changes) {

@@ -33,19 +33,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles local changes when the [Precedence] is not the usual order of the log. That is the case while a node
-/// joins with `--ours` or `--theirs`, and always on a reader. Only the control loop uses this class.
+/// Reverts local changes, or lets them overwrite the cluster's files, depending on the [Precedence]. A special
+/// precedence applies while a node joins with `--ours` or `--theirs`, and always on a reader. Only the control
+/// loop uses this class.
 ///
-/// A reader is a Raft learner that places every commit and never votes. A cluster has at most 25 readers. The
-/// files of a reader stay writable, but local changes are reverted unless the reader joined with `--writes`.
-/// `ReaderGate` refuses a reader's other proposals.
+/// A reader is a Raft learner that writes every commit to its folder and never votes. A cluster has at most 25
+/// readers. The files of a reader stay writable, but local changes are reverted unless the reader joined with
+/// `--writes`. `ReaderGate` refuses a reader's other proposals.
 ///
-/// A change is reverted by deciding it here instead of in the log. The folder index records the changed file as
-/// an outdated revision, or as a revision of a deleted entry. The next plan then makes the folder match the
-/// catalog. Before that, a written file is copied to [UndoneFiles], and [UndoneSender] gets a history record to
-/// send. The change stays in the folder as long as that copy cannot be made.
+/// To revert a change, this class makes up an outcome locally instead of proposing the change. The folder index
+/// records the changed file as an outdated revision, or as a revision of a deleted entry. Reconciliation then
+/// makes the folder match the catalog. Before that, the changed file is copied to [UndoneFiles], and
+/// [UndoneSender] gets a history record to send. The change stays in the folder as long as that copy cannot be
+/// made.
 public final class LocalChangePolicy implements TurnTaker {
-    /// The start of a range of entry ids that no catalog uses. Reverted new files get their ids from this range.
+    /// Reverted new files get temporary entry ids above this value. No catalog uses such ids.
     private static final long NO_ENTRY = 1L << 62;
 
     /// The revision of a reverted new file. [Revision#NONE] cannot be used, because a lock file with that
@@ -62,8 +64,8 @@ public final class LocalChangePolicy implements TurnTaker {
     private final UnheldContents lost;
     private final Background background;
     private final LongSupplier clock;
-    /// The groups whose files could not be copied, oldest first. They count as pending changes, so backpressure
-    /// on the scan limits their number.
+    /// The changes that could not be reverted because saving a copy failed, oldest first. They are counted as
+    /// pending changes, so backpressure on the scan limits the size of this queue.
     private final Deque<Failed> failed = new ArrayDeque<>();
 
     private volatile Precedence precedence = Precedence.LOG;
@@ -109,9 +111,9 @@ public final class LocalChangePolicy implements TurnTaker {
         return precedence == Precedence.THEIRS;
     }
 
-    /// Rewrites a change so that it overwrites the catalog's version instead of conflicting with it, in two
-    /// cases. With [Precedence#OURS], a new file becomes an edit of the entry with the same name. With any other
-    /// precedence, a saved file overwrites an entry whose content no server has.
+    /// Rewrites a change so that it overwrites the catalog's version instead of causing a conflict. This happens
+    /// in two cases. With [Precedence#OURS], a new file becomes an edit of the entry with the same name. With any
+    /// other precedence, a saved file overwrites an entry whose content is lost on all servers.
     Step.ProposedChange overTheirs(Step.ProposedChange proposed) {
         Entry theirs = precedence == Precedence.OURS ? namesake(proposed) : lostAt(proposed);
         return theirs != null && proposed.change().first() instanceof Change.Put put
@@ -138,8 +140,8 @@ public final class LocalChangePolicy implements TurnTaker {
         return entry != null && lost.contains(entry.content()) ? entry : null;
     }
 
-    /// Returns the catalog entry that has the same path as a new file and is not in the folder. Returns null if
-    /// there is no such entry, or if either side is a directory.
+    /// For a new local file, returns the catalog entry with the same path, provided that the entry is not in the
+    /// folder yet. Returns null if there is no such entry, or if the file or the entry is a directory.
     private @Nullable Entry namesake(Step.ProposedChange proposed) {
         if (!(proposed.change().first() instanceof Change.Put put)
                 || put.entry().isPresent()
@@ -151,14 +153,14 @@ public final class LocalChangePolicy implements TurnTaker {
                 .orElse(null);
     }
 
-    /// Reverts a group of changes. A worker first copies the written files, and then the changes are decided in
-    /// order.
+    /// Reverts a group of changes. A worker first saves copies of the changed files. Afterwards, `then` receives
+    /// an outcome for each change, in order.
     void undo(List<Step.ProposedChange> group, Undone then) {
         List<UndoneFiles.Written> written =
                 group.stream().flatMap(proposed -> version(proposed).stream()).toList();
         if (written.isEmpty()) {
-            // Nothing has to be copied, so decide these changes next. That frees names before their reuse is
-            // decided.
+            // Nothing has to be copied, so skip the worker. These changes may free names, and have to be reverted
+            // before later changes that reuse the names.
             background.loop().execute(() -> decide(group, Keeping.DONE, then));
         } else {
             background.run(() -> keep(written), keeping -> decide(group, keeping, then));
@@ -193,8 +195,8 @@ public final class LocalChangePolicy implements TurnTaker {
                 new UndoneFiles.Written(path, historyPath, file, isCommitted ? held : live, isCommitted ? null : held));
     }
 
-    /// Returns the file's path with the directory names from the catalog. A program may have renamed an ancestor
-    /// of the file, but that rename is reverted, too.
+    /// Returns the file's path, using the directory names from the catalog. The names on disk may differ if a
+    /// program has renamed a parent directory, but that rename is reverted too.
     private static RelativePath pathInCatalog(Catalog.View view, EntryPath observed) {
         RelativePath path = RelativePath.ROOT;
         for (EntryPath.Ancestor directory : observed.ancestors()) {
@@ -204,7 +206,7 @@ public final class LocalChangePolicy implements TurnTaker {
         return path.child(observed.name());
     }
 
-    /// Copies the written files to the state directory. Runs on a worker.
+    /// Saves copies of the changed files in the node's state directory. Runs on a worker.
     private Keeping keep(List<UndoneFiles.Written> versions) {
         try {
             for (UndoneFiles.Written version : versions) {

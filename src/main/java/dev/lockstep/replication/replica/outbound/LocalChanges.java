@@ -46,9 +46,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Describes the local changes that still have to be proposed, as input for the ordering rules. This class
-/// collects only the facts that are known without a plan, and makes no decisions. Only the control loop uses it.
+/// collects only the facts that are known before reconciliation, and makes no decisions. Only the control loop
+/// uses it.
 public final class LocalChanges {
-    /// The placeholder subject of a change that has no file.
+    /// The value of [PendingChange#subject] for a placeholder change that refers to no file.
     static final Inode NO_FILE = Inode.ASIDE;
 
     private final FolderIndex index;
@@ -60,19 +61,19 @@ public final class LocalChanges {
     private final LinkTargets targets;
     private final SlowFiles<Inode> longFiles;
 
-    /// The changes in the last survey that had no [ClosedFile].
+    /// The changes that the last call of [#survey] found without an inotify close event.
     private Map<Inode, Noticed> noticed = new HashMap<>();
 
-    /// The sequence number of the last hint at the time of the last survey of a completely scanned folder. Any
-    /// change that was not in that survey was made after this hint.
+    /// The sequence number of the latest event when [#survey] last ran on a completely scanned folder. Any change
+    /// that that call did not find was made after that event.
     private long completeSequence;
 
-    /// A change that was noticed without a close event.
+    /// A change that was detected without an inotify close event. Its position among the other changes is certain
+    /// only after the inotify queue has been drained.
     ///
-    /// @param after the sequence number of a hint that precedes the change
-    /// @param drain the number of the drain after which the change's events have been received; 0 if none is
-    ///     needed
-    /// @param position the position of the change in the order; empty until that drain has ended
+    /// @param after the sequence number of an event that precedes the change
+    /// @param drain identifies the request to drain the inotify queue; 0 if no request is needed
+    /// @param position the position of the change; empty until the queue has been drained
     private record Noticed(long sinceNanos, long after, long drain, Optional<Completion> position) {}
 
     public LocalChanges(FolderTrees trees, Scans scans, PeerContents peers, CloseOrder order, OpenProposals proposals) {
@@ -142,16 +143,16 @@ public final class LocalChanges {
             return Optional.ofNullable(closed.get(file));
         }
 
-        /// Returns whether the file's change, such as a rename, may be proposed before a majority has the file's
-        /// content.
+        /// Returns whether the file's change, such as a rename, may be proposed before a majority of the voters
+        /// has the file's content.
         boolean mayProposeWithoutContent(Inode file) {
             return withoutContent.contains(file);
         }
 
-        /// Adds the pending change of a file to the survey, if it has one.
+        /// Adds the file's pending change to this snapshot, if the file has changed.
         ///
-        /// @param isPlanned true if the plan has a change for the file, which is then added even if the file
-        ///     seems unchanged
+        /// @param isPlanned true if the reconciliation plan proposes a change for the file. The file is then
+        ///     added even if it seems unchanged
         void add(Inode file, boolean isPlanned) {
             if (changes.containsKey(file)) {
                 return;
@@ -248,12 +249,12 @@ public final class LocalChanges {
             return isNew ? ChangeKind.NEW_FILE : ChangeKind.EDIT;
         }
 
-        /// Returns the reason why a change has to wait for an earlier proposal or for its own content, if there
-        /// is one.
+        /// Returns the reason why a change has to wait for an earlier proposal, or for the file to be read or
+        /// copied. Returns empty if there is no such reason.
         ///
         /// A file that was edited and then renamed is normally proposed with both its new name and its new
-        /// content. The rename of a rotated log does not wait for the content here. The rename of a file that
-        /// stays open waits for at most a minute.
+        /// content. There are two exceptions. The rename of a rotated log file does not wait for the content
+        /// here. The rename of a file that stays open waits for at most a minute.
         private Optional<HoldReason> ofContent(PendingChange<Inode> change, Item item, @Nullable IndexRecord record) {
             if (proposals.isAnyEarlier()) {
                 return Optional.of(HoldReason.EARLIER_RUN);
@@ -288,8 +289,8 @@ public final class LocalChanges {
 
         // --- deletions ---
 
-        /// Adds the deletion of a missing file. Outside ordered directories, it is left out until the scan is
-        /// complete: no deletion is planned before then, and no other change waits for a deletion there.
+        /// Adds the deletion of a missing file. Outside ordered directories, the deletion is omitted until the
+        /// scan is complete. It could not be proposed earlier anyway, and no other change waits for it.
         private void addDeletion(IndexRecord record) {
             Optional<OrderedEvents.Seen> seen = events.of(record.inode());
             RelativePath path = path(record.diskName());
@@ -319,8 +320,8 @@ public final class LocalChanges {
             changes.put(record.inode(), reason.map(change::heldBy).orElse(change));
         }
 
-        /// Returns whether another file now has the name of a missing file, or the name of one of its missing
-        /// ancestors.
+        /// Returns whether another file has taken over the name of the missing file, or the name of a missing
+        /// directory above it.
         private boolean isRetaken(IndexRecord gone) {
             Inode directory = gone.diskName().directory();
             Boolean isAbove = retaken.get(directory);
@@ -350,10 +351,11 @@ public final class LocalChanges {
                             timeNanos, place.path().depth(), item.stamp().inode()));
         }
 
-        /// Returns the timing of a change that has no close event, and remembers it for the next survey.
+        /// Returns the position of a change that had no inotify close event, and remembers the position for the
+        /// next snapshot.
         ///
-        /// @param isInOrder false if the change waits for no other change. It then gets the earliest possible
-        ///     position
+        /// @param isInOrder false if the change never waits for other changes. Such a change gets the earliest
+        ///     possible position
         private Timing notice(Inode file, boolean isInOrder, Supplier<Completion> position) {
             Noticed one = before.getOrDefault(file, new Noticed(nowNanos, completeSequence, 0, Optional.empty()));
             if (isInOrder && one.drain() == 0) {
@@ -388,8 +390,8 @@ public final class LocalChanges {
             return new Span(Optional.empty(), timing.first(), timing.last(), timing.sinceNanos(), isAfterUnlisted);
         }
 
-        /// Returns a reason to hold the change while earlier changes that it must not overtake may still be
-        /// undetected.
+        /// Returns a reason to hold back the change if earlier changes may still be undetected, and this change
+        /// must not overtake them.
         private Optional<HoldReason> ofPosition(PendingChange<Inode> change, Timing timing) {
             if (change.kind() == ChangeKind.OPEN_FILE
                     || (change.kind() == ChangeKind.OTHER && change.ordered().isEmpty())) {
@@ -443,8 +445,8 @@ public final class LocalChanges {
         }
     }
 
-    /// Returns whether a file was renamed to the next name of a log rotation, and is unchanged or only appended
-    /// to.
+    /// Returns whether a file looks like a rotated log file. Such a file was renamed to the next name in the
+    /// rotation, and is either unchanged or was only appended to.
     static boolean isRotated(Item item, IndexRecord record) {
         return Rotation.is(record.diskName().name(), item.diskName().name())
                 && (item.hasContentOf(record)
@@ -457,8 +459,9 @@ public final class LocalChanges {
     ///
     /// @param horizon see [ClosedFile#horizon]
     private record Timing(Completion first, Completion last, long sinceNanos, OptionalLong horizon) {
-        /// Returns the timing of a file's events. The horizon is just before the last event, so that a new
-        /// directory does not wait for its own listing, which has the same sequence number.
+        /// Returns the timing of a file's inotify events. The [#horizon] is set just before the last event.
+        /// Otherwise a new directory would wait for the scan of its own contents, which has the same sequence
+        /// number as that event.
         private static Timing of(OrderedEvents.Seen seen) {
             return new Timing(
                     seen.first(),

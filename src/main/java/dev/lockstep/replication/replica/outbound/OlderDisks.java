@@ -15,14 +15,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what happens to local changes while [FolderAge] reports that a disk is older than the folder index.
-/// Nothing is proposed until an administrator chooses one of two actions:
+/// Decides what happens to local changes while [FolderAge] reports that a disk is older than the folder index,
+/// for example after a backup was restored. Nothing is proposed until an administrator chooses one of two
+/// actions:
 ///
 /// - A restore brings the disk up to date. It discards the [OutdatedFiles] and proposes only the real edits.
 /// - A rollback proposes every difference, which reverts the cluster to the state of the disk.
 ///
-/// A disk that the index has never known is restored without asking. If a scan finds no difference, no decision
-/// is needed. Only the control loop uses this class.
+/// If the folder index has no record of the disk, the restore starts without an administrator. If a scan finds no
+/// difference, no decision is needed. Only the control loop uses this class.
 public final class OlderDisks implements TurnTaker {
     private final FolderTrees trees;
     private final FolderAge age;
@@ -32,14 +33,16 @@ public final class OlderDisks implements TurnTaker {
     private final LocalChangePolicy localChanges;
     private final FirstTurn first;
     private final Supplier<CompletableFuture<Void>> barrier;
-    /// The device numbers of the older disks for which a scan has been started.
+    /// The device numbers of the outdated disks, such as restored backups, for which a scan has been started.
     private Set<Long> known = Set.of();
     private boolean isRestoreOrdered;
-    /// Identifies the outdated files during a restore; null at all other times.
+    /// Tells outdated files from real edits while an outdated disk is being brought up to date; null at all other
+    /// times.
     private @Nullable OutdatedFiles outdated;
     private boolean isJournalRead;
 
-    /// @param barrier scans the folder, and returns a future that completes once all changes in it are decided
+    /// @param barrier scans the folder, and returns a future that completes once every local change has an
+    ///     outcome
     public OlderDisks(
             FolderTrees trees,
             Scans scans,
@@ -58,7 +61,8 @@ public final class OlderDisks implements TurnTaker {
         this.barrier = barrier;
     }
 
-    /// Returns the planned changes that may be proposed now. During a restore, outdated changes are discarded.
+    /// Returns the local changes that may be proposed now. While an outdated disk is being brought up to date,
+    /// changes that would only bring back old versions are discarded.
     List<List<Step.ProposedChange>> admit(List<List<Step.ProposedChange>> groups) {
         if (!groups.isEmpty()) {
             age.check();
@@ -77,7 +81,8 @@ public final class OlderDisks implements TurnTaker {
             if (dropped.isEmpty()) {
                 edits.add(group.stream().map(files::withTrueBase).toList());
             } else {
-                // The rest of the group is planned again after these changes have been discarded.
+                // The other changes of the group are reconciled again after the outdated changes have been
+                // discarded.
                 dropped.forEach(files::dropped);
                 proposals.drop(dropped);
             }
@@ -148,7 +153,7 @@ public final class OlderDisks implements TurnTaker {
         }
     }
 
-    /// Brings the older disks up to date, and keeps the edits that were made on them.
+    /// Brings the outdated disks up to date, but keeps the edits that users made on those disks.
     public void restore() {
         if (guard.isHaltedForAge()) {
             known = Set.copyOf(age.older().keySet());
@@ -157,7 +162,7 @@ public final class OlderDisks implements TurnTaker {
         }
     }
 
-    /// Accepts the older disks as current, so that their differences are proposed like any other change.
+    /// Accepts the outdated disks as current, so that their differences are proposed like any other change.
     public void accept() {
         age.accept();
         known = Set.of();

@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Proposes this node's changes, and passes their outcomes on. Only the control loop uses this class.
+/// Proposes this node's changes, and processes their outcomes. Only the control loop uses this class.
 ///
 /// A change that is waiting for its outcome from the log is in one of three states, each with its own class:
 ///
@@ -38,11 +38,12 @@ import java.util.stream.Stream;
 /// - [SentProposals] are in flight.
 /// - [EarlierProposals] were sent before the node restarted.
 ///
-/// A change that is being reverted is in none of these states, because [LocalChangePolicy] decides it locally.
-/// [ProposedContents] provides the file contents. [UndecidedChanges] tracks all changes of the current run, and
-/// writes their outcomes to the folder index.
+/// A change that is being reverted is in none of these states, because [LocalChangePolicy] never sends it to the
+/// cluster. [ProposedContents] provides the file contents. [UndecidedChanges] tracks all changes of the current
+/// run, and writes their outcomes to the folder index.
 public final class OpenProposals implements TurnTaker {
-    /// Soft backpressure limit: with this many undecided changes, the scan reads only files outside a burst.
+    /// The soft backpressure limit. With this many uncommitted changes, the scan stops reading the files of a
+    /// bulk copy, but still reads other files.
     static final int PENDING_MAX = 1024;
 
     private final FolderTrees trees;
@@ -97,7 +98,7 @@ public final class OpenProposals implements TurnTaker {
         return undecided.size() + copies.size() + earlier.size();
     }
 
-    /// Returns whether changes are waiting because the cluster does not accept proposals or copies.
+    /// Returns whether changes are waiting because the cluster does not accept proposals or file contents.
     public boolean isStalled() {
         return proposer.isStalled() || copies.isFailing();
     }
@@ -112,8 +113,9 @@ public final class OpenProposals implements TurnTaker {
     /// Queues a group of changes that [ProposalGate] has allowed. A group that is too large for one proposal is
     /// split. On a node that reverts local changes, the group is reverted instead.
     ///
-    /// A change whose content is not on a majority yet is left out, and is planned again after the copy. A
-    /// rotated log may therefore be renamed before its last lines are committed.
+    /// A change is left out if a majority of the voters does not have its content yet. The file is reconciled
+    /// again after the content has been copied. A rotated log file may therefore be renamed before its last lines
+    /// are committed.
     void add(List<Step.ProposedChange> group) {
         if (localChanges.isUndoing()) {
             undecided.open(group);
@@ -132,15 +134,16 @@ public final class OpenProposals implements TurnTaker {
         }
     }
 
-    /// Discards changes without proposing them. Their files are recorded as outdated, and the next plan replaces
-    /// them.
+    /// Discards changes without proposing them. The folder index marks their files as outdated, so that
+    /// reconciliation replaces the files with the cluster's versions.
     void drop(List<Step.ProposedChange> group) {
         undecided.open(group);
         localChanges.drop(group, undecided::undone);
     }
 
-    /// Proposes a change that was not made in the folder. The request completes with an empty result if one of
-    /// its paths has an undecided local change, if too many changes are pending, or if its lease has expired.
+    /// Proposes a change that was not made in the folder, such as a write through the API. The result is empty in
+    /// three cases: one of the paths has an uncommitted local change, too many changes are pending, or the lease
+    /// on the content has expired.
     public void request(List<RelativePath> paths, Change change, Requested requested) {
         if (paths.stream()
                 .anyMatch(path -> FolderRoot.RESERVED.contains(path.names().getFirst()))) {
@@ -163,8 +166,8 @@ public final class OpenProposals implements TurnTaker {
         queued.add(List.of(proposed));
     }
 
-    /// Returns whether the hard backpressure limit is reached: the scan stops reading files, even those outside a
-    /// burst.
+    /// Returns whether the hard backpressure limit is reached. The scan then stops reading any files, even files
+    /// that are not part of a bulk copy.
     public boolean isOverfull() {
         return undecided.size() >= 4 * PENDING_MAX;
     }
@@ -211,16 +214,17 @@ public final class OpenProposals implements TurnTaker {
 
     // --- outcomes ---
 
-    /// Resumes the proposals and the deletions of conflict copies that the previous run left unfinished.
+    /// Resumes the work that the previous run left unfinished: pending proposals, and deletions of redundant
+    /// conflict copies.
     public void resume(List<ProposalRecord> before) {
         earlier.resume(before);
         conflicts.resume();
     }
 
-    /// Processes a commit from any node.
+    /// Updates the pending proposals after a commit from any node.
     ///
-    /// @return the index records of the commit's changes, if it decides a proposal of this run; otherwise an
-    ///     empty list
+    /// @return the index records of the changed files, if this process proposed the commit; otherwise an empty
+    ///     list
     public List<IndexRecord> take(Applied commit) {
         OperationId operation = commit.operation().orElse(null);
         if (operation == null || commit.result() == Result.REPEATED) {
@@ -244,16 +248,16 @@ public final class OpenProposals implements TurnTaker {
         return List.of();
     }
 
-    /// Withdraws all queued changes, so that they are planned and copied again. Without the session, the other
-    /// nodes no longer have to keep the copies.
+    /// Withdraws all queued changes after the Raft client session was lost. The voters may now delete the copied
+    /// file contents, so the files have to be reconciled and copied again.
     private void sessionLost() {
         copies.sessionLost();
         queued.withdrawAll();
         backlog.planIf(true);
     }
 
-    /// Decides all proposals from earlier sessions. Once a new session is open, each of them has either taken
-    /// effect or never will.
+    /// Resolves all proposals from earlier sessions. Once a new session is open, each such proposal has either
+    /// taken effect or never will.
     private void sessionOpened() {
         earlier.sessionOpened();
         for (OperationId operation : sent.operations()) {
@@ -263,7 +267,7 @@ public final class OpenProposals implements TurnTaker {
         copies.sessionOpened();
     }
 
-    /// Records the outcomes of a proposal, and withdraws the changes that have no outcome.
+    /// Writes the outcomes of a proposal to the folder index, and withdraws the changes that have no outcome.
     ///
     /// @param outcomes one outcome for each change. The list is empty if the proposal never took effect, or if
     ///     the catalog no longer stores its outcomes

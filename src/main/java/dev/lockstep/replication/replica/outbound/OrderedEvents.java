@@ -27,12 +27,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A snapshot of the events in ordered directories, matched with the files that they refer to.
+/// A snapshot of the inotify events in ordered directories, matched with the files that they refer to.
 ///
 /// Each event is also represented by a placeholder change of the kind `SKIPPED`. The placeholder keeps the
-/// changes that overlap the event in one batch, and holds later changes until the event's path has been scanned.
+/// changes that overlap the event in one batch, and holds back later changes until the event's path has been
+/// scanned.
 final class OrderedEvents {
-    /// The maximum number of events that are matched for each directory. Later events wait for the next snapshot.
+    /// The maximum number of inotify events per directory in one snapshot. Further events wait for the next
+    /// snapshot.
     private static final int AT_ONCE = 2048;
 
     private final NameEvents names;
@@ -44,7 +46,7 @@ final class OrderedEvents {
     private final Map<Inode, Seen> files = new LinkedHashMap<>();
     private final List<PendingChange<Inode>> skipped = new ArrayList<>();
 
-    /// The events that wait for neither a scan nor a proposal, grouped by their ordered directory.
+    /// The inotify events whose paths are scanned and have no pending proposal, grouped by ordered directory.
     private final Map<RelativePath, List<Event>> finished = new HashMap<>();
 
     /// A summary of the events that refer to one file.
@@ -91,7 +93,8 @@ final class OrderedEvents {
         }
         if (diskName.filter(undecided::contains).isPresent()
                 && diskName.map(observation::at).isEmpty()) {
-            // The file is gone, but its deletion cannot be proposed until its pending proposal is decided.
+            // The file is gone, but its deletion cannot be proposed until the outcome of the file's previous
+            // proposal has arrived.
             skipped.add(change.heldBy(HoldReason.UNDECIDED));
             return;
         }
@@ -141,9 +144,10 @@ final class OrderedEvents {
         return skipped;
     }
 
-    /// Forgets the finished events that precede the first pending change of their ordered directory.
+    /// Forgets the processed inotify events that are older than every pending change in the same ordered
+    /// directory.
     ///
-    /// @param pending the changes that the last pass has held or proposed
+    /// @param pending the changes that are held back or are being proposed
     void forgetBefore(List<PendingChange<Inode>> pending) {
         Map<RelativePath, Completion> firsts = new HashMap<>();
         pending.forEach(change -> change.ordered()

@@ -33,7 +33,8 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
         Entry entry = catalog.read(view -> !agreed.id().equals(EntryId.ROOT)
                 ? view.entry(agreed.id())
                 : isReachable ? view.child(parent, agreed.diskName().name()) : null);
-        // The name may still belong to another file, whose rename was part of the same proposal.
+        // The entry with this name may belong to another file that was renamed in the same proposal. Look up that
+        // file to rule this out.
         IndexRecord held = entry == null || !agreed.id().equals(EntryId.ROOT) ? null : index.main(entry.id());
         return entry != null
                         && entry.content().equals(agreed.content())
@@ -55,23 +56,26 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
         if (now == null || !now.diskName().equals(record.diskName())) {
             index.putMissing(record);
         } else {
-            // The record is written to disk together with the removal of the decided proposal.
+            // Delay the write, so that the index record is stored together with the removal of the finished
+            // proposal.
             index.putLater(record);
         }
         if (now != null) {
-            // Compare the file with its new record, because a user may have reverted the change in the meantime.
+            // Compare the file with its new index record, because a user may have reverted the change in the
+            // meantime.
             observation.see(now);
         }
     }
 
-    /// Writes the index records that result from a decided change.
+    /// Updates the folder index according to the outcome of a change.
     ///
     /// @param entry the entry that the file belongs to after the change
     private void record(ProposalRecord.RecordedChange part, EntryId entry, Revision revision) {
         if (part.agreed().size() > 1) {
             // Free all names first, because one file of the change may have taken the name of another.
             for (IndexRecord agreed : part.agreed()) {
-                // A file that is back at its old name is known only through its record, so observe it again.
+                // If the file is back at its old name, only its index record shows that the file exists. Remember
+                // the file separately before the record is removed.
                 Item now = observation.item(agreed.inode());
                 index.remove(agreed.inode());
                 if (now != null) {
@@ -85,7 +89,8 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
             boolean isEntry = part.kind() == ProposalRecord.Effect.ATTRIBUTES
                     || (part.kind() == ProposalRecord.Effect.MOVE
                             && catalog.read(view -> view.entry(agreed.id())) != null);
-            // The root id means that the change produced no entry, as for a lock file that was refused.
+            // The root id means that the change created no catalog entry, for example because a lock file was
+            // refused.
             if (part.kind() == ProposalRecord.Effect.PUT && !entry.equals(EntryId.ROOT)) {
                 put(agreed.being(entry, revision, isSpare));
                 recordDirectories(agreed.diskName(), entry);
@@ -97,9 +102,10 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
         }
     }
 
-    /// Updates the records of a new file's directories if the catalog has recreated them. That happens when they
-    /// were deleted before the file was committed. If a user has deleted them locally too, their records get the
-    /// new entries, so that the next plan also deletes the recreated directories.
+    /// Updates the index records of a new file's parent directories if the catalog has recreated those
+    /// directories. The catalog does that when they were deleted before the file was committed. If the
+    /// directories are also gone from the local disk, their index records get the new entry ids. Reconciliation
+    /// then deletes the recreated directories too.
     private void recordDirectories(DiskName diskName, EntryId file) {
         IndexRecord directory = index.record(diskName.directory());
         if (directory == null || observation.item(directory.inode()) != null) {

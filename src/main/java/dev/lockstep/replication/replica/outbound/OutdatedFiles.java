@@ -28,8 +28,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Distinguishes the outdated files on a disk that is older than the cluster from the edits that were made on
-/// that disk. Only the control loop uses this class.
+/// Examines a disk that was restored to an older state, and tells the outdated files on it from real edits. Only
+/// the control loop uses this class.
 ///
 /// A file is outdated if the journal shows that the cluster once had the same file, and has since changed it or
 /// moved one of its ancestors. If the journal does not reach back far enough, the file counts as an edit with an
@@ -42,12 +42,13 @@ final class OutdatedFiles {
 
     private final NodeId self;
     private final Map<Long, FolderAge.Older> disks;
-    /// The log index at which the restore began. Later commits were written to the older disks in their current
-    /// state.
+    /// The log index at which the node began to bring the outdated disks up to date. Later commits were written
+    /// to those disks normally.
     private final long untilIndex;
-    /// The checksums of the files and directories that commits have changed since the disks were current.
+    /// Checksums of the file and directory versions that the cluster has superseded since the disks were last up
+    /// to date.
     private final SpillingSet<Long> superseded;
-    /// The checksums of the files below directories that commits have moved since the disks were current.
+    /// Checksums of the files inside directories that the cluster has moved since the disks were last up to date.
     private final SpillingSet<Long> carried;
     /// The directories whose files still have to be added to [#carried].
     private final SpillingSet<EntryId> unlisted;
@@ -78,8 +79,8 @@ final class OutdatedFiles {
                 .orElseThrow();
     }
 
-    /// Reads the next batch of journal records. After the end of the journal, lists the next batch of files in
-    /// the moved directories.
+    /// Reads the next batch of journal records. Once the journal has been read completely, each call lists the
+    /// next batch of files in the moved directories instead.
     ///
     /// @return whether everything has been read
     boolean read() {
@@ -156,9 +157,9 @@ final class OutdatedFiles {
 
     /// Returns the outdated changes in a group, together with the new directories that contain them.
     ///
-    /// Those directories must be included. Otherwise the outdated file would be in a directory without a record,
-    /// would count as moved there, and would be proposed as new again. If such a directory also has other files,
-    /// it is proposed again with those files.
+    /// The new directories have to be discarded too. Otherwise they would have no index record, and an outdated
+    /// file inside them would look as if a user had moved it there. The file would then be proposed again. If
+    /// such a directory also contains real edits, the directory is proposed again together with those edits.
     List<Step.ProposedChange> among(List<Step.ProposedChange> group) {
         Set<Inode> above = new HashSet<>();
         List<Step.ProposedChange> outdated = new ArrayList<>();
@@ -176,8 +177,8 @@ final class OutdatedFiles {
         return outdated.reversed();
     }
 
-    /// Returns whether the change would only revert a commit that the disk lacks. Every deletion counts as
-    /// outdated, because a file that a user deleted cannot be distinguished from a file that was not in the
+    /// Returns whether the change would merely revert a commit that the outdated disk lacks. Every deletion is
+    /// treated as outdated, because a file that a user deleted looks the same as a file that was not in the
     /// backup.
     private boolean isOutdated(Step.ProposedChange proposed) {
         if (proposed.change().first() instanceof Change.Put put) {
@@ -207,8 +208,8 @@ final class OutdatedFiles {
         return entry == null ? Revision.NONE : entry.changed();
     }
 
-    /// Returns whether the base revision of an edit is newer than the version that the disk really had. This
-    /// includes the case that an ancestor was moved away, so that the path now belongs to a different entry.
+    /// Returns whether the folder index gives an edit a newer base revision than the outdated disk really had.
+    /// This is also true if a parent directory was moved away, so that the path now belongs to a different entry.
     private boolean hasNewerBase(Step.ProposedChange proposed, Change.Put put) {
         IndexRecord record = proposed.agreed().getFirst();
         return isNewer(record, put.base())
@@ -216,7 +217,8 @@ final class OutdatedFiles {
                         && isInMovedDirectory(put.entryPath().path()));
     }
 
-    /// Returns whether the folder index may have recorded a commit of the file that the older disk lacks.
+    /// Returns whether `commit` is missing from the outdated disk, although the folder index may list it as
+    /// written.
     private boolean isNewer(IndexRecord record, Revision commit) {
         FolderAge.Older disk = disk(record);
         return disk != null && isRecordedBefore(record) && commit.logIndex() > disk.logIndex();
@@ -226,8 +228,8 @@ final class OutdatedFiles {
         return disks.get(record.inode().device());
     }
 
-    /// Clears the base revision of an edit if the cluster has changed the file since the disk was current. The
-    /// edit then becomes a conflict copy instead of overwriting that change.
+    /// Clears the base revision of an edit if the cluster has changed the file since the disk was last up to
+    /// date. The edit then becomes a conflict copy instead of overwriting the cluster's newer version.
     Step.ProposedChange withTrueBase(Step.ProposedChange proposed) {
         return proposed.change().first() instanceof Change.Put put
                         && put.entry().isPresent()
@@ -238,15 +240,15 @@ final class OutdatedFiles {
                 : proposed;
     }
 
-    /// Notes that an outdated change was discarded. Only a change of content finishes the entry, because a file
-    /// may first turn out to have an outdated name and then an outdated content.
+    /// Remembers that a file's outdated content was discarded, so that its next change is treated as a real edit.
+    /// Discarding an outdated name is not enough, because the file's content may turn out to be outdated too.
     void dropped(Step.ProposedChange proposed) {
         if (proposed.change().first() instanceof Change.Put put) {
             put.entry().ifPresent(discarded::add);
         }
     }
 
-    /// Frees the temporary space that the sets occupy in the folder index.
+    /// Frees the temporary disk space that this object uses in the folder index.
     void close() {
         superseded.clear();
         carried.clear();

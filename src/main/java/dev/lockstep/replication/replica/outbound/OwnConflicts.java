@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// control loop uses this class.
 ///
 /// The cause of each conflict is stored in the folder index, for two reasons. The node may be killed before the
-/// deletion is committed. A program may also save the file again in the meantime, which brings the copy back.
+/// deletion is committed. A program may also save the file again in the meantime, which recreates the conflict
+/// copy.
 final class OwnConflicts {
     private static final int CAUSES_MAX = 1024;
 
@@ -33,7 +34,7 @@ final class OwnConflicts {
         this.propose = propose;
     }
 
-    /// Proposes the deletions again that the previous run did not complete.
+    /// Retries the deletions of redundant conflict copies that the previous run did not complete.
     void resume() {
         notes.all().forEach((copy, cause) -> {
             causes.put(copy, cause);

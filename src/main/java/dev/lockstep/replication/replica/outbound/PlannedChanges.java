@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Completes the description of the pending local changes with the facts that only a plan knows: whether there is
-/// a step for each change, and what is blocking that step.
+/// Adds the results of reconciliation to the pending local changes: whether the plan proposes each change, and
+/// what is blocking the change.
 ///
-/// @param obstacles the obstacles that [ProposalChecks] has found
-/// @param uncopied the files whose planned content is not on a majority yet
-/// @param deletions for each directory, the sequence number of the first deletion at or below it. This is empty
-///     unless a deletion is too large for one plan
+/// @param obstacles the reasons to hold back changes that [ProposalChecks] has found
+/// @param uncopied the files whose content a majority of the voters does not have yet
+/// @param deletions for each directory, the sequence number of the first deletion in or below the directory.
+///     Empty unless there are too many deletions for one reconciliation plan
 record PlannedChanges(
         List<List<Step.ProposedChange>> groups,
         Set<Inode> planned,
@@ -29,10 +29,10 @@ record PlannedChanges(
         Set<Inode> uncopied,
         DirectoriesAbove<Long> deletions) {
 
-    /// Returns the changes with the facts from the plan added.
+    /// Returns the changes, each marked with the reason why it cannot be proposed, if there is one.
     ///
-    /// @param unplanned adds the obstacle to a change that has no step, or returns empty if no other change has
-    ///     to wait for that change
+    /// @param unplanned is called for each change that the reconciliation plan does not propose. It returns the
+    ///     change marked with a reason, or empty to omit a change that no other change waits for
     List<PendingChange<Inode>> addTo(
             List<PendingChange<Inode>> changes,
             Function<PendingChange<Inode>, Optional<PendingChange<Inode>>> unplanned) {
@@ -59,8 +59,8 @@ record PlannedChanges(
         return facts;
     }
 
-    /// Returns whether a new file has to wait for a large deletion at or below its directory. The file may be a
-    /// marker that signals the end of the deletion. Other saved files do not wait for a large deletion.
+    /// Returns whether a new file has to wait for a large deletion in or below the file's directory. The file may
+    /// be a marker that signals the end of the deletion. Other saved files do not wait for a large deletion.
     private boolean mayMarkDeletion(PendingChange<Inode> change) {
         return change.kind() == ChangeKind.NEW_FILE
                 && change.ordered().isEmpty()
@@ -70,8 +70,8 @@ record PlannedChanges(
                         .isPresent();
     }
 
-    /// Returns the position of each renamed file in the order. Renames that depend on each other form one change,
-    /// so they all get the position of the last rename.
+    /// Returns the position at which each rename is sorted among the pending changes. Renames that depend on each
+    /// other are committed as one change, so they all get the position of the last rename.
     private Map<Inode, Completion> lastOfEachMove(List<PendingChange<Inode>> changes) {
         List<List<Inode>> moves =
                 groups.stream().filter(Lineup::hasMove).map(Lineup::files).toList();

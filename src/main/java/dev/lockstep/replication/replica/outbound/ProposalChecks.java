@@ -33,14 +33,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Finds the reasons to hold a planned change that are unrelated to the order of changes. Only the control loop
-/// uses this class. It holds:
+/// Holds back local changes for reasons other than the order of changes. Only the control loop uses this class.
+/// The following changes are held back:
 ///
 /// - deletions that the [DeletionGuard] has halted
 /// - new files, until the ignore rules are known
-/// - renames that wait for the last lines of a rotated log, or for a replacement directory
+/// - renames that wait for the last lines of a rotated log file, or for a directory that will take over the old
+///   name
 public final class ProposalChecks {
-    /// The maximum time that a plan waits for the last lines of a rotated log.
+    /// The maximum time that proposals wait for the last lines of an application's rotated log file.
     private static final long ROTATION_NANOS_MAX = 2_000_000_000L;
 
     private final Catalog catalog;
@@ -55,7 +56,7 @@ public final class ProposalChecks {
     private final FirstTurn first;
     private final Backlog backlog;
 
-    /// The time at which the wait for a rotated log began; empty if there is no such wait.
+    /// The time at which proposals began to wait for a rotated log file; empty if they are not waiting.
     private OptionalLong rotatedNanos = OptionalLong.empty();
 
     public ProposalChecks(
@@ -73,9 +74,10 @@ public final class ProposalChecks {
         this.backlog = trees.backlog();
     }
 
-    /// Returns the reason why each file has to be held. Files that may be proposed are not in the result.
+    /// Returns the reason why each file has to be held back. Files that may be proposed are not in the result.
     ///
-    /// @param groups the planned changes. The changes of one group belong in one proposal, and are held together
+    /// @param groups the changes to propose. The changes of one group belong in one proposal, and are held back
+    ///     together
     Map<Inode, HoldReason> obstacles(List<List<Step.ProposedChange>> groups, long nowNanos) {
         Map<Inode, HoldReason> obstacles = new HashMap<>();
         boolean isRotating = isRotationAwaited(groups, nowNanos);
@@ -107,8 +109,8 @@ public final class ProposalChecks {
         return obstacles;
     }
 
-    /// Returns whether the group uses a name on an unmounted disk, or the name of a file whose deletion is
-    /// halted.
+    /// Returns whether a change in the group affects a path on an unmounted disk, or reuses the name of a file
+    /// whose deletion is halted.
     private boolean isOnHaltedName(List<Step.ProposedChange> group) {
         for (Step.ProposedChange proposed : group) {
             for (IndexRecord agreed : proposed.agreed()) {
@@ -121,9 +123,9 @@ public final class ProposalChecks {
         return false;
     }
 
-    /// Returns whether a symlink was replaced again after it was scanned, and if so, has it scanned again. The
-    /// scanned version must not be proposed, because the files at its target may have been deleted before they
-    /// were read.
+    /// Returns whether a symlink was replaced after it was scanned, and if so, requests another scan of the path.
+    /// The outdated symlink must not be proposed, because the files at its target may have been deleted before
+    /// they were read.
     private boolean isOutdatedSymlink(Step.ProposedChange proposed) {
         if (!(proposed.change() instanceof Change.Put put && put.content() instanceof Content.Symlink)) {
             return false;
@@ -145,9 +147,10 @@ public final class ProposalChecks {
 
     // --- renames ---
 
-    /// Returns whether the plan has to wait for the last lines of a rotated log. The rename is committed together
-    /// with those lines, so that other nodes can append them under the old name. The whole plan waits, because
-    /// the renames of a rotation and the new log file belong together.
+    /// Returns whether all proposals have to wait for the last lines of an application's rotated log file. The
+    /// rename of the log file is committed together with those lines, so that other nodes can append them under
+    /// the old name. All other changes wait too, because the renames of a rotation and the new log file belong
+    /// together.
     private boolean isRotationAwaited(List<List<Step.ProposedChange>> groups, long nowNanos) {
         long lacking = groups.stream()
                 .filter(Lineup::hasMove)
@@ -173,9 +176,9 @@ public final class ProposalChecks {
         return false;
     }
 
-    /// Returns whether the rename of a directory has to wait for another directory that may take over its old
-    /// name. This can happen only if renames are planned before the scan has ended, because the scan found too
-    /// many changes.
+    /// Returns whether the rename of a directory has to wait in case another directory takes over the old name.
+    /// Renames normally wait for the end of the scan anyway. This check matters only if the scan found so many
+    /// changes that renames are proposed early.
     private boolean isReplacementAwaited(List<Step.ProposedChange> group) {
         return !observation.isComplete()
                 && Lineup.hasMove(group)
@@ -188,8 +191,8 @@ public final class ProposalChecks {
 
     // --- ignored files ---
 
-    /// Returns whether the folder has the cluster's ignore rules, or has older rules that cannot be replaced
-    /// right now.
+    /// Returns whether new files no longer have to wait for the ignore rules. That is the case if the folder has
+    /// the cluster's current `.lockstepignore`, or if the local file cannot be updated right now.
     private boolean areRulesKnown() {
         Entry agreed = catalog.read(view -> view.child(EntryId.ROOT, IgnoreRules.FILE));
         if (agreed == null || !(agreed.content() instanceof Content.File)) {
@@ -204,7 +207,8 @@ public final class ProposalChecks {
     }
 
     /// Returns whether a group of new files has to wait because of the ignore rules. The files wait while the
-    /// current rules are unknown. They are scanned again if rules that are newer than their scan ignore them.
+    /// current rules are unknown. If the rules have changed since the scan and now exclude a file, that file is
+    /// scanned again.
     private boolean lacksRules(List<Step.ProposedChange> group, boolean areRulesKnown) {
         if (!(group.getFirst().change() instanceof Change.Put top)
                 || top.entry().isPresent()) {
@@ -235,9 +239,10 @@ public final class ProposalChecks {
 
     /// Returns whether all files that the group deletes were on disks that are still mounted.
     ///
-    /// @param kept the directories that must not be deleted. The directory of each unconfirmed file is added
-    /// @param mounted caches the answer for each directory. That is safe because all files were found missing
-    ///     before this plan
+    /// @param kept the directories that must not be deleted. This method adds the parent directory of each file
+    ///     that fails the check
+    /// @param mounted caches the answer for each directory. Caching is safe because all the files were found
+    ///     missing before the first check
     private boolean confirmDeleted(List<Step.ProposedChange> group, Set<Inode> kept, Map<Inode, Boolean> mounted) {
         boolean isDeleted = true;
         for (Step.ProposedChange proposed : group) {

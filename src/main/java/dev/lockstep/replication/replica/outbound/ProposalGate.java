@@ -37,23 +37,23 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The only path by which planned changes reach [OpenProposals]. The gate collects the facts about every local
-/// change, asks [OrderRules] for a verdict, and proposes the changes that may be sent. Held changes appear again
-/// in a later plan. Only the control loop uses this class.
+/// Decides which local changes are passed to [OpenProposals]. Every local change goes through this class. It
+/// collects the facts about each change, asks [OrderRules] for a verdict, and proposes the changes that may be
+/// sent. A change that is held back is checked again later. Only the control loop uses this class.
 ///
-/// The rules are evaluated in two passes. The pass before a plan assumes that every change will get a step, and
-/// the changes that are held even then are left out of the plan. The pass after the plan knows the actual steps,
-/// and its verdict is final.
+/// The rules are evaluated twice for each reconciliation plan. The first evaluation runs before the plan, and
+/// assumes that the plan will propose every change. Changes that would be held back even then are left out of the
+/// plan. The second evaluation uses the finished plan, and its verdict is final.
 public final class ProposalGate implements TurnTaker {
-    /// The scan stops reading queued files while this many recently read files are held.
+    /// The scan stops reading queued files while this many recently read files are held back.
     private static final int CROWD = 1024;
 
-    /// The maximum interval between passes while a file is held. Each pass keeps the file's copies on the other
-    /// servers from expiring.
+    /// The maximum interval between two checks of the files that are held back. Each check renews the leases on
+    /// the file contents that were copied to other servers.
     private static final long PASS_NANOS_MAX = 5_000_000_000L;
 
-    /// The pause before a pass that is triggered by a timer, as a multiple of the duration of the previous
-    /// passes.
+    /// The extra pause before a timer re-evaluates the ordering rules, as a multiple of the duration of the
+    /// previous evaluation.
     private static final int PAUSE = 10;
 
     private final FolderTrees trees;
@@ -75,14 +75,14 @@ public final class ProposalGate implements TurnTaker {
     private OptionalLong nextNanos = OptionalLong.empty();
     private boolean isCrowded;
 
-    /// The result of the pass before a plan.
+    /// The result of evaluating the ordering rules before reconciliation.
     private static final class Selection {
         private final LocalChanges.Survey survey;
 
-        /// The held new files, which are excluded from the plan.
+        /// The new files that are held back. Reconciliation skips them entirely.
         private final Set<Inode> resting = new HashSet<>();
 
-        /// The other held files, see [Reconciler.Scope].
+        /// The files that are held back and are not in `resting`, see [Reconciler.Scope].
         private final Set<Inode> held = new HashSet<>();
 
         /// The first deletion at or below each directory, see [PlannedChanges].
@@ -132,14 +132,15 @@ public final class ProposalGate implements TurnTaker {
         return isCrowded;
     }
 
-    /// Returns the changes that were held after the last plan, in order.
+    /// Returns the local changes that are currently held back, in order.
     public Stream<ProposalRound.HeldChange> held() {
         return held.stream().filter(one -> one.change().kind() != ChangeKind.SKIPPED);
     }
 
     // --- before a plan ---
 
-    /// Runs the pass before a plan, and excludes the new files from the plan that would be held anyway.
+    /// Evaluates the ordering rules before reconciliation. New files that would be held back anyway are excluded
+    /// from the reconciliation plan.
     ///
     /// @return the files whose rename or deletion has to wait, see [Reconciler.Scope#held]
     public Set<Inode> select() {
@@ -162,7 +163,8 @@ public final class ProposalGate implements TurnTaker {
                 }
             }
         }
-        // Copy one overdue file of each directory first, so that a quiet directory does not wait for a bulk copy.
+        // Move the oldest delayed file of each directory to the head of the copy queue. A directory with few
+        // changes then does not wait for a bulk copy elsewhere.
         overdue.sequencedValues().reversed().forEach(proposals.copies()::hurry);
         backlog.rest(next.resting);
         isCrowded = fresh >= CROWD;
@@ -177,14 +179,14 @@ public final class ProposalGate implements TurnTaker {
             next.deletions.add(change.path().parent(), change.span().last().sequence());
         }
         if (change.kind() == ChangeKind.SKIPPED || change.kind() == ChangeKind.NEW_DIRECTORY) {
-            // A new directory stays in the plan, because the contents of its files are copied only if it is
-            // planned.
+            // Never exclude a new directory from reconciliation. Otherwise the files in it would not be copied to
+            // the voters in advance.
             return;
         }
         if (hold == null) {
             if (file == null && change.ordered().isPresent() && !proposals.isFull()) {
-                // If very many files are missing, a plan covers only some of them. Make sure that it covers this
-                // one.
+                // If very many files are missing, one reconciliation plan covers only some of them. Make sure
+                // that the next plan covers this file.
                 backlog.dirty().files().add(change.subject());
             }
         } else if (file == null || !keepCopying(file)) {
@@ -194,10 +196,11 @@ public final class ProposalGate implements TurnTaker {
         }
     }
 
-    /// Keeps the copy of a held file from expiring. Contents are copied in advance, while their changes are still
-    /// held.
+    /// Renews the lease on the content of a file that is held back. Large files are copied to the voters in
+    /// advance, while their changes are still waiting.
     ///
-    /// @return whether the copy has not started yet, in which case the file has to stay in the plan
+    /// @return whether the copy has not started yet, in which case the file must not be excluded from
+    ///     reconciliation
     private boolean keepCopying(ClosedFile file) {
         Item item = file.item();
         if (!item.isRead() || !(item.content() instanceof Content.File content) || content.inlineBytes() > 0) {
@@ -212,7 +215,8 @@ public final class ProposalGate implements TurnTaker {
 
     // --- after a plan ---
 
-    /// Runs the pass after a plan, and proposes the changes that may be sent.
+    /// Evaluates the ordering rules for a finished reconciliation plan, and proposes the changes that may be
+    /// sent.
     ///
     /// @param isFollowed whether another plan follows immediately
     public void propose(Reconciler.Plan plan, boolean isFollowed) {
@@ -257,7 +261,7 @@ public final class ProposalGate implements TurnTaker {
         followUp(round, selected, isFinal, nowNanos);
     }
 
-    /// Starts copying the large contents of the planned changes to a majority.
+    /// Starts copying the large files among the changes to a majority of the voters.
     ///
     /// @return the files that have to wait for their copies
     private Set<Inode> beginCopies(
@@ -279,11 +283,11 @@ public final class ProposalGate implements TurnTaker {
         return uncopied;
     }
 
-    /// Adds the obstacle to a change that has no step in the plan.
+    /// Marks a change as held back because the reconciliation plan does not propose it.
     ///
     /// Returns empty for the deletion of a directory during a large deletion. Directories are deleted last, and
     /// no change waits for an empty directory. A rename that is still waiting for the end of a long scan is
-    /// marked as slow.
+    /// marked as slow, so that other changes can overtake it.
     private Optional<PendingChange<Inode>> withoutStep(
             PendingChange<Inode> change, Reconciler.Plan plan, long nowNanos) {
         if (trees.disk().guard().isHaltedForAge()) {
@@ -301,7 +305,7 @@ public final class ProposalGate implements TurnTaker {
         return Optional.of(record != null && isLate ? waiting.with(PendingChange.Pace.SLOW) : waiting);
     }
 
-    /// Stores the held changes, and schedules the next pass.
+    /// Remembers the changes that are held back, and schedules their next check.
     private void followUp(ProposalRound round, Selection selected, boolean isFinal, long begunNanos) {
         held = round.held();
         Set<Inode> withoutStep = new HashSet<>();
@@ -318,7 +322,8 @@ public final class ProposalGate implements TurnTaker {
             }
             if (cause == HoldReason.NOT_PLANNED
                     || (cause == HoldReason.UNSCANNED && one.change().ordered().isPresent())) {
-                // The scan has postponed reading the file's next version, which the plan or the batch may need.
+                // The scan has postponed reading a newer version of this file. The held-back change may depend on
+                // that version, so read it now.
                 order.hurry(one.change().path());
             }
         }

@@ -18,11 +18,12 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The final verdicts on the changes of one plan, and the resulting groups of changes to propose.
+/// The final verdicts of the ordering rules for one reconciliation plan, and the resulting groups of changes to
+/// propose.
 ///
 /// @param groups the groups to propose, in order
-/// @param held the held changes, in order
-/// @param pending the changes that are held or are being proposed now
+/// @param held the changes that are held back, in order
+/// @param pending the changes that are held back or are being proposed now
 /// @param isQuiet true if nothing is proposed that another change could depend on
 /// @param retryAt see [OrderPass#retryAt]
 public record ProposalRound(
@@ -38,11 +39,11 @@ public record ProposalRound(
         return new OrderPass<>(changes, reason -> reason != HoldReason.STUCK, nowNanos);
     }
 
-    /// Evaluates the ordering rules until all allowed changes can really be proposed. The rules may allow a
-    /// change that depends on a held change, or only a part of a batch. Such changes are then held too, and the
-    /// rules are evaluated again. The loop ends because each iteration holds more changes.
+    /// Evaluates the ordering rules repeatedly, until every allowed change can really be proposed. The rules may
+    /// allow a change that depends on a held-back change, or allow only a part of an [OrderPass.Batch]. Such
+    /// changes are then held back too. The loop terminates because each iteration holds back more changes.
     ///
-    /// @param unplanned returns the reason to report for a change that depends on a held change
+    /// @param unplanned returns the reason to report for a change that depends on a held-back change
     static ProposalRound decide(
             List<PendingChange<Inode>> changes, Lineup lineup, Function<Inode, HoldReason> unplanned, long nowNanos) {
         List<PendingChange<Inode>> facts = new ArrayList<>(changes);
@@ -79,10 +80,11 @@ public record ProposalRound(
         }
     }
 
-    /// Runs one pass, and adds each change to `sent` or to `held`.
+    /// Evaluates the ordering rules once, and adds each change to `sent` or to `held`.
     ///
-    /// @return the obstacles of the files that would split a batch. Earlier changes of their batch were allowed,
-    ///     but these files are waiting for a file outside their ordered directory
+    /// @return the files that would split an [OrderPass.Batch], each with the reason why it waits. Earlier
+    ///     changes of the batch were allowed, but these files are waiting for a file outside the ordered
+    ///     directory
     private static Map<Inode, Obstacle> decide(
             OrderPass<Inode> pass, List<OrderPass.Turn<Inode>> sent, List<HeldChange> held) {
         Set<OrderPass.Batch> begun = new HashSet<>();

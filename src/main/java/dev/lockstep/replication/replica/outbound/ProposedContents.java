@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Provides the file contents for this node's proposals. A small content travels inside its proposal. A large one has
-/// to be copied to a majority before its change is proposed. Only the control loop uses this class.
+/// Provides the file contents for this node's proposals. A small file is sent inside the proposal. A large file
+/// has to be copied to a majority of the voters before its change is proposed. Only the control loop uses this
+/// class.
 public final class ProposedContents {
     private final FolderIndex index;
     private final Locations locations;
@@ -47,11 +48,13 @@ public final class ProposedContents {
         this.isUndoing = isUndoing;
     }
 
-    /// Returns the listener for [ContentCopies] that has a file planned again when its copy has ended.
+    /// Returns a listener for [ContentCopies]. When a copy ends, the listener schedules the file to be reconciled
+    /// again.
     public static ContentCopies.Ended planningAgain(Scans scans, Backlog backlog) {
         return (agreed, path, failure) -> {
             if (failure != null) {
-                // The file may have been deleted. Check now, because the scan may be paused until this copy ends.
+                // The copy may have failed because the file was deleted. Check the path immediately, because
+                // backpressure may have paused the normal scan.
                 scans.now(path);
                 boolean _ = scans.compareWithRecord(path);
             }
@@ -81,7 +84,7 @@ public final class ProposedContents {
         return path == null ? null : small.take(path, file).map(List::of).orElse(null);
     }
 
-    /// Allows the copies of a local change's content to be released, because the change now has its outcome.
+    /// Releases the temporary copies of a file's content, because the outcome of the file's change has arrived.
     void decided(Step.ProposedChange proposed) {
         Content.File file = changedFile(proposed);
         if (file != null) {
@@ -93,12 +96,13 @@ public final class ProposedContents {
         }
     }
 
-    /// Shortens the lease on the content of a requested change that was accepted, see [ContentCopies#spend].
+    /// Shortens the lease on an uploaded content after the cluster has accepted the change, see
+    /// [ContentCopies#spend].
     void spendLease(Step.ProposedChange proposed) {
         Optional.ofNullable(putFile(proposed.change())).ifPresent(copies::spend);
     }
 
-    /// Starts copying the content of a large file, unless a majority already has it.
+    /// Starts copying the content of a large file, unless a majority of the voters already has it.
     ///
     /// @return whether the change needs no further copy and may be proposed
     boolean ensureCopied(Step.ProposedChange proposed) {

@@ -45,8 +45,7 @@ final class QueuedChanges {
         }
     }
 
-    /// Removes and returns as many changes as fit into one proposal, assuming that their paths are not unusually
-    /// long.
+    /// Removes and returns as many changes as fit into one proposal, assuming paths of normal length.
     List<Step.ProposedChange> nextBatch(int fittingBytes, int changesMax) {
         List<Step.ProposedChange> batch = new ArrayList<>();
         int contentBytes = 0;
@@ -74,8 +73,8 @@ final class QueuedChanges {
         return requested == null ? "" : requested.person();
     }
 
-    /// Withdraws all queued local changes, so that they are planned again. Call this when a file has changed
-    /// since its scan, because the changes after it must not overtake its next version.
+    /// Withdraws all queued local changes, so that they are reconciled again. Call this when a file has changed
+    /// since it was scanned. The changes behind that file must not overtake the file's new version.
     void withdrawLocal() {
         List<List<Step.ProposedChange>> local = ready.stream()
                 .filter(group -> undecided.request(group.getFirst()) == null)

@@ -21,9 +21,9 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
 
-/// Turns batches of changes into proposals, and remembers the proposals that are in flight. Each one is recorded
-/// in the folder index before it is sent, so that a restarted node can find its outcome. Only the control loop
-/// uses this class.
+/// Turns batches of changes into proposals, and remembers the proposals that are in flight. Each proposal is
+/// stored in the folder index before it is sent, so that the node can look up the outcome after a restart. Only
+/// the control loop uses this class.
 final class SentProposals {
     private final Catalog catalog;
     private final FolderIndex index;

@@ -20,9 +20,9 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks this node's changes from the time they leave the plan until they have an outcome or are withdrawn.
-/// During that time a change is queued, in flight, or being reverted, and plans create no steps for its files.
-/// Only the control loop uses this class.
+/// Tracks each of this node's changes from the moment it is released for proposing until it has an outcome or is
+/// withdrawn. During that time the change is queued, in flight, or being reverted, and reconciliation leaves its
+/// files alone. Only the control loop uses this class.
 final class UndecidedChanges {
     private final FolderIndex index;
     private final Locations locations;
@@ -59,13 +59,14 @@ final class UndecidedChanges {
         requests.put(proposed, requested);
     }
 
-    /// Returns the request behind a change, or null if the change was made in the folder.
+    /// Returns the request, such as an API call, that caused a change. Returns null if the change was made in the
+    /// folder.
     @Nullable
     Requested request(Step.ProposedChange proposed) {
         return requests.get(proposed);
     }
 
-    /// Like [#request], but also forgets the request. The caller has to complete it.
+    /// Like [#request], but also forgets the request. The caller has to complete the request's future.
     @Nullable
     Requested takeRequest(Step.ProposedChange proposed) {
         return requests.remove(proposed);
@@ -82,8 +83,8 @@ final class UndecidedChanges {
         FailPoint.DECIDING_RECORDED.pass();
     }
 
-    /// Adds the files of a decided change to the next plan. A file that may have been written since it was read
-    /// is also scanned again.
+    /// Schedules the files of a change to be reconciled again after the outcome has arrived. A file that may have
+    /// been modified since it was read is also scanned again.
     void planAgain(Step.ProposedChange proposed) {
         for (IndexRecord agreed : proposed.agreed()) {
             changed(agreed, !hasKeptEntry(agreed));
@@ -156,10 +157,10 @@ final class UndecidedChanges {
         return now != null && now.id().equals(agreed.id()) && !now.isSpare();
     }
 
-    /// Adds a file to the next plan.
+    /// Schedules a file to be reconciled again.
     ///
-    /// @param mayBeOtherEntry true if the file may belong to a different entry now. For a directory, its children
-    ///     are then planned again too, because their catalog paths may have changed
+    /// @param mayBeOtherEntry true if the file may belong to a different catalog entry now. The children of a
+    ///     directory are then scheduled too, because their catalog paths may have changed
     void changed(IndexRecord agreed, boolean mayBeOtherEntry) {
         backlog.changed(agreed);
         if (mayBeOtherEntry && agreed.content().isDirectory()) {

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /// [UnsentRecords], one batch at a time. A record is removed from that queue once the catalog has it. Only the
 /// control loop uses this class.
 public final class UndoneSender implements TurnTaker {
-    /// The delay before a retry, for example after a disk error or while a member's release cannot read these
-    /// changes.
+    /// The delay before a retry. A retry is needed, for example, after a disk error, or while a member runs a
+    /// release that does not support these history records.
     private static final long RETRY_NANOS = Duration.ofSeconds(2).toNanos();
 
     /// The maximum size of a batch. It ensures that a batch fits into one proposal, even if its paths are long.
@@ -99,15 +99,15 @@ public final class UndoneSender implements TurnTaker {
         }
     }
 
-    /// Returns whether all members can read the change. If they cannot, the encoder replaces it with an empty
-    /// change, and every attempt would add a useless entry to the log.
+    /// Returns whether all members run a release that can decode the change. If they do not, the encoder replaces
+    /// the change with an empty change, and every attempt would add a useless entry to the Raft log.
     private boolean isReadByAll(Change.Undone change) {
         return UndoneCodec.decode(cluster.encoder().apply(UndoneCodec.proposal(change)))
                 .isPresent();
     }
 
-    /// Returns whether the history already has the change. The previous run may have ended after a record was
-    /// committed, but before it was removed from the queue.
+    /// Returns whether the history already has the change. The node may have stopped after the change was
+    /// committed, but before the change was removed from the queue.
     private boolean isRecorded(Change.Undone change) {
         return catalog.read(view -> view.history(change.entryPath().path(), NameHistory.RECORDS_MAX)).stream()
                 .filter(line -> line.what() == HistoryRecord.What.UNDONE
@@ -128,9 +128,9 @@ public final class UndoneSender implements TurnTaker {
         var _ = areDecided.thenAccept(isDone -> background.run(() -> isDone && remove(loaded.batch()), this::ended));
     }
 
-    /// Returns whether a change needs no retry. An overruled change is retried, because it was sent as an empty
-    /// change or its real outcome is no longer stored. A refused change is not retried, because it would never
-    /// fit.
+    /// Returns whether a change needs no retry. The outcome `Overruled` needs a retry, because it means that an
+    /// empty change was sent instead, or that the real outcome is no longer stored. The outcome `Refused` is
+    /// final, because the change would never fit into a log entry.
     private static boolean isFinal(Optional<Outcome> outcome) {
         return outcome.isPresent() && !(outcome.get() instanceof Outcome.Overruled);
     }

@@ -49,20 +49,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides, for each file, whether a difference that is found after a power loss is damage or a program's work.
-/// Only the control loop calls this class, and workers read the files for it.
+/// Decides, for each file, whether a difference that is found after a power loss is damage or a real edit by a
+/// program. Only the control loop calls this class, and workers read the files for it.
 ///
-/// Everything that was written before the last sync point is durable. Of the later writes, the disk may have kept
-/// any subset. A file may be truncated or contain zeros, a new file may be missing, a deleted file may have
-/// returned, and the folder index may be older or newer than the files. An ordinary plan would mistake all of
-/// these for local edits, and would replicate the damage to every node.
+/// Everything that was written before the last checkpoint (sync point) is durable. Of the later writes, the disk
+/// may have kept any subset. A file may be truncated or contain zeros, a new file may be missing, a deleted file
+/// may have returned, and the folder index may be older or newer than the files. Ordinary reconciliation would
+/// mistake all of these for local edits, and would replicate the damage to every node.
 ///
-/// The rule is that the log wins. A file is in doubt if it differs from its index record and may have been
-/// written between the last sync point and the loss. Such a file is restored from the catalog, unless the notes
-/// in [WaitingChanges] show that it holds a program's work. Changes from before the sync point, and changes from
-/// after the boot, are ordinary edits.
+/// The rule is that the committed state wins. A file is in doubt if it differs from its index record and may have
+/// been written between the last sync point and the loss. Such a file is restored from the catalog, unless the
+/// notes in [WaitingChanges] show that a program edited the file. Changes from before the sync point, and changes
+/// from after the boot, are ordinary edits.
 ///
-/// This class does not write to the folder. It corrects the folder index, and the next plan does the rest:
+/// This class does not write to the folder. It corrects the folder index, and the next reconciliation plan does
+/// the rest:
 ///
 /// - If the record describes the file as it is on disk, with [Revision#NONE], the plan sees no local change. It
 ///   replaces, moves or removes the file to match the catalog.
@@ -95,8 +96,8 @@ public final class AfterPowerLoss {
     private final WaitingChanges waiting;
     private final UndoneFiles undone;
     private final Set<Inode> read = new HashSet<>();
-    /// The diagnosis of each file that a worker has examined. A file that has changed since then is a different
-    /// [Item], and therefore has no diagnosis.
+    /// The diagnosis of each file that a worker has examined. If a file changes again, it gets a new [Item] as
+    /// its key, so the old diagnosis no longer applies.
     private final Map<Item, Diagnosis> diagnoses = new HashMap<>();
 
     private final Set<Item> settled = new HashSet<>();
@@ -105,12 +106,12 @@ public final class AfterPowerLoss {
 
     /// A file that the power loss may have damaged.
     ///
-    /// @param base the file's own index record, or the record of the missing file that had the same name; null if
-    ///     there is neither
+    /// @param base the file's own index record, or else the record of a missing file that had the same name; null
+    ///     if there is neither
     private record Doubtful(
             Item item, RelativePath path, @Nullable IndexRecord base) {}
 
-    /// The result of examining a file that is in doubt.
+    /// The result of examining a file that the power loss may have damaged.
     ///
     /// @param revision the revision that the file contains, either complete or torn (truncated or partly zeroed)
     /// @param isNamedByProgram whether a program created or renamed the file, and that change was not committed
@@ -118,12 +119,12 @@ public final class AfterPowerLoss {
     private record Diagnosis(
             @Nullable IndexRecord base, Optional<HistoryRecord> revision, Fate fate, boolean isNamedByProgram) {}
 
-    /// What happens to the content of a file that is in doubt.
+    /// What happens to the content of a file that the power loss may have damaged.
     private enum Fate {
-        /// The content is a program's work. It stays in the folder and is proposed.
+        /// A program wrote the content. The file stays in the folder and is proposed as an edit.
         EDIT,
         /// The content may be replaced, because it is part of a revision, is empty, or has been copied to the
-        /// history. A file with neither a base nor a revision also gets this value, but is left in the folder.
+        /// history. This value is also used for an entirely unknown file, although such a file is never replaced.
         REPLACED,
         /// The content is unknown and could not be copied to the history. It is kept as a conflict copy instead.
         CONFLICT_COPY
@@ -145,8 +146,8 @@ public final class AfterPowerLoss {
         this.directories = new LostDirectories(catalog, index, observation, loss.syncedIndex());
     }
 
-    /// Has a worker examine the dirty files that are in doubt. Comparing a large file with many revisions can
-    /// take minutes, and the control loop has to keep answering during that time.
+    /// Examines the possibly damaged files on a worker thread. Comparing a large file with many revisions can
+    /// take minutes, and the control loop has to stay responsive during that time.
     ///
     /// @return whether files are still being examined, in which case [#settle] must not be called yet
     boolean readInBackground(DirtySet dirty, Background background) {
@@ -192,19 +193,19 @@ public final class AfterPowerLoss {
                 : own;
     }
 
-    /// Decides what happens to the content of a file that is in doubt. Runs on a worker.
+    /// Decides what happens to the content of a possibly damaged file. Runs on a worker.
     ///
-    /// If the notes show that the content is a program's work, it is an edit and stays in the folder.
+    /// If [WaitingChanges] shows that a program wrote the content, the file is an edit and stays in the folder.
     ///
-    /// If the content is a complete or torn revision, it may be replaced. The cluster already has these bytes,
-    /// and proposing a torn revision would truncate the file on every node.
+    /// If the content is a complete or partly written revision, the file may be replaced. The cluster already has
+    /// these bytes, and proposing a partly written revision would truncate the file on every node.
     ///
-    /// Any other content of a known file may be garbage from the power loss, or an edit that no sync point had
-    /// noted yet. The two cannot be told apart. The log wins, but the content is first copied to the history. If
-    /// that copy fails, the content becomes a conflict copy, so it is kept in either case.
+    /// Any other content of a known file is either garbage from the power loss, or an edit from after the last
+    /// checkpoint. The two cannot be told apart. The committed version wins, but the content is first copied to
+    /// the history. If that copy fails, the content becomes a conflict copy, so it is kept in either case.
     ///
-    /// A file with neither a base nor a revision is treated as a program's new file. It needs no copy, because
-    /// nothing replaces it.
+    /// A file that has no index record, replaced no known file and matches no revision is treated as a new file.
+    /// It needs no copy, because nothing replaces it.
     private Diagnosis examine(Doubtful file) {
         Item item = file.item();
         IndexRecord base = file.base();
@@ -217,29 +218,30 @@ public final class AfterPowerLoss {
         return new Diagnosis(base, revision, isUnknown && !keep(file) ? Fate.CONFLICT_COPY : Fate.REPLACED, isNamed);
     }
 
-    /// Returns whether a commit after the last sync point has moved the file's entry away from the path where the
-    /// file is now. In that case a note about this name is outdated: the power loss has reverted a rename that
-    /// this node made to follow the commit. Proposing the name would revert the committed move on every node.
+    /// Returns whether a commit after the last checkpoint moved the file away from the path where the file is
+    /// now. This node had then renamed the file to follow the commit, and the power loss has undone that rename.
+    /// The current name must not be proposed, because that would revert the committed move on every node.
     private boolean isMovedAway(IndexRecord base, Doubtful file) {
         return !base.diskName().equals(file.item().diskName())
                 && base.id().equals(recent().byOldPath().get(file.path()));
     }
 
-    /// Returns whether the file's content is a program's uncommitted work, according to the notes of the sync
-    /// points.
+    /// Returns whether the file's content is an uncommitted edit by a program. The evidence comes from the notes
+    /// that [WaitingChanges] stores at each checkpoint (sync point).
     ///
     /// If a note has exactly this content, the node had read these bytes before the power loss, so they are not
-    /// damage. They are an edit even if they equal an old revision or its beginning, because a program may
+    /// damage. They are an edit even if they equal an old revision or a prefix of one, because a program may
     /// shorten a file or restore an earlier text.
     ///
-    /// That note is outdated if the file matches a revision from after the last sync point: either completely, or
-    /// as the torn remains of a revision that this node proposed. The work was then committed, and the power loss
-    /// took the index record of that commit. Proposing the work again could make it conflict with its own commit.
+    /// The note is ignored if the edit was committed after the last checkpoint. That is the case if the file
+    /// equals a revision from after the checkpoint, or is a partly written copy of such a revision that this node
+    /// proposed. Only the index record of the commit was lost, and proposing the edit again could cause a
+    /// conflict.
     ///
     /// If no note has this content, a program may have continued to write after the node last read the file, as
-    /// with a log file. The content is an edit if a sync point had already made the program's earlier bytes at
-    /// this name durable, because restoring the catalog's version would discard those bytes. An empty file or a
-    /// match with a revision is still treated as damage.
+    /// with a log file. The content is then an edit if a checkpoint had already made the program's earlier writes
+    /// durable. Restoring the catalog's version would discard those writes. A file that is empty or matches a
+    /// revision is still treated as damaged.
     private boolean isEdit(Item item, IndexRecord base, Optional<HistoryRecord> revision) {
         boolean isCommitted = revision.filter(one -> one.revision().logIndex() > loss.syncedIndex())
                 .filter(one -> one.by().node().equals(self)
@@ -250,17 +252,19 @@ public final class AfterPowerLoss {
                 : revision.isEmpty() && item.stamp().sizeBytes() > 0 && waiting.hasRewritten(item, base);
     }
 
-    /// Corrects the index records of the dirty files, so that the next plan reverts the damage and proposes only
-    /// the work of programs. There are three cases.
+    /// Corrects the index records of the changed files, so that reconciliation reverts the damage and proposes
+    /// only real edits. There are three cases.
     ///
-    /// A recorded file is missing. If a note shows that it was already missing before the power loss, a program
-    /// deleted it, and the record stays so that the deletion is proposed. Otherwise [#forgetIfLost] decides.
+    /// An indexed file is missing. If [WaitingChanges] shows that the file was already missing before the power
+    /// loss, a program deleted it. The index record then stays, so that the deletion is proposed. Otherwise
+    /// [#forgetIfLost] decides.
     ///
-    /// A directory has no record. Unless a note shows that a program created it, the power loss may have taken
-    /// its record. [LostDirectories] finds its entry, so that the directory is not proposed as a new one.
+    /// A directory has no index record. Unless a program is known to have created the directory, the record may
+    /// have been lost. [LostDirectories] looks up the catalog entry, so that the directory is not proposed as
+    /// new.
     ///
-    /// Any other file that is in doubt gets the record that its diagnosis calls for. Files that are not in doubt
-    /// keep their records, and their differences are proposed as usual.
+    /// Any other file may have been damaged. Its index record is updated according to its [Diagnosis]. Files that
+    /// the power loss cannot have affected keep their index records, and their differences are proposed as usual.
     void settle(DirtySet dirty) {
         // The children of a missing directory are added to this queue, because they are missing, too.
         Deque<Inode> files = new ArrayDeque<>(dirty.files());
@@ -284,12 +288,12 @@ public final class AfterPowerLoss {
         }
     }
 
-    /// Recreates old revisions of appended files that the power loss may have removed from the history.
+    /// Recreates the old revisions of appended files in the history, in case the power loss has destroyed them.
     ///
     /// When a small file is appended to, its previous revision is copied to the history, and that copy is not
-    /// durable until the next sync point. The old revision is a prefix of the next one, so it can be copied from
-    /// there again. The revisions are visited newest first, so that each recreated revision can be the source of
-    /// the one before it.
+    /// durable until the next checkpoint. The old revision is a prefix of the next revision, so it can be rebuilt
+    /// from that revision. The revisions are visited newest first, so that each recreated revision can be the
+    /// source of its predecessor.
     void restoreBeginnings() {
         Map<EntryId, Content> next = new HashMap<>();
         for (HistoryRecord line : catalog.walk(
@@ -319,26 +323,26 @@ public final class AfterPowerLoss {
     }
 
     /// Returns whether the power loss may have caused the difference between a file and its index record. That is
-    /// possible if the file's ctime is between the last sync point and the loss. The clock may have been changed,
-    /// so [#isOfThisNode] also looks for evidence that does not depend on it.
+    /// possible if the file's ctime is between the last checkpoint and the power loss. The clock may have been
+    /// changed, so [#isOfThisNode] also looks for evidence that does not depend on the clock.
     private boolean isDoubtful(Item item) {
         return item.isRead()
                 && observation.isDiffering(item.inode())
                 && (isTouched(item.stamp()) || isOfThisNode(item));
     }
 
-    /// Returns whether the difference comes from a lost write of this node, although the file's ctime is outside
-    /// the period of the power loss.
+    /// Returns whether the file differs because one of this node's own writes was lost. This check is for files
+    /// whose ctime is not between the last checkpoint (sync point) and the power loss.
     ///
     /// If the ctime equals the recorded one but the content differs, no program can have written to the file,
     /// because every write changes the ctime. The inode reached the disk, and the data did not.
     ///
-    /// Otherwise, a file with a ctime from after the power loss was changed by a program, and is not in doubt.
+    /// Otherwise, a file with a ctime from after the power loss was changed by a program, and is not damaged.
     ///
-    /// A file with a ctime from before the last sync point is in doubt if it has the mtime of a revision that was
-    /// current at some time after that sync point. Either this node wrote the revision while its clock was
-    /// behind, or the power loss has brought back a file that this node had replaced or removed. In both cases,
-    /// proposing the file could overwrite a committed change with older or torn content.
+    /// A file with a ctime from before the last checkpoint may be damaged if its mtime matches a revision that
+    /// was still current after that checkpoint. Either this node wrote the revision while its clock was behind,
+    /// or the power loss has brought back a file that this node had replaced or removed. In both cases, proposing
+    /// the file could overwrite a committed change with older or incomplete content.
     private boolean isOfThisNode(Item item) {
         IndexRecord record = index.record(item.inode());
         if (record != null
@@ -348,8 +352,9 @@ public final class AfterPowerLoss {
         }
         RelativePath path = item.stamp().ctimeNanos() < loss.sinceNanos() ? locations.path(item.diskName()) : null;
         if (path == null || item.content().isDirectory()) {
-            // An old directory is in doubt if it has no record, or if its entry has changed since the sync point.
-            // The power loss may have reverted its removal or its move, see [LostDirectories].
+            // The power loss may have undone the removal or the move of an old directory, see [LostDirectories].
+            // That is possible if the directory has no index record, or if its entry has changed since the last
+            // checkpoint.
             return path != null && (record == null || isChangedSince(record));
         }
         return revisions(record == null ? EntryId.ROOT : record.id(), path, item.stamp()).stream()
@@ -363,15 +368,14 @@ public final class AfterPowerLoss {
                         state -> state.attributes().mtimeNanos() == item.stamp().mtimeNanos());
     }
 
-    /// Returns whether a commit after the last sync point has changed the record's entry, or the entry is
-    /// deleted.
+    /// Returns whether the file's catalog entry is deleted, or was changed after the last checkpoint.
     private boolean isChangedSince(IndexRecord record) {
         Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(record.id()));
         return entry == null || entry.changed().logIndex() > loss.syncedIndex();
     }
 
-    /// Returns whether a note shows that the file, or one of its ancestors, was already missing before the power
-    /// loss.
+    /// Returns whether [WaitingChanges] shows that the file or a directory above it was already missing before
+    /// the power loss.
     private boolean isDeleted(IndexRecord record) {
         for (IndexRecord at = record;
                 at != null && observation.isLost(at.inode());
@@ -391,24 +395,24 @@ public final class AfterPowerLoss {
         return nanos >= loss.sinceNanos() && nanos <= loss.beforeNanos();
     }
 
-    /// Removes the index record of a missing file if the power loss may have taken the file. The next plan then
-    /// writes the entry to the folder again, instead of proposing to delete it on every node.
+    /// Removes the index record of a missing file if the power loss may have destroyed the file. Reconciliation
+    /// then writes the file to the folder again, instead of deleting it on every node.
     ///
-    /// The file may have been lost if its entry has changed since the last sync point, or if the file or its
-    /// directory was changed between that sync point and the loss. A real deletion from those last seconds looks
-    /// the same, and is reverted too. That is the safe mistake: the user can repeat the deletion, and no content
-    /// is lost.
+    /// The file may have been lost if its entry has changed since the last checkpoint, or if the file or its
+    /// directory was changed between that checkpoint and the power loss. A real deletion from those last seconds
+    /// looks the same, and is reverted too. That is the safe mistake: the user can repeat the deletion, and no
+    /// content is lost.
     ///
-    /// In all other cases the file was durable, so a program has deleted it. The record stays, and the deletion
-    /// is proposed.
+    /// In all other cases the file was durable, so a program must have deleted it. The index record stays, and
+    /// the deletion is proposed.
     private void forgetIfLost(IndexRecord record) {
         Item next = observation.at(record.diskName());
         if (next != null
                 && next.content() instanceof Content.File
                 && record.content() instanceof Content.File
                 && (next.stamp().ctimeNanos() > loss.beforeNanos() || isEdit(next))) {
-            // A program has replaced the file, either after the power loss or by a noted edit. The record has to
-            // stay, so that the new file is proposed as an edit of this entry and does not conflict with it.
+            // A program has replaced the file, either after the power loss or in an edit that WaitingChanges
+            // knows. Keep the index record, so that the new file is proposed as an edit and causes no conflict.
             return;
         }
         if (isChangedSince(record) || isTouched(record.stamp()) || isDirectoryTouched(record)) {
@@ -422,9 +426,9 @@ public final class AfterPowerLoss {
         return diagnosis != null && diagnosis.fate() == Fate.EDIT;
     }
 
-    /// Returns whether the nearest existing ancestor of a missing file was changed between the last sync point
-    /// and the power loss. A directory that cannot be read counts as changed, because restoring the file is the
-    /// safe choice.
+    /// Returns whether the nearest existing ancestor of a missing file was changed between the last checkpoint
+    /// and the power loss. A directory that cannot be read is treated as changed, because restoring the file is
+    /// the safe choice.
     private boolean isDirectoryTouched(IndexRecord record) {
         IndexRecord above = index.record(record.diskName().directory());
         RelativePath path = locations.path(record.diskName());
@@ -435,32 +439,32 @@ public final class AfterPowerLoss {
         }
     }
 
-    /// Returns whether the names in a directory may have changed between the last sync point and the power loss.
-    /// For the top directory of a disk, this uses the mtime, because every sync point changes its ctime (see
-    /// [FolderAge]).
+    /// Returns whether files may have been added to or removed from a directory between the last checkpoint and
+    /// the power loss. The check uses the ctime, except for the top directory of a disk. There it uses the mtime,
+    /// because every checkpoint changes the ctime of that directory (see [FolderAge]).
     private boolean mayHaveLostNames(RelativePath directory) throws IOException {
         Stamp stamp = folder.stat(directory);
         boolean isTop = directory.isRoot() || MountedDisks.isTop(folder, directory);
         return stamp != null && isInDoubt(isTop ? stamp.mtimeNanos() : stamp.ctimeNanos());
     }
 
-    /// Writes the index record of a file that is in doubt, according to its diagnosis.
+    /// Writes the index record of a possibly damaged file, according to the file's [Diagnosis].
     ///
-    /// A file that has a record gets the result of [#repaired].
+    /// If the file already has an index record, [#repaired] computes the new record.
     ///
-    /// A file without a record is assigned to a known entry if its content may be replaced. The power loss has
-    /// then either brought back a file that was replaced or deleted, or kept a new file but not its record. The
-    /// new record makes the plan update or remove the file, instead of proposing it as a new one. If another file
-    /// in the folder already holds that entry, the record is a spare, and the plan removes this duplicate. The
-    /// notes are not consulted for a file without a base, so this also applies to a file that a program has just
-    /// recreated with the content of an old revision.
+    /// A file without an index record is assigned to a known catalog entry if its content may be replaced. The
+    /// power loss has then either brought back an old file, or kept a new file but lost its record. The new
+    /// record makes reconciliation update or remove the file, instead of proposing it as new. If another file in
+    /// the folder already represents that entry, the record is marked as spare, and the duplicate file is
+    /// removed. This also happens to a file that a program has just recreated with the content of an old
+    /// revision, because the content notes of [WaitingChanges] are not consulted for a file without a [#base].
     ///
-    /// Any other file stays without a record, and the plan proposes it: as a new file, as an edit of the file
-    /// that it replaced, or as a conflict copy.
+    /// Any other file gets no index record, and is therefore proposed: as a new file, as an edit of the file that
+    /// it replaced, or as a conflict copy.
     private void settle(Item item, @Nullable IndexRecord record) {
         Diagnosis diagnosis = diagnoses.get(item);
         if (diagnosis == null || !settled.add(item)) {
-            // Either the file is already handled, or a program has changed it since the boot, which is an edit.
+            // Either the index record is already corrected, or a program has edited the file since the boot.
             return;
         }
         IndexRecord base = record == null ? diagnosis.base() : record;
@@ -480,22 +484,21 @@ public final class AfterPowerLoss {
         }
     }
 
-    /// Returns the index record that makes the next plan propose a program's changes to a file, and revert the
-    /// rest. The plan proposes every difference between record and disk, and makes everything else match the
-    /// catalog.
+    /// Returns the corrected index record of a file. Reconciliation proposes every difference between the index
+    /// record and the disk, and makes everything else match the catalog. The record therefore determines which
+    /// changes are kept and which are reverted.
     ///
-    /// An edit keeps its record, so it is proposed with the base revision that the program saw.
+    /// An edited file keeps its record, so the edit is proposed with the base revision that the program saw.
     ///
-    /// Unknown content that could not be copied keeps the recorded content but loses its base revision. It is
+    /// If unknown content could not be copied to the history, the record loses its base revision. The file is
     /// proposed, and becomes a conflict copy because it is not based on the entry's current revision.
     ///
-    /// Content that may be replaced is recorded as it is on disk, with [Revision#NONE], so the plan replaces or
-    /// removes the file. The exception is a file with intact content whose name or attributes a program has
-    /// changed. That file keeps its revision, and the noted change is proposed.
+    /// Content that may be replaced is recorded as it is on disk, with [Revision#NONE], so the file is replaced
+    /// or removed. The exception is a file with intact content whose name or attributes a program has changed.
+    /// That file keeps its revision, and the program's change is proposed.
     ///
     /// The name is decided separately. After a program's rename, the record keeps the old name, so the rename is
-    /// proposed. Otherwise the record gets the name on disk, so the plan moves the file to its name in the
-    /// catalog.
+    /// proposed. Otherwise the record gets the name on disk, so the file is moved to its name in the catalog.
     private IndexRecord repaired(Item item, IndexRecord record, Diagnosis diagnosis) {
         IndexRecord old = item.record(record.id(), Revision.NONE, record.isSpare());
         boolean isOwn = diagnosis.isNamedByProgram() || waiting.hasAttributes(item);
@@ -510,8 +513,8 @@ public final class AfterPowerLoss {
         return base.at(diagnosis.isNamedByProgram() ? record.diskName() : item.diskName());
     }
 
-    /// Returns whether replacing the file would destroy information. That is not the case for the recorded
-    /// content, an empty file, a directory, or a symlink whose target is in a known revision.
+    /// Returns whether replacing the file would destroy information. Nothing is lost if the file is empty, is a
+    /// directory, matches its index record, or is a symlink that matches a known revision.
     private boolean isWorthKeeping(Item item, IndexRecord base, RelativePath path) {
         return !item.content().equals(base.content())
                 && switch (item.content()) {
@@ -521,7 +524,7 @@ public final class AfterPowerLoss {
                 };
     }
 
-    /// Makes a durable copy of content that matches no revision, and queues a record for the history of its path.
+    /// Makes a durable copy of content that matches no revision, and queues a history record for the file's path.
     /// `lockstep log` then lists the copy as an undone version. Runs on a worker.
     ///
     /// @return false if the copy could not be written, or if the file has changed since it was scanned
@@ -558,7 +561,8 @@ public final class AfterPowerLoss {
 
     // --- revisions ---
 
-    /// Returns the revision that the file contains, and verifies the match byte by byte if possible. Blocks.
+    /// Returns the revision that the file contains, and verifies the match byte by byte if possible. This method
+    /// may block on a download.
     ///
     /// If this node does not have the content of a revision, [#revision] can match it only by size and mtime. A
     /// program's edit can have the same mtime, and would then be replaced without a copy. This method therefore
@@ -607,7 +611,7 @@ public final class AfterPowerLoss {
         return recent;
     }
 
-    /// Returns the first candidate revision that the file contains, either completely or torn. A torn file is
+    /// Returns the first revision that matches the file, either completely or as a torn write. A torn file is
     /// truncated, or has zeros in place of some bytes. The revisions of each path are tried newest first.
     ///
     /// @param id the entry that the file belonged to; [EntryId#ROOT] if it is unknown
@@ -631,8 +635,9 @@ public final class AfterPowerLoss {
     /// These are the revisions at the entry's path in the catalog, and the revisions at the file's path on disk.
     /// The two paths differ if, for example, a program has renamed the file over another one.
     ///
-    /// If the power loss took the file's record, the entry is unknown. It may then be the entry that was moved
-    /// away from this path since the last sync point, or the entry of a recent revision with the file's mtime.
+    /// If the file's index record was lost, its catalog entry is unknown. Two more candidates are then added: the
+    /// revisions of an entry that was moved away from this path since the last checkpoint, and a recent revision
+    /// with the file's mtime.
     private List<HistoryRecord> revisions(EntryId id, RelativePath path, Stamp stamp) {
         List<HistoryRecord> revisions = new ArrayList<>();
         RelativePath now = catalog.read(view -> view.path(id));
@@ -650,21 +655,21 @@ public final class AfterPowerLoss {
         if (placed != null && !revisions.contains(placed)) {
             revisions.addFirst(placed);
         }
-        // A dropped or undone version never belonged to an entry, so this node never wrote it to the folder.
+        // A discarded or reverted version was never the content of an entry, so this node never wrote it to the
+        // folder.
         revisions.removeIf(revision -> revision.what().isLoser());
         return revisions;
     }
 
-    /// Returns whether the file is a torn copy of the content `whole`. If this node has that content, the bytes
-    /// are compared, because two different files can have the same mtime. Otherwise size and mtime have to
-    /// decide.
+    /// Returns whether the file is a partly written copy of the content `whole`. If this node has that content,
+    /// the bytes are compared, because two different files can have the same mtime. Otherwise only the size and
+    /// the mtime are compared.
     private boolean isPart(FolderRoot root, RelativePath path, Stamp stamp, Content.File whole, Attributes agreed) {
         boolean isSameTime = stamp.sizeBytes() <= whole.sizeBytes() && stamp.mtimeNanos() == agreed.mtimeNanos();
         try (FileHandle file = root.openRead(path);
                 OpenContent open = contents.open(whole.digest(), ContentCheck.NONE)) {
-            // The local copy is not verified. It may even be this very file, if the power loss left its stat data
-            // intact. A byte match therefore counts only if the mtime matches too, or if the copy's digest is
-            // right.
+            // The stored copy of `whole` is not verified, and may even be the damaged file itself. Accept
+            // matching bytes only if the mtime matches too, or if the stored copy has the right digest.
             return open == null
                     ? isSameTime
                     : open.isTornIn(file) && (isSameTime || open.digest().equals(whole.digest()));

@@ -8,8 +8,8 @@ import java.util.function.LongConsumer;
 /// Delays all work on the folder until the catalog has the commits from the previous run, and then starts that
 /// work. Only the control loop uses this class.
 public final class FirstTurn {
-    /// The maximum wait for the catalog after a clean shutdown. Waiting helps because a busy machine replays the
-    /// log faster if the first scan is not running at the same time.
+    /// How long to wait for the catalog to catch up after a clean shutdown. The wait helps because a busy machine
+    /// replays the Raft log faster while no scan is running.
     private static final long LOG_FIRST_NANOS_MAX = 10_000_000_000L;
 
     private final LongConsumer begin;
@@ -23,8 +23,8 @@ public final class FirstTurn {
         this.begin = begin;
     }
 
-    /// Starts the work after a timeout, even if the catalog has not caught up. This is safe only if the previous
-    /// run shut down cleanly.
+    /// Sets a timeout after which work on the folder starts, even if the catalog has not caught up. This is safe
+    /// only if the previous run shut down cleanly.
     public void limitWait(PreviousRun before, long nowNanos) {
         atNanos = nowNanos + (before.syncedIndex() == 0 ? 0 : LOG_FIRST_NANOS_MAX);
     }
@@ -34,12 +34,13 @@ public final class FirstTurn {
         isCaughtUp = true;
     }
 
-    /// Returns whether the catalog has all commits from before this start.
+    /// Returns whether the catalog has all commits that were made before the node started.
     public boolean isCaughtUp() {
         return isCaughtUp;
     }
 
-    /// Runs a task now, or as soon as the work has begun and the first scan is queued.
+    /// Runs a task once work on the folder has started and the first scan is queued. If that has already
+    /// happened, the task runs immediately.
     public void afterBegin(Runnable task) {
         if (hasBegun) {
             task.run();

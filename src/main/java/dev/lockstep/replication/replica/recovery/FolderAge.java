@@ -23,14 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Detects that the folder, or a disk mounted in it, is older than the folder index, for example after a snapshot
-/// was restored. Otherwise the old files would count as edits, and would revert the files on every node.
+/// was restored. Otherwise the old files would be mistaken for edits, and would revert the files on every node.
 ///
-/// Each sync point writes a note with a generation number into an extended attribute on each disk. Once the note
-/// is durable, the generation is also stored in the index. A disk is older if its generation is lower than the
-/// one in the index. Generations are derived from the log index, so they do not repeat even if folder and index
-/// were restored together. Only the control loop uses this class.
+/// Each checkpoint (sync point) writes a note with a generation number into an extended attribute on each disk.
+/// Once the note is durable, the generation is also stored in the index. A disk is older if its generation is
+/// lower than the generation in the index. Generations are derived from the log index, so they do not repeat even
+/// if folder and index were restored together. Only the control loop uses this class.
 public final class FolderAge {
-    /// The number of low bits in a generation that count the sync points at the same log index.
+    /// The number of low bits in a generation number that distinguish several checkpoints at the same log index.
     private static final int COUNT_BITS = 20;
     private static final Pattern FORM = Pattern.compile("(\\S+) (\\S+) (\\d{1,18}) (\\d{1,18})");
     private static final Logger log = LoggerFactory.getLogger(FolderAge.class);
@@ -40,9 +40,11 @@ public final class FolderAge {
     private final HistoryNotes history;
     private final String cluster;
     private final NodeId node;
-    /// The older disks, by device number. Their notes are not updated, so the next start detects them again.
+    /// The disks that are older than the folder index, by device number. Their generation numbers are not
+    /// updated, so they are detected again after a restart.
     private final Map<Long, Older> older = new TreeMap<>();
-    /// The generation that the index has for each disk that was checked in this run, by device number.
+    /// The generation number that the folder index expects on each disk, by device number. Contains only the
+    /// disks that were checked since the node started.
     private final Map<Long, Long> expected = new HashMap<>();
 
     /// A disk that is older than the folder index.
@@ -77,8 +79,8 @@ public final class FolderAge {
         return Collections.unmodifiableMap(older);
     }
 
-    /// Reads the note on each disk again. One check at startup is not enough, because ZFS can roll back a mounted
-    /// file system.
+    /// Reads the generation number of each disk again. One check at startup is not enough, because ZFS can roll
+    /// back a mounted file system.
     public void check() {
         disks().forEach((device, top) -> {
             try {
@@ -102,12 +104,14 @@ public final class FolderAge {
         if (generation.isEmpty()) {
             note.ifPresent(one -> older.put(device, new Older(top, one.logIndex(), false)));
         } else if ((isFirst || own.isPresent()) && own.map(Note::generation).orElse(0L) < generation.getAsLong()) {
-            // A missing or foreign note counts only at the first check: `rsync -X` may replace the note later.
+            // The disk is outdated. A missing generation number, or one from another node, proves this only at
+            // the first check, because `rsync -X` may overwrite the attribute later.
             older.put(device, new Older(top, note.map(Note::logIndex).orElse(0L), true));
         }
     }
 
-    /// Reads the note on a disk. Returns empty if there is no valid note, or if it belongs to another cluster.
+    /// Reads the extended attribute with a disk's generation number. Returns empty if the attribute is missing,
+    /// is invalid, or belongs to another cluster.
     private Optional<Note> read(RelativePath top) throws FolderException {
         Bytes text = root.ageNote(top);
         Matcher found = FORM.matcher(text == null ? "" : text.toUtf8());
@@ -132,18 +136,19 @@ public final class FolderAge {
         return disks;
     }
 
-    /// Treats the older disks as current from now on.
+    /// Accepts the outdated disks, so that they are treated as up to date from now on.
     public void accept() {
         if (history.get(HistoryNotes.ERASED) > 0) {
-            // The older disks may contain versions that were erased, so the erasures have to run again.
+            // An outdated disk may contain versions that `lockstep erase` has removed, so all erasures have to
+            // run again.
             history.set(HistoryNotes.ERASED, 0);
         }
         older.keySet().forEach(device -> expect(device, 0));
         older.clear();
     }
 
-    /// Writes the next generation to each disk that is not older than the index. If the write fails, the disk
-    /// keeps its previous generation.
+    /// Writes the next generation number to each disk that is up to date. If the write fails, the disk keeps its
+    /// previous generation.
     ///
     /// @param handledIndex see `Backlog.handledIndex`
     /// @param durableIndex the log index up to which all commits are durable in the folder
@@ -157,8 +162,8 @@ public final class FolderAge {
                 return;
             }
             if (last == 0) {
-                // Register the disk in the index first. Otherwise a kill could leave a note that the index does
-                // not know, which would look as if the index had been lost.
+                // Register the disk in the index first. Otherwise a crash could leave a generation number on a
+                // disk that the index does not know, which would look as if the index had been lost.
                 expect(device, 0);
             }
             long generation = Math.max(last + 1, handledIndex << COUNT_BITS);
@@ -169,8 +174,8 @@ public final class FolderAge {
         return written;
     }
 
-    /// Updates the log index in the notes. Call this after the notes are durable and [SyncNotes#setGenerations]
-    /// has stored their generations.
+    /// Updates the log index that is stored on each disk next to the generation number. Call this after the
+    /// generation numbers are durable and [SyncNotes#setGenerations] has stored them in the index.
     ///
     /// @param durableIndex the log index up to which all commits are now durable in the folder
     void synced(Map<Long, Long> written, long durableIndex) {

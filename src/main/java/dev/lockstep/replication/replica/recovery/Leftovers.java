@@ -36,9 +36,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Cleans up the files that the previous run left in a staging directory: either the main one, or the one at the
-/// top of a disk that is mounted in the folder. The content of a committed revision is returned to the content
-/// store, and a user's content is returned to the folder. The main directory is cleaned up before the first scan.
+/// Cleans up the files that the previous run left in a staging directory. Besides the main staging directory,
+/// each disk that is mounted in the folder has its own. Committed revisions are returned to the content store,
+/// and files that a user has edited are returned to the folder. The main staging directory is cleaned up before
+/// the first scan.
 public final class Leftovers {
     private static final Logger log = LoggerFactory.getLogger(Leftovers.class);
 
@@ -115,8 +116,9 @@ public final class Leftovers {
                 boolean isPart = item.name().toString().startsWith(Staging.PART);
                 boolean isEmpty = stamp != null && stamp.kind() == Kind.FILE && stamp.sizeBytes() == 0;
                 if (isPart || (loss != null && isEmpty)) {
-                    // A partial file was never in the folder, and an empty file has no bytes to keep. The power
-                    // loss may have truncated it, so returning it to the folder could replicate the damage.
+                    // Neither file is worth keeping. A partial file was never in the folder. An empty file may
+                    // have been truncated by the power loss, and returning it to the folder could replicate that
+                    // damage.
                     remove(file);
                 } else if (stamp != null && item.name().toString().startsWith(Staging.TREE)) {
                     returnTree(file, stamp);
@@ -136,8 +138,8 @@ public final class Leftovers {
         }
     }
 
-    /// Moves a directory that was being deleted back into the folder. The next plan removes the directory again,
-    /// unless a program has written to it.
+    /// Restores a directory to the folder that the previous run had moved away in order to delete it.
+    /// Reconciliation removes the directory again, unless a program has written to it.
     private void returnTree(Location tree, Stamp stamp) throws IOException {
         IndexRecord record = index.record(
                 Inode.of(stamp, new DiskName(Inode.ASIDE, tree.path().name())));
@@ -149,17 +151,17 @@ public final class Leftovers {
         file.root().unlink(file.path());
     }
 
-    /// Handles a file that the previous run was moving into or out of the folder. The file's name lists the two
-    /// contents that it can have if no program has touched it.
+    /// Recovers a file that the previous run was moving into or out of the folder. The file's name encodes two
+    /// contents: the new revision, and the old revision that was being replaced.
     ///
-    /// If the file has the new revision, it was not placed yet, and it is staged again unless it is only a copy.
-    /// If it has the old revision, it was already replaced, and it is passed on to become history.
+    /// If the file has the new revision, it never reached the folder. It is kept in the staging directory, unless
+    /// it is only a copy. If the file has the old revision, it was already replaced, and is moved to the history.
     ///
-    /// Any other content may be an edit that a program made just as the file was replaced, so the file returns to
-    /// the folder. It is deleted only if it cannot be an edit: it was meant for a free name and so was never in
-    /// the folder, or a power loss has left it as a torn copy of a revision.
+    /// Any other content may be an edit that a program made just as the file was replaced, so the file is
+    /// returned to the folder. The file is deleted only in two cases where it cannot be an edit: it replaced
+    /// nothing and so was never in the folder, or it is a revision that a power loss has left incomplete.
     private void settle(StagedName name, Location file, Stamp stamp, @Nullable AfterPowerLoss loss) throws IOException {
-        // The file was not placed yet or was already replaced, so a record that shows it in the folder is wrong.
+        // The file is in the staging directory, so an index record that shows it in the folder is wrong.
         DiskName nowhere = new DiskName(Inode.ASIDE, Name.of("nowhere"));
         Inode inode = Inode.of(stamp, nowhere);
         IndexRecord promised = index.record(inode);
@@ -186,7 +188,8 @@ public final class Leftovers {
                 remove(file);
             }
         } else if (name.use() == StagedName.Use.PLACE && name.expected().equals(StagedName.NOTHING)) {
-            // The target name was free, so no file was replaced. This can only be a part of the new content.
+            // The file was going to be created under a free name, so it cannot be a replaced file. It can only be
+            // an incomplete copy of the new content.
             remove(file);
         } else {
             if (name.expected().startsWith("f")) {
@@ -209,7 +212,7 @@ public final class Leftovers {
         return known == null ? RelativePath.ROOT.child(Name.of("recovered")) : known;
     }
 
-    /// Writes the index record of a directory that the previous run created just before it ended, see
+    /// Writes the missing index record of a directory that the node created just before it stopped, see
     /// [Staging#announce].
     private void recordDirectory(StagedName name, Location note) throws IOException {
         RelativePath path = RelativePath.of(note.root().readlink(note.path()));
@@ -235,9 +238,9 @@ public final class Leftovers {
         remove(note);
     }
 
-    /// Makes the record of the file that was about to be replaced the main record of its entry again. This
-    /// requires a search, because the index has that record only by inode, and a user may have renamed the file
-    /// since then.
+    /// Points a catalog entry back to its old file after the replacement of that file was interrupted. The whole
+    /// index has to be searched, because the old file is now indexed only by inode, and a user may have renamed
+    /// it.
     private void restoreDisplaced(EntryId entry) {
         List<IndexRecord> displaced = new ArrayList<>();
         if (index.main(entry) == null) {
@@ -259,8 +262,9 @@ public final class Leftovers {
         }
     }
 
-    /// Returns a file or directory to the folder that an older release had moved here until its name became free.
-    /// Only older releases stored such files here, so the path in the index record does not matter.
+    /// Returns a file or directory from the staging directory to the folder. Older releases parked files in the
+    /// staging directory until their new names became free. Only those releases did so, and the path in the index
+    /// record therefore does not matter.
     private void returnToFolder(Name name, Location file, Stamp stamp) throws IOException {
         IndexRecord record = index.record(Inode.of(stamp, new DiskName(Inode.ASIDE, name)));
         if (record == null) {

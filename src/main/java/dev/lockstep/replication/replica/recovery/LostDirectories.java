@@ -19,23 +19,23 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Recreates the index records of directories after a power loss has taken them. A directory without a record
-/// counts as new. If the cluster has moved or deleted it in the meantime, proposing it would bring it back with
-/// all its contents. Only the control loop uses this class.
+/// Recreates the index records of directories if those records were lost in a power loss. A directory without an
+/// index record looks new. If the cluster has moved or deleted the directory in the meantime, proposing it would
+/// bring it back with all its contents. Only the control loop uses this class.
 final class LostDirectories {
     private static final int LINES_AT_ONCE = 1000;
 
     private final Catalog catalog;
     private final FolderIndex index;
     private final Observation observation;
-    /// The directories that were moved or deleted since the last sync point, by their former parent and name.
+    /// The directories that were moved or deleted since the last checkpoint, by their former parent and name.
     private final Map<Child, EntryId> departed = new HashMap<>();
 
     private long readIndex;
 
     private record Child(EntryId parent, Name name) {}
 
-    /// @param syncedIndex the log index of the last sync point
+    /// @param syncedIndex the log index of the last checkpoint (sync point)
     LostDirectories(Catalog catalog, FolderIndex index, Observation observation, long syncedIndex) {
         this.catalog = catalog;
         this.index = index;
@@ -43,11 +43,11 @@ final class LostDirectories {
         this.readIndex = syncedIndex;
     }
 
-    /// Recreates the record of a directory, and the missing records of its ancestors, from the top down. It stops
-    /// at a directory that matches no entry, or whose entry belongs to another directory in the folder. Such a
-    /// directory is really new.
+    /// Recreates the missing index records of a directory and its ancestors, from the top down. Stops at a
+    /// directory that is really new. A directory is new if it matches no catalog entry, or if another directory
+    /// in the folder already represents that entry.
     ///
-    /// @param isDoubtful tells whether the power loss may have taken the record of a directory
+    /// @param isDoubtful tells whether the index record of a directory may have been lost
     void record(Item directory, Predicate<Item> isDoubtful) {
         Deque<Item> unknown = new ArrayDeque<>();
         for (Item at = directory;
@@ -65,8 +65,8 @@ final class LostDirectories {
         }
     }
 
-    /// Returns the directory entry that has this name in the catalog, or that had it after the last sync point.
-    /// Returns null if there is none.
+    /// Returns the catalog entry of the directory with this name and parent. A directory that was moved or
+    /// deleted after the last checkpoint is found under its old name. Returns null if there is no such entry.
     private @Nullable EntryId entryOf(Item item) {
         IndexRecord above = index.record(item.diskName().directory());
         if (above == null && !item.diskName().directory().equals(Inode.ROOT)) {

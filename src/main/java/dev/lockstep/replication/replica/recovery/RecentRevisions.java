@@ -11,15 +11,15 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The revisions that were committed or superseded since the last sync point. They help to identify files whose
-/// index records were lost in a power loss.
+/// The revisions that were committed or superseded since the last checkpoint (sync point). They help to identify
+/// files whose index records were lost in a power loss.
 ///
 /// @param byMtime the revisions by their modification time in nanoseconds
 /// @param byOldPath the entries that were moved, by their path before the move
 record RecentRevisions(Map<Long, HistoryRecord> byMtime, Map<RelativePath, EntryId> byOldPath) {
-    /// The maximum number of current revisions, and of superseded revisions, that are collected. Only the first
-    /// revisions after the last sync point can have reached the folder before the power loss. The node may have
-    /// received any number of later revisions since it restarted.
+    /// The maximum number of revisions to collect. The limit applies separately to current and to superseded
+    /// revisions. It is safe because only the first revisions after the last checkpoint can have reached the
+    /// folder before the power loss. The node may have received any number of later revisions since it restarted.
     static final int COUNT_MAX = 20_000;
 
     /// Collects the revisions after `syncedIndex`. This reads the whole catalog.

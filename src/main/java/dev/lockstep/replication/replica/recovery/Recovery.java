@@ -15,19 +15,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Coordinates the crash recovery of the folder. `LastRun` classifies an unclean shutdown as a kill if the boot
-/// and the mounts are still the same, and as a power loss otherwise. A failed sync also counts as a power loss.
+/// Coordinates the crash recovery of the folder. `LastRun` classifies an unclean shutdown as a killed process if
+/// the machine was not rebooted and the mounts are unchanged, and as a power loss otherwise. A failed sync to
+/// disk is also treated as a power loss.
 ///
-/// - In both cases, [Leftovers] first handles the files that were being moved between the folder and the state
+/// - In both cases, [Leftovers] first recovers the files that were being moved between the folder and the state
 ///   directory. This happens before the first scan.
-/// - A kill loses no writes, only inotify events. The files that were placed since the last sync point are
-///   therefore read once more, in case a program wrote to them at that time.
-/// - A power loss may tear any write since the last sync point ([SyncPoints] makes one every 5 s). The files that
-///   have changed since then are read before anything is planned, and [AfterPowerLoss] lets the log win. Torn and
-///   missing files are placed again, and content that matches no revision is kept in the history of its path.
+/// - A kill loses no writes, only inotify events. The files that were written since the last checkpoint (sync
+///   point) are therefore read once more, in case a program wrote to them at that time.
+/// - A power loss may damage any write since the last checkpoint ([SyncPoints] makes one every 5 s). The files
+///   that have changed since then are read before reconciliation runs, and [AfterPowerLoss] restores the
+///   committed state. Incomplete and missing files are written again, and content that matches no revision is
+///   kept in the history of its path.
 ///
-/// This class also runs `DoubtfulFiles` in each turn. Only the control loop uses it, unless a method says
-/// otherwise.
+/// This class also runs `DoubtfulFiles` in each iteration of the control loop. Only the control loop uses this
+/// class, unless a method says otherwise.
 public final class Recovery implements TurnTaker {
     private static final long NANOS_MAX = 60_000_000_000L;
     private static final long LOOK_NANOS = 50_000_000L;
@@ -38,7 +40,7 @@ public final class Recovery implements TurnTaker {
     private final Scans scans;
     private final Background background;
     private final DirtySet dirty;
-    /// The entries that still differed when the search for damage ended, and that have not been placed since.
+    /// The entries that still have to be restored after a power loss.
     private final Set<EntryId> damaged = new HashSet<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private long endsNanos;
@@ -61,7 +63,8 @@ public final class Recovery implements TurnTaker {
         this.dirty = dirty;
     }
 
-    /// Prepares the recovery that the end of the previous run requires. Call this before the loop starts.
+    /// Chooses the kind of recovery according to how the previous run ended. Call this before the control loop
+    /// starts.
     public void after(PreviousRun before) {
         if (before.wasKilled()) {
             proof.doubtPlacedSince(before.syncedNanos());
@@ -95,9 +98,9 @@ public final class Recovery implements TurnTaker {
         var _ = done.thenRun(task);
     }
 
-    /// Returns whether the damaged files have also been restored. Programs should wait for this, because
-    /// appending to a file that is still truncated creates a conflict with the program's own earlier writes. The
-    /// wait also ends if no damaged file has been restored for a minute. Thread-safe.
+    /// Returns whether the files that a power loss has damaged are restored. Programs should wait for this,
+    /// because appending to a file that is still truncated creates a conflict with the program's own earlier
+    /// writes. The wait also ends if no damaged file has been restored for a minute. Thread-safe.
     public boolean isRepaired() {
         return isRepaired;
     }
@@ -122,16 +125,17 @@ public final class Recovery implements TurnTaker {
         return isRepaired || !isDone() ? restNanos : Math.min(restNanos, LOOK_NANOS);
     }
 
-    /// Marks the damaged files in the dirty set as outdated, so that the next plan replaces them.
+    /// Marks the files that a power loss has damaged as outdated, so that reconciliation replaces them.
     ///
-    /// @return false while files are still being examined. Nothing may be planned during that time
+    /// @return false while files are still being examined. Reconciliation must not run during that time
     public boolean markDamaged(long nowNanos) {
         AfterPowerLoss loss = Objects.requireNonNull(afterPowerLoss);
         if (loss.readInBackground(dirty, background)) {
             return false;
         }
         loss.settle(dirty);
-        // The wait for the scan has a timeout, because a file may be unreadable or may never stop changing.
+        // Finish when the scan is done, or after a timeout. The timeout is needed because a file may be
+        // unreadable or may never stop changing.
         if (scans.size() == 0 || nowNanos - endsNanos > 0) {
             loss.restoreBeginnings();
             damaged.addAll(dirty.entries());

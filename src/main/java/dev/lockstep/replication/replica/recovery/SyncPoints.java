@@ -32,15 +32,15 @@ import org.slf4j.LoggerFactory;
 /// longer needs the log, and the log is truncated only up to a sync point.
 ///
 /// First, every content that arrived in a commit up to that index is stored in the folder, in the staging
-/// directory or in the history. Then one sync of the file systems makes these contents, the folder index and the
-/// catalog durable. Each sync point also writes the notes of [FolderAge] and [WaitingChanges].
+/// directory or in the history. Then one syncfs of each file system makes these contents, the folder index and
+/// the catalog durable. Each sync point also stores the recovery information of [FolderAge] and [WaitingChanges].
 ///
 /// Only the control loop uses this class. A worker does the writing and syncing.
 public final class SyncPoints implements TurnTaker {
-    /// The interval between sync points while any write is not durable yet.
+    /// The interval between checkpoints while there are writes that are not durable yet.
     private static final long EVERY_NANOS = 5_000_000_000L;
-    /// The shorter interval while new local changes cannot be committed, because only this disk has those
-    /// changes.
+    /// The interval between checkpoints while local changes cannot be committed. It is shorter than usual because
+    /// those changes exist only on this disk.
     private static final long STALLED_NANOS = 1_000_000_000L;
     private static final Logger log = LoggerFactory.getLogger(SyncPoints.class);
 
@@ -65,7 +65,7 @@ public final class SyncPoints implements TurnTaker {
     /// The reason why the last sync failed; null if it succeeded.
     private volatile @Nullable String failure;
 
-    /// The notes that a sync point writes in addition to the file contents.
+    /// The recovery information that each checkpoint stores in addition to the file contents.
     public static final class Notes {
         private final FolderAge age;
         private final WaitingChanges waiting;
@@ -80,11 +80,12 @@ public final class SyncPoints implements TurnTaker {
 
     private record Request(long logIndex, CompletableFuture<Void> done) {}
 
-    /// A sync point that is in progress.
+    /// A checkpoint that is in progress.
     ///
-    /// @param writes the number of writes to the folder index that the sync point covers
-    /// @param toStage the contents of entries that still have to be placed
-    /// @param others the remaining contents from the log, which may have been superseded before they were placed
+    /// @param writes the number of writes to the folder index that the checkpoint covers
+    /// @param toStage the contents of the files that still have to be written to the folder
+    /// @param others the remaining contents from the Raft log. Some of them may have been superseded before they
+    ///     reached the folder
     /// @param released the staged copies that are no longer needed once the folder is durable
     private record Point(
             long logIndex, long writes, Map<Digest, Bytes> toStage, Map<Digest, Bytes> others, Set<Digest> released) {}
@@ -108,30 +109,30 @@ public final class SyncPoints implements TurnTaker {
         this.lastNanos = clock.getAsLong();
     }
 
-    /// Continues from the last sync point of the previous run.
+    /// Continues from the last checkpoint of the previous run.
     ///
-    /// @param last the log index of that sync point
-    /// @param onPoint receives each new sync point, on a worker thread
+    /// @param last the log index of that checkpoint
+    /// @param onPoint receives each new checkpoint, on a worker thread
     public void continueFrom(long last, Consumer<SyncPoint> onPoint) {
         syncedIndex = last;
         onSynced = onPoint;
     }
 
-    /// Returns the reason why the last sync failed, or empty if it succeeded. While syncs fail, a power loss may
-    /// leave this node with only the superseded revisions of recently changed files.
+    /// Returns the reason why the last sync to disk failed, or empty if it succeeded. While syncs fail, a power
+    /// loss could destroy the newest revisions on this node and leave only older revisions.
     public Optional<String> failure() {
         return Optional.ofNullable(failure);
     }
 
-    /// Sets the condition under which sync points are made at the shorter interval.
+    /// Sets the condition under which checkpoints are made every second instead of every 5 s.
     ///
     /// @param stalled tells whether local changes are waiting because the cluster does not accept them
     public void hurryWhile(BooleanSupplier stalled) {
         isStalled = stalled;
     }
 
-    /// Notes that the proposal of a large file is decided. A staged copy of its content is kept until the next
-    /// sync point has made the file in the folder durable.
+    /// Allows the staged copy of a large file to be released, because the outcome of the file's proposal has
+    /// arrived. The copy is kept until the next checkpoint has made the file in the folder durable.
     public void release(Digest digest) {
         released.add(digest);
     }
@@ -142,8 +143,9 @@ public final class SyncPoints implements TurnTaker {
         return done;
     }
 
-    /// Begins a sync point if one was requested or is due. A periodic sync point covers only the commits that are
-    /// already in the folder, if possible, so that contents that are about to be placed do not have to be staged.
+    /// Begins a checkpoint if one was requested or is due. If possible, a periodic checkpoint covers only the
+    /// commits that are already in the folder. That avoids staging files that are about to be written to the
+    /// folder anyway.
     @Override
     public void step(long nowNanos) {
         long handledIndex = backlog.handledIndex();
@@ -170,8 +172,8 @@ public final class SyncPoints implements TurnTaker {
         return Math.max(0, lastNanos + everyNanos - clock.getAsLong());
     }
 
-    /// Returns whether anything may need a sync. This is always true while changes are stalled, because the
-    /// folder may then contain changes that the scan has not read.
+    /// Returns whether a sync to disk may be needed. This is always true while local changes cannot be committed,
+    /// because the folder may then contain changes that the scan has not read.
     private boolean isDirty() {
         return backlog.handledIndex() > syncedIndex || index.writes() > syncedWrites || isStalled.getAsBoolean();
     }
@@ -283,7 +285,8 @@ public final class SyncPoints implements TurnTaker {
     private void dropPlaced(Point point) {
         Set<Digest> waiting = backlog.awaited(point.toStage().keySet());
         for (Digest digest : point.toStage().keySet()) {
-            // A placed entry stays in the backlog for one more plan, so `waiting` alone is not enough.
+            // An entry leaves the backlog only one reconciliation plan after it was written, so `waiting` may
+            // include contents that are already in the folder.
             try {
                 if (contents.inline().placedIn(digest) != null
                         || (!waiting.contains(digest) && backlog.deferred().isEmpty())) {

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Keeps notes in the folder index about the local changes that are waiting for their commit. After a power loss,
-/// a noted change is known to be a program's work rather than damage, regardless of its timestamps.
+/// these notes prove that a program made a change, so the change is not mistaken for damage.
 ///
 /// Each note is a checksum of one part of a change, such as the content or the name. Only the control loop
 /// changes the notes.
@@ -22,8 +22,8 @@ public final class WaitingChanges {
     private final FolderIndex index;
     private final Observation observation;
     private Set<Long> noted;
-    /// The names whose files programs had rewritten at the last [#write]. `syncedRewritten` has the subset whose
-    /// bytes a sync has made durable. Only that subset is stored in the notes.
+    /// Checksums of the file names that had an uncommitted edit at the last call of [#write]. `syncedRewritten`
+    /// is the subset whose edits have been synced to disk. Only that subset is stored in the folder index.
     private Set<Long> rewritten = Set.of();
     private Set<Long> syncedRewritten = Set.of();
     private long seenChanges;
@@ -33,7 +33,8 @@ public final class WaitingChanges {
         NAME,
         ATTRIBUTES,
         MISSING,
-        /// A sync has made a program's bytes at this name durable. Later content at the name continues that work.
+        /// A program's edit of the file with this name has been synced to disk. Any later content under the same
+        /// name is treated as a continuation of that edit.
         REWRITTEN
     }
 
@@ -45,15 +46,16 @@ public final class WaitingChanges {
 
     // --- at sync points ---
 
-    /// Returns whether [#write] may have new notes to write.
+    /// Returns whether the set of uncommitted changes may differ from the stored set, so that [#write] has to be
+    /// called.
     boolean mayHaveChanged() {
         return observation.changes() != seenChanges || !noted.containsAll(syncedRewritten);
     }
 
-    /// Replaces the notes with the current changes. The next sync of the file system makes both the notes and the
-    /// changed files durable.
+    /// Stores checksums of the current uncommitted changes in the folder index, replacing the previous checksums.
+    /// The next sync to disk makes both the checksums and the changed files durable.
     ///
-    /// @return whether a sync is needed, because the notes have changed or more files were rewritten
+    /// @return whether a sync is needed, because the checksums have changed or more files were edited
     boolean write() {
         seenChanges = observation.changes();
         Set<Long> now = new HashSet<>();
@@ -79,7 +81,8 @@ public final class WaitingChanges {
             notes.add(missing(file));
             return;
         }
-        // A new file gets all three notes, because it has a record after the restart if its proposal commits.
+        // For a new file, store the name, the attributes and the content. If its proposal is committed, the file
+        // has an index record after the restart, and any of the three may differ from that record.
         IndexRecord record = index.record(file);
         if (record == null || !item.diskName().equals(record.diskName())) {
             notes.add(name(item));
@@ -98,7 +101,7 @@ public final class WaitingChanges {
         }
     }
 
-    /// Reports that the sync after [#write] has succeeded.
+    /// Reports that the sync to disk that followed [#write] has succeeded.
     void synced() {
         syncedRewritten = rewritten;
     }
@@ -110,7 +113,8 @@ public final class WaitingChanges {
         return noted.contains(content(item));
     }
 
-    /// Returns whether a sync before the power loss had made a program's edit of `base` at this name durable.
+    /// Returns whether a program had edited the revision `base` under this file name, and that edit was synced to
+    /// disk before the power loss.
     boolean hasRewritten(Item item, IndexRecord base) {
         return noted.contains(rewritten(item, base));
     }

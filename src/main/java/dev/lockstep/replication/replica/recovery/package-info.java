@@ -1,6 +1,6 @@
-/// Makes the folder durable at sync points, and repairs it after a crash or a power loss. In: how the previous
-/// run ended, and the files that it left on disk. Out: sync points, and corrected index records that make the
-/// next plan replace damaged files.
+/// Makes the folder durable at checkpoints called sync points, and repairs the folder after a crash or a power
+/// loss. In: how the previous run ended, and the files that it left on disk. Out: sync points, and corrected
+/// index records that make reconciliation replace damaged files.
 ///
 /// Start reading at [Recovery]. [SyncPoints] makes the checkpoints, and [AfterPowerLoss] decides what happens to
 /// each file that was written after the last checkpoint. [FolderAge] detects a folder that was restored to an

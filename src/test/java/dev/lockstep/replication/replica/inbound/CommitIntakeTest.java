@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CommitIntakeTest {
-    /// The thread that applies the log blocks when it is far ahead of the folder, but it must not block
-    /// indefinitely.
+    /// The thread that applies the Raft log is blocked while too many commits are waiting to be written to the
+    /// folder. That thread must eventually continue.
     @Test
     void commitsBeyondTheBackpressureLimitAreAllWrittenToTheFolder(@TempDir Path home) throws Exception {
         SoloFolder solo = new SoloFolder(home);

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests a folder that is restored from a backup, including its extended attributes, while its folder index is
-/// kept.
+/// Tests a folder that is restored from a backup, including extended attributes, while the node keeps its newer
+/// folder index.
 final class OlderDisksTest {
     private static final Map<String, String> CURRENT =
             Map.of("created", "new", "edited", "new", "kept", "same", "moved/to", "text");
@@ -42,7 +42,7 @@ final class OlderDisksTest {
         solo.stopInOrder();
         copy(solo.folder, home.resolve("backup"));
         solo.start();
-        // The local history stands in for a peer that has the content.
+        // This test has no peer to download from, so put the content into the local history.
         solo.contents().keepHistory(SoloFolder.file("new").digest(), Bytes.utf8("new"));
         solo.peerCreates("created", "new");
         solo.peerEdits("edited", "new");
@@ -166,8 +166,8 @@ final class OlderDisksTest {
         assertThat(solo.logIndex()).isEqualTo(logIndex);
     }
 
-    /// The journal has no records for the files in a moved directory, and restoring a backup gives them new
-    /// inodes.
+    /// These files are hard to recognize. The journal does not list the files inside a moved directory, and
+    /// restoring a backup gives them new inodes.
     @Test
     void filesMovedSinceTheBackupNeitherReappearNorOverwriteOtherFiles() throws Exception {
         for (String path :

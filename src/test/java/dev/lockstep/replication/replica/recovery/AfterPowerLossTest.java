@@ -136,7 +136,8 @@ final class AfterPowerLossTest {
         assertKept("file", "nobody knows this");
     }
 
-    /// A program that appended to a file that is still truncated would conflict with its own earlier writes.
+    /// Programs should start only after the repair. A program that appends to a file that is still truncated
+    /// would cause a conflict with its own earlier writes.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void repairWaitsForDamagedFilesUntilATimeout(boolean isComing) throws Exception {

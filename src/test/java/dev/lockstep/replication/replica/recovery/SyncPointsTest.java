@@ -40,7 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that every content is on disk before a sync point allows the log to be truncated.
+/// Tests that every file content is on disk before a checkpoint (sync point) allows the Raft log to be truncated.
 final class SyncPointsTest {
 
     @TempDir
@@ -73,7 +73,7 @@ final class SyncPointsTest {
         assertThat(solo.names("staged")).containsExactly(digest("two"));
         assertThat(solo.names("history")).containsExactly(digest("one"));
         for (int i = 0; i < 20; i++) {
-            // Each scan of the path causes another attempt to place the file.
+            // Each scan of the path causes another attempt to write the file to the folder.
             solo.barrier(true);
             assertThat(solo.names("staged")).containsExactly(digest("two"));
         }
@@ -119,7 +119,8 @@ final class SyncPointsTest {
         assertThat(solo.names("staged")).isEmpty();
     }
 
-    /// A placed entry stays in the backlog until the next plan, so it looks as if it still needed its content.
+    /// An entry stays in the backlog for a short time after it was written to the folder. The checkpoint must not
+    /// conclude that the content still has to be staged.
     @Test
     void contentJustWrittenToTheFolderIsNotStoredTwice() throws Exception {
         solo.start();
@@ -160,7 +161,8 @@ final class SyncPointsTest {
         assertThat(solo.names("history")).isEmpty();
     }
 
-    /// The kernel reports lost writes only once, and later syncs succeed.
+    /// The kernel reports lost writes only once. A later syncfs succeeds although the data is gone, so the node
+    /// must not trust it.
     @Test
     void failedSyncfsPreventsAllLaterSyncPoints() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
@@ -176,7 +178,8 @@ final class SyncPointsTest {
         assertThat(solo.syncedIndex).hasValueLessThan(logIndex);
     }
 
-    /// Exiting immediately would not help, because the restarted process could not write either.
+    /// The failed sync requires a restart. The node exits only after syncs have succeeded for ten minutes,
+    /// because a restart on a full disk would not help.
     @Test
     void fullDiskMakesTheNodeExitOnlyAfterSpaceIsFreed() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
