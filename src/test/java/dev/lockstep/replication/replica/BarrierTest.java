@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests barriers. Once a barrier has completed, all earlier changes in the folder are committed, so they survive
-/// the loss of this node.
+/// Tests barriers, which implement `lockstep sync`. Once a barrier has completed, all earlier changes in the
+/// folder are committed, so they survive the loss of this node.
 final class BarrierTest {
     @TempDir
     private Path home;
@@ -59,7 +59,7 @@ final class BarrierTest {
 
     /// A commit from before the restart may not have been written to the folder yet.
     @Test
-    void noCommitCountsAsPlacedUntilTheFolderIsComparedWithTheCatalog() throws Exception {
+    void restartedNodeChecksTheFolderBeforeReportingCommitsAsWritten() throws Exception {
         solo.stop();
         Entry missing = solo.peerCreates("f", "committed before the kill");
         solo.launchAfterKill();
@@ -82,7 +82,7 @@ final class BarrierTest {
 
     /// A program keeps one file open for longer than a normal save takes.
     @Test
-    void waitForPlacedCommitsSkipsFileThatIsOpenForWriting() throws Exception {
+    void syncReportsAnIncomingFileThatIsOpenForWriting() throws Exception {
         solo.peerCreates("open", "one");
         solo.awaitSettled();
         long before = solo.logIndex();
@@ -109,9 +109,10 @@ final class BarrierTest {
         assertThat(solo.files()).containsEntry("open", "three");
     }
 
-    /// The node never tries to write the file itself, because its directory does not exist.
+    /// The parent directory cannot be created, so the node never even tries to write the file. The wait has to
+    /// end anyway.
     @Test
-    void waitForPlacedCommitsSkipsFilesWhoseDirectoryCannotBeCreated() throws Exception {
+    void syncReportsAnIncomingDirectoryThatCannotBeCreated() throws Exception {
         solo.stop();
         solo.seen = root -> FaultyRoot.of(root, faults);
         solo.start();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests a file that a program writes again while its previous change is undecided. The test controls the clock.
+/// Tests a file that is modified again before its previous change is committed. The test controls the clock.
 final class BusyFilesTest {
     private static final RelativePath A = RelativePath.of("a");
 
@@ -41,9 +41,9 @@ final class BusyFilesTest {
         solo.close();
     }
 
-    /// Without this delay, a file that changes constantly would cause an endless series of proposals.
+    /// Without the debounce delay, a file that changes constantly would cause an endless series of proposals.
     @Test
-    void writeDuringAPendingProposalIsProposedAfterTheSettleTime() throws Exception {
+    void fileModifiedDuringACommitIsProposedAfterTheDebounceDelay() throws Exception {
         int proposals = writeDuringProposal(Hint.Cause.CLOSED, Hint.Cause.MODIFIED);
         awaitDecided();
         assertThat(solo.status().isSettled()).isFalse();
@@ -54,7 +54,7 @@ final class BusyFilesTest {
 
     /// A write through a memory mapping causes no event. The mapping keeps the file open.
     @Test
-    void writeWithoutAnEventIsDetectedAfterTheSettleTime() throws Exception {
+    void modificationWithoutAnEventIsDetectedAfterTheDebounceDelay() throws Exception {
         try (var _ = FileChannel.open(file, StandardOpenOption.WRITE)) {
             writeDuringProposal(Hint.Cause.MODIFIED, null);
             awaitDecided();
@@ -64,14 +64,14 @@ final class BusyFilesTest {
     }
 
     @Test
-    void fileClosedDuringAPendingProposalIsProposedWithoutDelay() throws Exception {
+    void fileClosedDuringACommitIsProposedWithoutDelay() throws Exception {
         writeDuringProposal(Hint.Cause.CLOSED, Hint.Cause.CLOSED);
         assertCommitted("third");
     }
 
-    /// Saves the file, and writes to it again while the proposal for the first save is held.
+    /// Saves the file, and writes to it again while the commit of the first save is delayed.
     ///
-    /// @return the total number of proposals, including the one for the first save
+    /// @return the total number of proposals, including the proposal for the first save
     private int writeDuringProposal(Hint.Cause first, Hint.@Nullable Cause secondCause) throws IOException {
         int before = solo.proposals();
         CompletableFuture<Void> hold = solo.holdProposals();

@@ -24,10 +24,10 @@ class HintsTest {
         return new Hint.Dirty(RelativePath.of("f" + number), Hint.Cause.CLOSED);
     }
 
-    /// Otherwise a node that gets events for a million files would process no commits, and its own proposals
-    /// would stay undecided.
+    /// The control loop must not process all queued events at once. Otherwise a node with events for a million
+    /// files would process no commits for a long time, not even the commits of its own proposals.
     @Test
-    void controlLoopAnswersRequestsWhileManyHintsAreQueued() throws Exception {
+    void controlLoopAnswersRequestsWhileManyFileEventsAreQueued() throws Exception {
         SoloFolder solo = new SoloFolder(home);
         try {
             solo.start();
@@ -44,7 +44,7 @@ class HintsTest {
 
     /// The scan of a new directory reads its files before their events arrive.
     @Test
-    void filesThatWereReadAheadOfTheirEventsAreProposedTogether() throws Exception {
+    void filesScannedBeforeTheirEventsArriveAreProposedTogether() throws Exception {
         SoloFolder solo = new SoloFolder(home);
         try {
             solo.start();
@@ -74,7 +74,7 @@ class HintsTest {
     }
 
     @Test
-    void hintQueueOverflowCausesAScanOfTheWholeFolder() {
+    void eventQueueOverflowCausesAFullScan() {
         Hints hints = new Hints();
         for (int i = 0; i < 2 * MANY; i++) {
             assertThat(hints.add(hint(i))).isEqualTo(i == 0);

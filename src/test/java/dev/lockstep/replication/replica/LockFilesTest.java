@@ -46,7 +46,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void firstCommittedLockFileReplacesTheOtherWithoutAConflictCopy() throws Exception {
+    void firstCommittedLockFileWinsWithoutAConflictCopy() throws Exception {
         openAtTheSameTime();
         solo.awaitSettled();
         assertThat(solo.files()).isEqualTo(Map.of(LOCK, "theirs"));
@@ -94,9 +94,10 @@ final class LockFilesTest {
         assertThat(solo.proposals()).isEqualTo(proposals);
     }
 
-    /// The proposal is decided while the node is down, so only the folder index remembers it.
+    /// The cluster rejects this node's lock file while the node is down. After the restart, only the folder index
+    /// shows that the proposal was sent.
     @Test
-    void lockFileThatLostWhileTheNodeWasDownIsReplacedAfterRestart() throws Exception {
+    void losingLockFileIsReplacedEvenAfterARestart() throws Exception {
         CompletableFuture<Void> held = openButHold();
         solo.peerCreates(LOCK, "theirs");
         solo.stop();
@@ -153,7 +154,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void lockstepgeneratedFileAddsPatternsAndOverridesBuiltInPatterns() throws Exception {
+    void userCanAddAndOverridePatternsForGeneratedFiles() throws Exception {
         Files.writeString(solo.folder.resolve(".lockstepgenerated"), "\uFEFFsitemap.xml\r\n!Thumbs.db\r\n");
         Files.writeString(solo.folder.resolve("plan.dwg"), "drawing");
         solo.awaitSettled();
@@ -177,7 +178,7 @@ final class LockFilesTest {
                 "storage/framework/views/.gitignore",
                 "__pycache__/notes.txt"
             })
-    void handWrittenFileThatResemblesAGeneratedFileBecomesAConflictCopy(String path) throws Exception {
+    void fileThatOnlyLooksGeneratedBecomesAConflictCopy(String path) throws Exception {
         Files.createDirectories(solo.folder.resolve(path).getParent());
         solo.awaitSettled();
         saveAtTheSameTime(path, () -> Files.writeString(solo.folder.resolve(path), "ours"));
@@ -186,7 +187,7 @@ final class LockFilesTest {
 
     /// A swap file may contain the only copy of unsaved text.
     @Test
-    void droppedSwapFileAppearsInTheHistoryAndTheJournal() throws Exception {
+    void discardedVimSwapFileAppearsInHistoryAndJournal() throws Exception {
         RelativePath path = RelativePath.of(".notes.txt.swp");
         saveAtTheSameTime(".notes.txt.swp", () -> Files.writeString(solo.folder.resolve(".notes.txt.swp"), "ours"));
 

@@ -85,12 +85,12 @@ final class OwnersTest {
     }
 
     @Test
-    void ownerThatDoesNotExistLocallyIsNotProposedAsAChange() throws Exception {
+    void locallyUnknownOwnerIsKeptInTheCatalog() throws Exception {
         assertWhatCannotBeSetIsKept(STRANGER, "does not exist here");
     }
 
     @Test
-    void ownerThatTheNodeMayNotSetIsNotProposedAsAChange() throws Exception {
+    void deniedChownDoesNotChangeTheReplicatedOwner() throws Exception {
         OrdinaryUser.own(home);
         OrdinaryUser.run(() -> {
             assertWhatCannotBeSetIsKept(WEB, "is not set here");
@@ -134,7 +134,7 @@ final class OwnersTest {
     }
 
     @Test
-    void fileCreatedByRootGetsItsDirectorysOwnerOnOtherNodes() throws Exception {
+    void rootOwnedFileInheritsTheDirectoryOwnerOnOtherNodes() throws Exception {
         assumeMayChown();
         give("", WEB);
         solo.start();
@@ -150,7 +150,7 @@ final class OwnersTest {
     }
 
     @Test
-    void privateFileOfRootThatInheritsAnotherOwnerIsReported() throws Exception {
+    void statusWarnsIfRootsPrivateFileGetsAnotherOwner() throws Exception {
         assumeMayChown();
         give("", WEB);
         solo.start();
@@ -184,9 +184,10 @@ final class OwnersTest {
         assertThat(unset()).isEmpty();
     }
 
-    /// The user who has this id on this node is not the user who had it on the other node.
+    /// The id has no user name on the other node, but belongs to `www-data` on this node. The two are therefore
+    /// different users.
     @Test
-    void numericOwnerThatIsANamedLocalUserIsNotSetAutomatically() throws Exception {
+    void numericOwnerIsNotSetIfALocalUserHasThatId() throws Exception {
         assumeMayChown();
         int web = (int) Files.getAttribute(give("", WEB), "unix:uid");
         give("", "root");
@@ -205,8 +206,8 @@ final class OwnersTest {
         assertThat(owners("f")).isEqualTo("+" + web + ":+" + web);
     }
 
-    /// Older releases did not replicate numeric owners. An upgrade must not cause a proposal for each of their
-    /// files.
+    /// Older releases did not replicate numeric owners. After an upgrade, the node must not propose an owner
+    /// change for every existing file.
     @Test
     void inheritedNumericOwnerIsProposedOnlyAfterAnExplicitChown() throws Exception {
         assumeMayChown();
@@ -248,7 +249,7 @@ final class OwnersTest {
     }
 
     @Test
-    void chownToRootIsReplicatedButReplacingAFileAsRootSetsNoOwner() throws Exception {
+    void rootIsReplicatedAsOwnerOnlyAfterAnExplicitChown() throws Exception {
         assumeMayChown();
         for (String path : new String[] {"given", "replaced"}) {
             Files.writeString(solo.folder.resolve(path), "content");

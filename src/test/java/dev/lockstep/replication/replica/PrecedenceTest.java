@@ -42,8 +42,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class PrecedenceTest {
-    /// A clock that is an hour ahead. The tests send no close events, so files must look old to count as
-    /// complete.
+    /// A clock that is an hour ahead. The tests send no close events, so the node treats a file as complete only
+    /// if the file looks old.
     private static final InstantSource LATER = InstantSource.offset(InstantSource.system(), Duration.ofHours(1));
 
     private static final String LARGE = "123456789\n".repeat(4000);
@@ -68,7 +68,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void joinWithTheirsRevertsLocalFilesAndKeepsCopiesOfThem() throws Exception {
+    void joinPreferringTheClusterRevertsLocalFilesAndKeepsCopies() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.THEIRS);
 
         node.startWithLog();
@@ -83,7 +83,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void joinWithOursCommitsDifferingFilesAsNewRevisions() throws Exception {
+    void joinPreferringLocalFilesCommitsNewRevisions() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.OURS);
         EntryId page = node.entry("site/page").id();
 
@@ -121,7 +121,7 @@ final class PrecedenceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void readerRevertsEveryLocalChangeAndKeepsEveryWrittenFile(int seed) throws Exception {
+    void readerNodeRevertsAllLocalChangesAndKeepsCopies(int seed) throws Exception {
         SoloFolder node = reader();
         Map<String, String> agreed = new TreeMap<>();
         for (String directory : List.of("a", "b", "a/c")) {
@@ -133,7 +133,7 @@ final class PrecedenceTest {
         }
         node.awaitSettled();
         for (String text : agreed.values()) {
-            // The local history stands in for the servers from which a reader would fetch the contents.
+            // This test has no peers to download from, so put the contents into the local history.
             node.contents().keepHistory(Digest.of(Bytes.utf8(text)), Bytes.utf8(text));
         }
         Random random = new Random(seed);
@@ -154,7 +154,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void historyRecordsOfADisconnectedReaderSurviveAKillAndAreSentOnce() throws Exception {
+    void unsentHistoryRecordsSurviveACrashAndAreSentOnce() throws Exception {
         SoloFolder node = reader();
         var _ = node.holdAllProposals();
         int count = Proposal.CHANGES_MAX + 6;
@@ -182,7 +182,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void historyRecordCommittedJustBeforeAKillIsNotSentAgain() throws Exception {
+    void historyRecordCommittedJustBeforeACrashIsNotSentAgain() throws Exception {
         SoloFolder node = reader();
         Files.writeString(node.folder.resolve("opens-the-session"), "first");
         node.awaitSettled();
@@ -240,7 +240,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void appendsToAnOpenLogShareOneCopyAndStayReadableAfterARemoteEdit() throws Exception {
+    void revertedAppendsToAnOpenLogFileAreStoredInOneCopy() throws Exception {
         SoloFolder node = readerWithLog();
 
         try (OutputStream log = Files.newOutputStream(node.folder.resolve("app.log"), StandardOpenOption.APPEND)) {
@@ -297,7 +297,7 @@ final class PrecedenceTest {
         return node;
     }
 
-    /// Stages a content locally. This stands in for the servers from which a reader would fetch it.
+    /// Puts a file content into the staging directory, because this test has no peers to download from.
     private static void serve(SoloFolder node, String text) throws IOException {
         node.contents().stage(SoloFolder.file(text).digest(), Bytes.utf8(text));
     }

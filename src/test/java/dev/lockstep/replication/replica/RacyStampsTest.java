@@ -51,7 +51,7 @@ final class RacyStampsTest {
     }
 
     @Test
-    void editWithUnchangedStatDataIsDetectedThroughItsEvent() throws Exception {
+    void editWithUnchangedStatDataIsDetectedThroughInotify() throws Exception {
         editUnseenBy(() -> {
             hint();
             solo.until(() -> holds("one"));
@@ -71,7 +71,7 @@ final class RacyStampsTest {
         assertThat(holds("two")).isTrue();
     }
 
-    /// The edit changes only the ctime, which programs cannot set.
+    /// The size and the mtime stay the same. Only the ctime changes, because programs cannot set it.
     @Test
     void editWithARestoredMtimeIsDetectedAfterRestart() throws Exception {
         Files.writeString(file, "one");
@@ -90,7 +90,7 @@ final class RacyStampsTest {
     }
 
     @Test
-    void fileIsNotReadAgainOnceItsStatDataIsReliable() throws Exception {
+    void scansSkipAFileOnceTheTimestampsAreReliable() throws Exception {
         Files.writeString(file, "one");
         hint();
         solo.until(() -> holds("one"));

@@ -71,7 +71,7 @@ final class AfterPowerLossTest {
     ///     power loss
     @ParameterizedTest
     @ValueSource(strings = {"edit", "shorten", "earlier", "replace", "delete", "rename", "append"})
-    void uncommittedChangeRecordedAtASyncPointIsNotReverted(String change) throws Exception {
+    void uncommittedChangeSyncedToDiskSurvivesAPowerLoss(String change) throws Exception {
         Path file = Files.writeString(solo.folder.resolve("f"), "earlier");
         solo.start();
         Files.writeString(file, "committed");
@@ -136,10 +136,11 @@ final class AfterPowerLossTest {
         assertKept("file", "nobody knows this");
     }
 
-    /// A program that appended to a file that is still truncated would conflict with its own earlier writes.
+    /// Programs should start only after the repair. A program that appends to a file that is still truncated
+    /// would cause a conflict with its own earlier writes.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void repairEndsWhenTornFilesAreRestoredOrAfterATimeout(boolean isComing) throws Exception {
+    void repairWaitsForDamagedFilesUntilATimeout(boolean isComing) throws Exception {
         String whole = "line\n".repeat(10_000);
         Bytes bytes = Bytes.utf8(whole);
         Path file = Files.writeString(solo.folder.resolve("log"), whole);
@@ -163,7 +164,7 @@ final class AfterPowerLossTest {
 
     @ParameterizedTest
     @CsvSource({"false, false, a/b/c", "true, false, z/b/c", "false, true, ''", "true, true, ''"})
-    void directoriesWithLostRecordsFollowRemoteMovesAndDeletions(boolean isMoved, boolean isDeleted, String deepest)
+    void remoteMovesAndDeletionsApplyToUnindexedDirectories(boolean isMoved, boolean isDeleted, String deepest)
             throws Exception {
         solo.start();
         List<String> paths = List.of("a", "a/b", "a/b/c");
@@ -224,7 +225,7 @@ final class AfterPowerLossTest {
     }
 
     @Test
-    void tornGeneratedFileThatWasDeletedRemotelyDoesNotReappear(@TempDir Path other) throws Exception {
+    void damagedGeneratedFileDoesNotUndoARemoteDeletion(@TempDir Path other) throws Exception {
         SoloFolder node = new SoloFolder(other);
         node.start();
         node.peerCreates("Thumbs.db", "pictures");
