@@ -44,7 +44,7 @@ public record DisplacedFiles(FolderRoot folder, Location beside, ContentStore co
                 to = directory.child(Name.of("recovered-" + number + "-" + Integer.toHexString(path.hashCode())));
             }
         }
-        throw new IOException("cannot return " + path + " to the folder: no free name was found");
+        throw new IOException("cannot move " + path + " back into the folder: no unused file name was found");
     }
 
     /// Moves an old revision to the history. If the file is a reverted local change of which this node already

@@ -280,6 +280,6 @@ public final class DoubtfulFiles {
         log.atWarn()
                 .addKeyValue("path", displaced.path())
                 .addKeyValue("cause", cause.toString())
-                .log("cannot check a replaced file for late writes; the node retries at its next start");
+                .log("cannot check whether a program wrote to a replaced file; the node retries at its next start");
     }
 }

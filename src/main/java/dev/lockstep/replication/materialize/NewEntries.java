@@ -201,7 +201,7 @@ public final class NewEntries {
     private static Stamp parentStamp(Location at) throws IOException {
         Stamp stamp = at.root().stat(at.path().parent());
         if (stamp == null) {
-            throw FolderException.of(Errno.NOT_FOUND, "find directory of", at.path());
+            throw FolderException.of(Errno.NOT_FOUND, "find the parent directory of", at.path());
         }
         return stamp;
     }

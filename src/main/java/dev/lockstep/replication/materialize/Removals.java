@@ -139,7 +139,7 @@ public final class Removals {
             if (!ignored.isHeldBy(at.path())) {
                 return Locations.holdsUnsupportedOnly(at)
                         ? new StepResult.Refused(
-                                at.path(), "it contains files that cannot be replicated, such as sockets")
+                                at.path(), "the directory contains files that cannot be replicated, such as sockets")
                         : changed(at);
             }
             // The directory stays on disk with its ignored files, and is itself ignored from now on.

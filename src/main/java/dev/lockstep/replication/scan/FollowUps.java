@@ -74,7 +74,8 @@ final class FollowUps {
                     case SCAN -> dirty.later(path, sequence, nowNanos, DirtyPaths.SETTLE_LONGEST_NANOS, Use.NONE);
                 }
             }
-            case ScanResult.Large _ -> throw new IllegalArgumentException("the file is not read yet: " + path);
+            case ScanResult.Large _ ->
+                throw new IllegalArgumentException("the large file has not been read yet: " + path);
             case ScanResult.Unsupported(String reason) -> listings.unsupported().put(path, reason);
             case ScanResult.Unreadable(String _) when root.disks().reason(path) != null -> {
                 // The disk is not mounted. The whole folder is scanned when it is mounted again.

@@ -64,7 +64,7 @@ final class BatchReceiver {
                 stream.read(size.clear());
                 int listBytes = size.flip().getInt();
                 if (listBytes <= 0 || listBytes > LIST_BYTES_MAX) {
-                    throw new IOException("the content list of a batch has an invalid size");
+                    throw new IOException("the list of files in a received batch has an invalid size");
                 }
                 ByteBuffer list = ByteBuffer.allocate(listBytes);
                 stream.read(list);
@@ -98,11 +98,11 @@ final class BatchReceiver {
                 batch.add(new Incoming(Transfer.content(one), Transfer.path(one), attributes(one)));
             }
         } catch (IllegalArgumentException malformed) {
-            throw new IOException("the content list of a batch is malformed", malformed);
+            throw new IOException("the list of files in a received batch is malformed", malformed);
         }
         if (batch.size() > BatchSender.CONTENTS_MAX
                 || batch.stream().anyMatch(one -> one.content.sizeBytes() > Transfer.LARGE_BYTES)) {
-            throw new IOException("a batch has too many contents, or a content that is too large");
+            throw new IOException("a received batch contains too many files, or a file that is too large");
         }
         return batch;
     }
@@ -161,7 +161,7 @@ final class BatchReceiver {
     }
 
     private static void logRefusal(IOException cause) {
-        log.atDebug().addKeyValue("cause", cause.toString()).log("could not store a content from a batch");
+        log.atDebug().addKeyValue("cause", cause.toString()).log("could not store a file that arrived in a batch");
     }
 
     /// A buffered reader for the bytes of a batch. One read from the stream can contain several contents.
@@ -302,7 +302,7 @@ final class BatchReceiver {
             if (underWay.remove(content.digest(), done)) {
                 boolean _ = isDurable
                         ? done.complete(null)
-                        : done.completeExceptionally(new IOException("the content did not arrive in a batch"));
+                        : done.completeExceptionally(new IOException("the batch transfer of this file failed"));
             }
         }
     }

@@ -212,7 +212,7 @@ final class BatchSender implements AutoCloseable {
                 log.atDebug()
                         .addKeyValue("peer", peer.id)
                         .addKeyValue("cause", broken.toString())
-                        .log("sending a batch of contents failed");
+                        .log("could not send a batch of files");
                 closeStream();
             } finally {
                 batchesEnded = number + 1;

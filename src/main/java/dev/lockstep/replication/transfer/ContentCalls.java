@@ -152,7 +152,7 @@ final class ContentCalls {
 
     private Bytes answerEach(Wire.Has asked, Question question) throws IOException {
         if (asked.getDigestsCount() > Transfer.HAS_MAX) {
-            throw new IOException("the request lists too many contents");
+            throw new IOException("the request lists too many files");
         }
         Wire.HasAnswer.Builder answer = Wire.HasAnswer.newBuilder();
         try (var _ = store.stay()) {

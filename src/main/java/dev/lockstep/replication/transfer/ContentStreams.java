@@ -74,7 +74,7 @@ final class ContentStreams {
         log.atDebug()
                 .addKeyValue("from", from)
                 .addKeyValue("cause", cause.toString())
-                .log("fetching a large content by calls instead of a stream");
+                .log("cannot stream a large file; fetching it with individual requests instead");
     }
 
     /// Sends the ranges that a peer requests, or receives batches.

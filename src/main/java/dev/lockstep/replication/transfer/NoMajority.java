@@ -17,7 +17,7 @@ public final class NoMajority extends IOException {
     }
 
     private NoMajority(int holders, int voters, String remediable) {
-        super("the content is on " + holders + " of " + voters + " nodes only"
+        super("the file content is stored on only " + holders + " of " + voters + " nodes"
                 + (remediable.isEmpty() ? "" : ": " + remediable));
         this.remediable = remediable;
     }

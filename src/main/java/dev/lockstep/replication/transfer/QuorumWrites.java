@@ -287,7 +287,7 @@ final class QuorumWrites {
                 .toList();
         int wanted = all.size() / 2 + 1 - (all.size() - doubtful.size());
         if (wanted > 0 && new ContentQuestions(link).answering(doubtful).size() < wanted) {
-            throw new IOException("no majority of the voters responds");
+            throw new IOException("too few voters respond to form a majority");
         }
     }
 }

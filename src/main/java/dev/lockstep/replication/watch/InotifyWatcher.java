@@ -356,7 +356,7 @@ public final class InotifyWatcher implements FolderWatch {
     private void ofDirectoryItself(Event event, List<Hint> hints) {
         boolean isRoot = event.watch() == at.tree().rootWatch();
         if (isRoot && event.is(Inotify.DELETE_SELF | Inotify.MOVE_SELF | Inotify.UNMOUNT)) {
-            hints.add(new Hint.RootGone("renamed, deleted or unmounted"));
+            hints.add(new Hint.RootGone("the folder was renamed, deleted or unmounted"));
         }
     }
 

@@ -104,7 +104,7 @@ final class ReconcilerTest {
     }
 
     @Test
-    void renameCycleTooLongForOneChangeMovesOneFileTwice() {
+    void veryLongCycleOfRenamesIsSplitIntoSeveralChanges() {
         show(series(600, 0));
         proposed.clear();
         Map<String, String> turned = series(600, 1);

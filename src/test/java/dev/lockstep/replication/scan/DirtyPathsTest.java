@@ -15,21 +15,21 @@ final class DirtyPathsTest {
     private final DirtyPaths dirty = new DirtyPaths();
 
     @Test
-    void duePathKeepsTheSequenceNumberOfAnOlderHint() {
+    void queuedPathKeepsTheLowestSequenceNumber() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.now(PATH, OLD, 0, Use.CLOSED);
         assertOldest();
     }
 
     @Test
-    void duePathKeepsTheSequenceNumberOfAnOlderDelayedHint() {
+    void delayedEventLowersTheSequenceNumberOfAQueuedPath() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.later(PATH, OLD, 0, 100, Use.NONE);
         assertOldest();
     }
 
     @Test
-    void duePathKeepsTheSequenceNumberOfAnOlderDebouncedHint() {
+    void debouncedEventLowersTheSequenceNumberOfAQueuedPath() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.whenSettled(PATH, OLD, 0, Use.CLOSED);
         assertOldest();
@@ -38,7 +38,7 @@ final class DirtyPathsTest {
     /// A barrier is waiting for the older hint. While the file was being read for that hint, later writes made it
     /// look like an unfinished upload, which normally waits much longer.
     @Test
-    void failedReadIsRetriedWithoutWaitingForTheEndOfAnUpload() {
+    void unfinishedUploadDoesNotDelayRetryingAFailedRead() {
         dirty.whenFinished(new DirtyPaths.DirtyPath(PATH, NEW, 0, 0, Use.OPEN), 0);
 
         dirty.whenSettled(PATH, OLD, 0, Use.NONE);

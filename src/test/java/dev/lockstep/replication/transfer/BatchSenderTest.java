@@ -167,7 +167,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void manyContentsAreSentInBatchesWithoutIndividualCalls() throws IOException {
+    void manyFilesAreSentInBatchesInsteadOfIndividually() throws IOException {
         start(3);
         List<Content.File> contents = save(300);
         spread(contents);
@@ -178,7 +178,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void contentBecomesDurableWhileTwoOfFiveNodesAreDown() throws IOException {
+    void fileReachesAMajorityWhileTwoOfFiveNodesAreDown() throws IOException {
         start(5);
         dead.add(node(2));
         dead.add(node(4));
@@ -190,19 +190,19 @@ final class BatchSenderTest {
     }
 
     @Test
-    void makeDurableFailsIfNoMajorityIsReachable() throws IOException {
+    void quorumWriteFailsIfNoMajorityIsReachable() throws IOException {
         afterPause = Runnable::run;
         start(3);
         dead.add(node(2));
         dead.add(node(3));
         Content.File content = save(1).getFirst();
         // The count can be 0, because this node makes no private copy if both peers have already failed.
-        assertThatThrownBy(() -> spread(List.of(content))).hasMessageMatching(".* on [01] of 3 nodes only");
+        assertThatThrownBy(() -> spread(List.of(content))).hasMessageMatching(".* on only [01] of 3 nodes");
     }
 
     /// The older version supports streams, but would mistake the header of a batch for the digest of a content.
     @Test
-    void peerWithoutBatchSupportReceivesContentsByCalls() throws IOException {
+    void peerWithoutBatchSupportReceivesFilesIndividually() throws IOException {
         start(3);
         older.add(node(2));
         older.add(node(3));
@@ -215,7 +215,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void contentThatThePeerAlreadyHasIsNotTransferred() throws IOException {
+    void transferIsSkippedIfThePeerAlreadyHasTheContent() throws IOException {
         start(3);
         byte[] known = bytes(BYTES);
         String name = Digest.of(Bytes.wrap(known)).toString();
@@ -230,7 +230,7 @@ final class BatchSenderTest {
 
     /// Calls are better than a batch here, because they fetch only the chunks that have changed.
     @Test
-    void newRevisionOfALargeFileIsTransferredByCallsInsteadOfABatch() throws IOException {
+    void editedLargeFileIsNotSentInABatch() throws IOException {
         start(3);
         byte[] before = bytes(5 << 20);
         Files.write(home.resolve("node2/folder/f"), before);
@@ -242,7 +242,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void senderMakesAPrivateCopyIfAPeerCannotStoreTheContent() throws IOException {
+    void senderStoresAnExtraCopyIfAPeerCannotStoreTheFile() throws IOException {
         start(3);
         Files.delete(home.resolve("node3/state/staged"));
         List<Content.File> contents = save(5);
@@ -254,18 +254,18 @@ final class BatchSenderTest {
     }
 
     @Test
-    void makeDurableFailsIfTheFileChangedBeforeItWasSent() throws IOException {
+    void quorumWriteFailsIfTheFileChangesBeforeBeingSent() throws IOException {
         afterPause = Runnable::run;
         start(3);
         List<Content.File> contents = save(3);
         Files.write(home.resolve("node1/folder/f1"), bytes(BYTES));
         spread(List.of(contents.get(0), contents.get(2)));
-        assertThatThrownBy(() -> spread(List.of(contents.get(1)))).hasMessageContaining("of 3 nodes only");
+        assertThatThrownBy(() -> spread(List.of(contents.get(1)))).hasMessageMatching(".* on only \\d of 3 nodes.*");
         assertThat(holders(contents.get(1))).isZero();
     }
 
     @Test
-    void batchToAnUnresponsivePeerTimesOutAndLaterBatchesFailFast() throws Exception {
+    void batchesToAnUnresponsivePeerFailFastAfterOneTimeout() throws Exception {
         start(3);
         Content.File content = save(1).getFirst();
         CompletableFuture<Void> released = new CompletableFuture<>();
@@ -282,7 +282,7 @@ final class BatchSenderTest {
 
     /// The receiver must not report the content as durable until the other transfer has synced it to disk.
     @Test
-    void receiverRefusesAContentThatAnotherTransferIsReceiving() throws Exception {
+    void receiverRefusesASecondConcurrentTransferOfTheSameContent() throws Exception {
         start(2);
         Content.File content = save(1).getFirst();
         Map<Digest, CompletableFuture<Void>> underWay =

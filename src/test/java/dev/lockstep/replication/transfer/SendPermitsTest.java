@@ -43,7 +43,7 @@ final class SendPermitsTest {
     }
 
     @Test
-    void secondReaderFetchesFromTheFirstReaderWhileTheServerIsBusy() throws InterruptedException {
+    void readerNodeDownloadsFromAnotherReaderWhileTheServerIsBusy() throws InterruptedException {
         holders.put(SERVER, node());
         assertThat(node().await(FILM, List.of(OFF, READER, SERVER))).contains(SERVER);
         holders.put(READER, node());
@@ -52,7 +52,7 @@ final class SendPermitsTest {
     }
 
     @Test
-    void permitLastsDuringTheTransferAndExpiresIfUnused() {
+    void downloadPermitExpiresOnlyIfUnused() {
         SendPermits server = node();
         Bytes yes = server.grant(FILM);
         assertThat(server.grant(FILM)).isNotEqualTo(yes);
@@ -67,7 +67,7 @@ final class SendPermitsTest {
     }
 
     @Test
-    void readerDoesNotWaitForAPermitIfNoPeerHasTheContent() throws InterruptedException {
+    void nodeStopsWaitingIfNoPeerHasTheFile() throws InterruptedException {
         assertThat(node().await(FILM, List.of(OFF, SERVER))).isEmpty();
     }
 }

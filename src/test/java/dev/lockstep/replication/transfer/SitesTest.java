@@ -124,7 +124,7 @@ final class SitesTest {
     }
 
     @Test
-    void contentCrossesTheWanOnceToReachTwoServersAtOneSite() throws IOException {
+    void fileCrossesTheWanOnceToReachTwoRemoteServers() throws IOException {
         start("branch", "office1", "office2");
 
         fetchConcurrently(saveAndSpread("branch"), "office1", "office2");
@@ -133,7 +133,7 @@ final class SitesTest {
     }
 
     @Test
-    void contentCrossesTheWanOnceIfTheQuorumNeedsTwoRemoteServers() throws IOException {
+    void fileCrossesTheWanOnceIfTheQuorumNeedsTwoRemoteServers() throws IOException {
         start("branch", "office1", "office2", "office3", "office4");
 
         Content.File _ = saveAndSpread("branch");
@@ -142,7 +142,7 @@ final class SitesTest {
     }
 
     @Test
-    void localMajorityNeedsNoWanAndTheRemoteSiteFetchesOnlyOnce() throws IOException {
+    void quorumWriteAvoidsTheWanIfAMajorityIsLocal() throws IOException {
         start("branch1", "branch2", "office1", "office2", "office3");
 
         Content.File content = saveAndSpread("office1");
@@ -165,7 +165,7 @@ final class SitesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"office3", "branch"})
-    void contentIsFetchedFromASecondHolderIfTheFirstDoesNotRespond(String returning) throws IOException {
+    void downloadSwitchesToAnotherPeerIfOneDoesNotRespond(String returning) throws IOException {
         start("office1", "office2", returning);
         silent.add(returning);
         Content.File content = saveAndSpread("office1");
@@ -176,7 +176,7 @@ final class SitesTest {
     }
 
     @Test
-    void smallContentOvertakesALargeContentInTheFetchQueue() {
+    void smallFileOvertakesALargeFileInTheDownloadQueue() {
         NetworkLinks lines = new NetworkLinks(() -> 0);
         CongestionWindow window = lines.to(new NodeId("far")).contents();
         FetchQueue queue = new FetchQueue(window, lines.receiving());

@@ -67,7 +67,7 @@ final class TransferTest {
     }
 
     @Test
-    void deltaTransferHandlesZeroedRangesAndTruncation() throws IOException {
+    void deltaTransferReproducesATruncatedAndPartlyZeroedFile() throws IOException {
         byte[] changed = Arrays.copyOf(before, BYTES - 100_000);
         Arrays.fill(changed, BYTES / 2, BYTES / 2 + 300_000, (byte) 0);
 
@@ -92,7 +92,7 @@ final class TransferTest {
     }
 
     @Test
-    void interruptedTransferResumesWhereItStopped() throws IOException {
+    void interruptedTransferResumesInsteadOfStartingOver() throws IOException {
         byte[] other = random(BYTES + 5);
         breaksAfter = BYTES / 2;
         assertThatThrownBy(() -> fetch(other)).hasMessageContaining("the link is down");
@@ -121,7 +121,7 @@ final class TransferTest {
     }
 
     @Test
-    void transferContinuesByCallsAfterTheStreamBreaks() throws IOException {
+    void transferFallsBackToIndividualRequestsIfTheStreamBreaks() throws IOException {
         streamBytesMax = BYTES / 2;
         assertThat(fetch(random(BYTES + 5))).isBetween((long) BYTES / 3, BYTES * 2L / 3);
         assertThat(fallbacks).isOne();
@@ -137,7 +137,7 @@ final class TransferTest {
 
     /// A node with an older version rejects the call that asks whether it supports streams.
     @Test
-    void contentIsFetchedByCallsFromAPeerWithoutStreamSupport() throws IOException {
+    void downloadUsesIndividualRequestsIfThePeerCannotStream() throws IOException {
         streamBytesMax = Long.MAX_VALUE;
         unknown = "content.streams";
         assertThat(fetch(random(BYTES + 5))).isGreaterThan(BYTES);

@@ -16,7 +16,7 @@ final class WriteQuorumTest {
     }
 
     @Test
-    void senderNeedsNoPrivateCopyIfBothPeersStoreTheContent() {
+    void senderNeedsNoExtraCopyIfBothPeersStoreTheFile() {
         WriteQuorum majority = ofThree();
         majority.answered(true, null);
         assertThat(majority.reached()).isNotDone();
@@ -26,7 +26,7 @@ final class WriteQuorumTest {
     }
 
     @Test
-    void unresponsivePeerIsAskedAgainOnlyAsTheLastFallback() {
+    void unresponsivePeerIsRetriedOnlyAsALastResort() {
         WriteQuorum majority = ofThree();
         majority.markLate(() -> requests.add("silent peer"));
         assertThat(requests).containsExactly("own copy");
@@ -48,7 +48,7 @@ final class WriteQuorumTest {
     }
 
     @Test
-    void singleNodeMakesAPrivateCopy() {
+    void onlyNodeOfAClusterStoresAnExtraCopy() {
         WriteQuorum majority = new WriteQuorum(1, 0);
         majority.reserve(() -> requests.add("own copy"));
         assertThat(requests).containsExactly("own copy");

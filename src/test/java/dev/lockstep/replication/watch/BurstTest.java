@@ -14,12 +14,12 @@ final class BurstTest {
     private long nowNanos;
 
     @Test
-    void infrequentSavesAreNotDelayed() {
+    void eventsOfInfrequentlySavedFilesAreNotDelayed() {
         assertThat(pauseAfter(1000, Cause.CLOSED, 3 * MILLISECOND)).isZero();
     }
 
     @Test
-    void savesInQuickSuccessionAreBatched() {
+    void eventsOfRapidlySavedFilesAreBatched() {
         assertThat(pauseAfter(BurstDetector.EVENTS - 1, Cause.CLOSED, MILLISECOND / 10))
                 .isZero();
         assertThat(pauseAfter(1, Cause.CLOSED, MILLISECOND / 10)).isEqualTo(BurstDetector.PAUSE_NANOS);

@@ -88,7 +88,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void leftoverBarrierFileFromAKillDoesNotBreakLaterDrains() throws Exception {
+    void drainingEventsSucceedsDespiteALeftoverTemporaryFile() throws Exception {
         Path left = Files.createFile(home.resolve("barrier/drain-1"));
         // A drain creates its barrier file only if events are pending, so repeat until that has happened.
         for (int i = 0; i < 10_000 && Files.exists(left); i++) {
@@ -103,7 +103,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void drainCompletesAfterAllEarlierEventsAreReported() throws Exception {
+    void drainingTheWatcherDeliversAllEarlierEvents() throws Exception {
         Files.writeString(folder.resolve("d/e/f"), "x");
         Files.writeString(folder.resolve(".lockstep"), "the marker is not reported");
         Files.move(folder.resolve("d/e"), folder.resolve("moved"));
@@ -119,7 +119,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void filePlacedByTheNodeCausesNoHintUntilAProgramEditsIt() throws Exception {
+    void watcherIgnoresAFileWrittenByLockstepButReportsLaterEdits() throws Exception {
         for (String name : List.of("new", "other")) {
             try (OutputStream _ = Files.newOutputStream(home.resolve("staged").resolve(name))) {
                 Files.move(home.resolve("staged").resolve(name), folder.resolve(name));
@@ -134,7 +134,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void fileRemovedByTheNodeCausesNoHintUnlessItIsMovedBack() throws Exception {
+    void watcherIgnoresAFileRemovedByLockstepUnlessTheFileReturns() throws Exception {
         for (String name : List.of("gone", "other")) {
             Files.createFile(folder.resolve(name));
             drain();
@@ -149,7 +149,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void watchEmptyReturnsTrueOnlyForAnEmptyDirectory() throws Exception {
+    void watcherReportsWhetherANewlyWatchedDirectoryIsEmpty() throws Exception {
         Files.createDirectory(folder.resolve("made"));
         assertThat(watcher.watchEmpty(at("made"))).isTrue();
         Files.writeString(folder.resolve("made/f"), "x");
@@ -172,7 +172,7 @@ class InotifyWatcherTest {
 
     /// When the queue overflows, the event that would complete the drain is lost together with the other events.
     @Test
-    void drainCompletesWhenTheEventQueueOverflows() throws Exception {
+    void drainingEventsCompletesEvenIfTheKernelQueueOverflows() throws Exception {
         watcher.close();
         CountDownLatch isFull = new CountDownLatch(1);
         watcher = new InotifyWatcher(root, home.resolve("barrier"), echo(), hint -> {
@@ -217,7 +217,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void newDirectoryIsWatchedBeforeItIsReported() throws Exception {
+    void newDirectoryIsWatchedBeforeBeingReported() throws Exception {
         Files.createDirectories(folder.resolve("a/b/c"));
         drain();
         assertThat(hints).contains(new Hint.DirtySubtree(at("a")));
@@ -244,7 +244,7 @@ class InotifyWatcherTest {
 
     /// A drain must not wait indefinitely for the events of an inotify instance that has failed.
     @Test
-    void drainCompletesWithAFullRescanAfterAReadError() throws Exception {
+    void drainingEventsAfterAReadErrorRequestsAFullRescan() throws Exception {
         replaceWithDevNull(instances.iterator().next());
         Files.writeString(folder.resolve("d/unseen"), "x");
         drain();
@@ -253,7 +253,7 @@ class InotifyWatcherTest {
 
     /// The test removes a watch. This simulates mounting a disk on the directory, which causes no inotify event.
     @Test
-    void unwatchedDirectoryGetsAWatchAfterAScanListsIt() throws Exception {
+    void missingWatchIsAddedWhenAScanListsTheDirectory() throws Exception {
         int lastWatch = 5;
         removeWatch(instances.iterator().next(), lastWatch);
         Files.writeString(folder.resolve("d/e/f"), "x");

@@ -20,7 +20,7 @@ final class RecentPathsTest {
     }
 
     @Test
-    void recentScansBelowARenamedDirectoryAreRepeatedUnderItsNewName() {
+    void renamingADirectoryRepeatsRecentScansUnderTheNewName() {
         List.of(look("a", false), look("a/b", false), look("a/b/x/y", true), look("a/bb", true))
                 .forEach(look -> recent.add(look, 0));
 
@@ -28,21 +28,21 @@ final class RecentPathsTest {
     }
 
     @Test
-    void recentRecursiveScanAboveARenamedDirectoryRequiresAFullRescan() {
+    void renamedDirectoryIsFullyRescannedIfAParentWasJustScannedRecursively() {
         recent.add(look("a", true), 0);
 
         assertThat(recent.afterRename(FROM, TO)).isEmpty();
     }
 
     @Test
-    void tooManyRecentPathsRequireAFullRescanOfARenamedDirectory() {
+    void renamedDirectoryIsFullyRescannedAfterTooManyRecentScans() {
         IntStream.rangeClosed(0, RecentPaths.PATHS_MAX).forEach(i -> recent.add(look("other/" + i, false), 0));
 
         assertThat(recent.afterRename(FROM, TO)).isEmpty();
     }
 
     @Test
-    void pathIsRememberedUntilLaterEventsAreHandledAndADelayHasPassed() {
+    void scannedPathIsForgottenOnlyAfterADelay() {
         recent.add(look("a", true), SECOND);
 
         recent.forgetBefore(SECOND, 9 * SECOND);

@@ -116,7 +116,7 @@ class RenamedDirectoriesTest {
     }
 
     @Test
-    void treesCreatedUnderOneNameAndRenamedImmediatelyAreAllWatched() throws Exception {
+    void directoryTreesRenamedRightAfterCreationAreWatched() throws Exception {
         beforeTheWatcherReads(() -> {
             for (int i = 0; i < 20; i++) {
                 make("folder/tmp/deep/er");
@@ -127,7 +127,7 @@ class RenamedDirectoriesTest {
     }
 
     @Test
-    void newDirectoryIsWatchedIfItsParentIsRenamedImmediately() throws Exception {
+    void newSubdirectoryIsWatchedEvenIfTheParentIsRenamedImmediately() throws Exception {
         make("folder/a");
         drain();
         beforeTheWatcherReads(() -> {
@@ -149,7 +149,7 @@ class RenamedDirectoriesTest {
     }
 
     @Test
-    void directoryExchangedWithAFileIsWatchedUnderItsNewName() throws Exception {
+    void directorySwappedWithAFileIsWatchedUnderTheNewName() throws Exception {
         make("folder/a/b/c", "folder/d");
         Files.writeString(folder.resolve("d/file"), "x");
         rename("folder/a", "folder/d/file", RenameMode.EXCHANGE);
@@ -168,7 +168,7 @@ class RenamedDirectoriesTest {
     }
 
     @Test
-    void directoryMovedInFromOutsideToReplaceAnotherIsWatched() throws Exception {
+    void replacementDirectoryFromOutsideTheFolderIsWatched() throws Exception {
         make("folder/a/b/c", "outside/next/b/d");
         assertEveryDirectoryIsWatched();
         rename("folder/a", "outside/old", RenameMode.NO_REPLACE);

@@ -54,7 +54,9 @@ public final class DeletionGuard {
     public String haltReason() {
         String reason = haltReason;
         String away = reason == null ? disks.reason() : null;
-        return away == null ? reason : away + "; to delete its files on all nodes, run: lockstep resume --deletions";
+        return away == null
+                ? reason
+                : away + "; to delete the missing files on all nodes, run: lockstep resume --deletions";
     }
 
     /// Returns the number of entries that the last scan found missing if they have caused a halt, and 0
@@ -76,10 +78,10 @@ public final class DeletionGuard {
     /// @param top the top directory of the restored disk, or the root if the whole folder was restored
     public void haltForAge(RelativePath top) {
         if (older == null) {
-            older = (top.isRoot() ? "the folder" : "the disk of " + top)
-                    + " was restored to an older state, so none of its changes is replicated;"
-                    + " to bring it up to date, run:"
-                    + " lockstep resume --restore; to roll all servers back to it, run: lockstep resume --rollback";
+            older = (top.isRoot() ? "the folder" : "the disk mounted at " + top)
+                    + " was restored to an older state, so local changes are not replicated;"
+                    + " to fetch the cluster's current files, run: lockstep resume --restore;"
+                    + " to roll all servers back to the older state, run: lockstep resume --rollback";
             check();
         }
     }
@@ -192,7 +194,7 @@ public final class DeletionGuard {
             if (!root.isInPlace()) {
                 return "the folder is not in its place any more (renamed, unmounted or replaced): " + root.location();
             }
-            return root.isMarked() ? null : "the folder's marker is missing";
+            return root.isMarked() ? null : "the marker that identifies the folder is missing";
         } catch (IOException unreadable) {
             return "the folder cannot be read: " + unreadable.getMessage();
         }
