@@ -26,24 +26,26 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Appends to a file in the folder if programs only appended to it on its original node. Replacing the file would
-/// make a program such as `tail -F` read all lines again. Only the control loop uses this class.
+/// Replicates an append by appending to the local file, instead of replacing the file. A replacement would make a
+/// program such as `tail -F` read all lines again. Only the control loop uses this class.
 ///
-/// The scan on the original node marks the change as grown, and the catalog's `Provenance` stores the revision
-/// since which the file has only grown. If this folder has that revision or a later one, the plan marks its
+/// The node that proposes the change marks it as grown. The catalog's `Provenance` stores the revision since
+/// which the file has only grown. If this folder has that revision or a later one, the reconciler marks its
 /// `Step.Replace` as grown, and [Materializer] tries this class first. If appending is not possible, the file is
 /// replaced as usual.
 ///
-/// A lease is taken only briefly to detect writers, because holding it longer would make their `open` calls fail.
-/// This node writes with O_APPEND, so it never overwrites the bytes of another program. If a program overwrites
-/// the bytes that this node has appended, that is detected as a conflict: see [Writer#isOvertaken].
+/// Writing programs are detected with a file lease. The lease is held only briefly, because it can make their
+/// `open` calls fail. This node writes with O_APPEND, so it never overwrites the bytes of another program. If a
+/// program overwrites the bytes that this node has appended, that is detected as a conflict: see
+/// [Writer#isOvertaken].
 ///
-/// @param leased the file owners (per device) for whose files the kernel has granted a lease before
+/// @param leased the combinations of device and file owner for which the kernel has granted a lease before
 record Appends(FolderIndex index, Observation observation, ContentStore contents, Set<Owner> leased) {
     record Owner(long device, int user) {}
 
-    /// The maximum number of bytes to append to an empty file. An empty file may be a placeholder, so it only
-    /// gets as many bytes as become visible atomically, which is one page.
+    /// The maximum number of bytes to append to an empty file. An empty file may be a placeholder, in which
+    /// programs must not see a partial content. The limit is one memory page, because only that much becomes
+    /// visible atomically.
     private static final int FIRST_BYTES_MAX = 4096;
 
     /// Appends the next part of a revision to the file.
@@ -78,9 +80,9 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         return after != null && record(after, at) ? new StepResult.Done() : new StepResult.Changed(at.path());
     }
 
-    /// Returns whether the file may be changed in place. It must have no other hard links, because they would
-    /// change too. Its mode and owner must stay the same, so that a set-user-ID program never gets bytes from
-    /// another source.
+    /// Returns whether the file may be changed in place. The file must have no other hard links, because their
+    /// content would change too. The file's mode and owner must stay the same, so that a set-user-ID program
+    /// never gets bytes from another source.
     private static boolean mayAppend(Item item, IndexRecord record, Entry by) {
         return !record.revision().equals(Revision.NONE)
                 && item.stamp().links() == 1
@@ -89,8 +91,8 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
     }
 
     /// Returns false if appending is unsafe, because the kernel grants no leases or a local program is in the
-    /// middle of writing. A program counts as writing if it has the file open and made the last write, which
-    /// leaves mtime and ctime equal.
+    /// middle of writing. A program counts as writing if it has the file open and made the last write. Equal
+    /// mtime and ctime show that the last write was made by a program rather than by this node.
     private boolean areWritersKnown(IndexRecord record, Location at) throws IOException {
         Owner owner = new Owner(record.stamp().device(), record.stamp().owner());
         boolean isWrittenHere = record.stamp().mtimeNanos() == record.stamp().ctimeNanos();
@@ -141,13 +143,13 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
                         && !FileDigests.of(file, reached.sizeBytes()).equals(reached.digest()))) {
             return null;
         }
-        // A program may have overwritten bytes during the append. The record is therefore marked as not settled,
-        // so that the events of this write cause the file to be read again.
+        // A program may have overwritten bytes during the append. The stat data is therefore marked as untrusted
+        // (not settled), so that the file is read again when the inotify events of this append arrive.
         return after.seen(now, false);
     }
 
     /// Writes the index record after an append. The record notes whether a program has the file open, because
-    /// only a program that opens the file later is certain to read the appended bytes.
+    /// such a program may never read the appended bytes.
     ///
     /// @return false if a program has changed the file
     private boolean record(IndexRecord after, Location at) throws IOException {
@@ -164,11 +166,12 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         return true;
     }
 
-    /// Updates the index after an append was interrupted by a kill, a full disk or a write by another program.
+    /// Updates the index after an append was interrupted by a crash of the node, a full disk or a write by
+    /// another program.
     ///
     /// If the file contains a prefix of the intended content, the new bytes are not a user's edit, and the next
-    /// plan completes the append. If the file contains the whole intended content followed by more bytes, those
-    /// bytes are an edit of the intended revision.
+    /// reconciliation completes the append. If the file contains the whole intended content followed by more
+    /// bytes, those bytes are an edit of the intended revision.
     StepResult resume(Item item, Optional<Entry> current, Location at) throws IOException {
         IndexRecord record = index.record(item.inode());
         boolean isOpen = ReadLease.isOpen(at, item.content());

@@ -16,8 +16,8 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles files that were moved out of the folder. An old revision is moved to the history, and a file with a
-/// user's changes is returned to the folder. Only the control loop uses this class.
+/// Disposes of files that this node has moved out of the folder. An old revision is moved to the history, and a
+/// file with a user's changes is returned to the folder. Only the control loop uses this class.
 ///
 /// @param beside the staging directory from which files can be renamed into the history; files in other
 ///     directories have to be copied
@@ -47,8 +47,8 @@ public record DisplacedFiles(FolderRoot folder, Location beside, ContentStore co
         throw new IOException("cannot move " + path + " back into the folder: no unused file name was found");
     }
 
-    /// Moves an old revision to the history. If the file is a reverted local change of which this node already
-    /// has a copy, the file is deleted instead.
+    /// Moves an old revision to the history. If the file is a reverted local change and this node has already
+    /// saved a copy of it, deletes the file instead.
     void keep(Content content, Location file, Stamp stamp) throws IOException {
         Content.File old =
                 content instanceof Content.File whole ? contents.undone().toKeep(whole) : null;
@@ -83,8 +83,8 @@ public record DisplacedFiles(FolderRoot folder, Location beside, ContentStore co
                 && contents.files().linkUnverified(old.digest(), file.path(), stamp);
     }
 
-    /// Like [#keep], but deletes the file if this node has the same content elsewhere, usually in the entry's
-    /// main file.
+    /// Like [#keep], but deletes the file if this node has the same content elsewhere, usually in another file
+    /// for the same catalog entry.
     void keepSpare(Content content, Location file, Stamp stamp) throws IOException {
         if (content instanceof Content.File old && contents.isOnDisk(old.digest())) {
             file.root().unlink(file.path());
@@ -100,8 +100,8 @@ public record DisplacedFiles(FolderRoot folder, Location beside, ContentStore co
         file.root().unlink(file.path());
     }
 
-    /// Copies the content to the history, except for bytes that the copy of a reverted file already has.
-    /// Thread-safe.
+    /// Copies the content to the history. Skips the bytes that are already stored in the saved copy of a reverted
+    /// local change. Thread-safe.
     void copyToHistory(Content.File old, Location file) throws IOException {
         Content.File lacking = contents.undone().toKeep(old);
         if (lacking != null) {

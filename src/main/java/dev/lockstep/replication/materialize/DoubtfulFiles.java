@@ -27,14 +27,15 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Watches files that were replaced or removed, but may still contain or receive a program's changes. This can
-/// happen in two ways. A large file may have been edited at the moment of its exchange, which only reading the
-/// whole file reveals. And if the kernel refused a lease, a program may still have the file open for writing.
+/// Watches files that this node has replaced or removed, because they may still contain or receive a program's
+/// changes. This can happen in two ways. First, a program may have edited a large file just as the file was
+/// replaced. Only reading the whole file reveals such an edit. Second, if the kernel refused a file lease, a
+/// program may still have the file open for writing.
 ///
-/// Such a file is added to the history immediately, but also keeps its name in the staging directory until it is
-/// known to be unchanged or a minute has passed. If the file turns out to have changed, it is returned to the
-/// folder and becomes a conflict copy. After a kill, the next start finds the file by its name in the staging
-/// directory.
+/// Such a file is added to the history immediately. The file also stays in the staging directory until it is
+/// known to be unchanged, or until a minute has passed. If the file turns out to have changed, it is moved back
+/// into the folder and becomes a conflict copy. If the node is killed, it finds the file in the staging directory
+/// at its next start.
 ///
 /// Only the control loop uses this class.
 public final class DoubtfulFiles {
@@ -68,9 +69,9 @@ public final class DoubtfulFiles {
     /// @param path the path that the file had in the folder
     public record Displaced(Location file, Content.File content, EntryId entry, RelativePath path) {}
 
-    /// A displaced file that is being watched for late writes.
+    /// A file that was moved out of the folder, and is watched in case a program still writes to it.
     ///
-    /// @param stamp the stat data with which the file was last believed to have its expected content
+    /// @param stamp the stat data of the file when its content was last believed to be unchanged
     /// @param isHistory whether the content is already in the history
     /// @param isLeaseRefused whether the kernel has refused a lease on the file
     private record Watched(
@@ -103,8 +104,8 @@ public final class DoubtfulFiles {
         readNext();
     }
 
-    /// Handles a file that the previous run of the node moved out of the folder, and that still has its expected
-    /// content.
+    /// Adds a file to the history that the previous run of the node left in the staging directory. If a program
+    /// may still write to the file, the file is watched too. The caller has verified the file's content.
     public void addLeftover(Displaced displaced, Stamp stamp) throws IOException {
         boolean isClosed;
         try (ReadLease lease = new ReadLease(displaced.file(), displaced.content())) {
@@ -162,7 +163,7 @@ public final class DoubtfulFiles {
         }
     }
 
-    /// Verifies the content of a displaced file. Runs in a worker thread.
+    /// Verifies the content of a file that was moved out of the folder. Runs in a worker thread.
     ///
     /// @return the follow-up action, which the control loop has to run
     private Runnable read(Watched one) {
@@ -182,7 +183,7 @@ public final class DoubtfulFiles {
                 }
             };
         } catch (IOException failed) {
-            // If the read failed because a program wrote to the file, the next check handles the change.
+            // If the read failed because a program wrote to the file, the next periodic check detects that write.
             return isUnchangedOrUnreadable(one) ? () -> warn(displaced, failed) : () -> watched.addLast(one);
         }
     }
@@ -199,8 +200,8 @@ public final class DoubtfulFiles {
         }
     }
 
-    /// Checks one file. If the file is unchanged and no program is expected to write to it any more, removes its
-    /// name from the staging directory.
+    /// Checks one file for late writes. If the file is unchanged and no more writes are expected, removes the
+    /// file from the staging directory.
     private void compare(Watched one, boolean isLast) {
         Displaced displaced = one.displaced();
         boolean isOver = isLast || clock.getAsLong() - one.untilNanos() >= 0;
@@ -230,8 +231,9 @@ public final class DoubtfulFiles {
         return now != null && now.isUnchangedSince(before);
     }
 
-    /// Returns a changed file to the folder. If its entry still exists, the file is put next to the entry's file
-    /// and recorded without a base revision, so that it becomes a conflict copy. Otherwise it becomes a new file.
+    /// Moves a changed file back into the folder. If the file's catalog entry still exists, the file is put next
+    /// to the current revision and indexed without a base revision, so that it becomes a conflict copy. Otherwise
+    /// the file becomes a new entry.
     private void giveBack(Displaced displaced, Stamp stamp) {
         try {
             takenOut.contents().files().unlinkUnverified(displaced.content().digest(), stamp);
@@ -252,8 +254,8 @@ public final class DoubtfulFiles {
         if (to == null || stamp == null) {
             return false;
         }
-        // The record gets the stamp of the entry's main file, so that the next scan finds a mismatch and reads
-        // this file.
+        // The index record deliberately gets the stat data of a different file (the current revision). The next
+        // scan then finds a mismatch and reads this file.
         IndexRecord late = new IndexRecord(
                 main.id(),
                 Inode.of(stamp, aside),

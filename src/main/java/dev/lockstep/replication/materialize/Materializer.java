@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the steps that change the folder. Each step first checks that the file is still as the scan observed it,
-/// then records its intent in the folder index, and only then changes the file.
+/// Runs the steps of a reconciliation plan that change the folder. Each step first checks that the file is still
+/// as the scan observed it, then records its intent in the folder index, and only then changes the file.
 ///
 /// A file is replaced atomically, in four stages:
 ///
@@ -39,11 +39,12 @@ import org.jspecify.annotations.Nullable;
 ///    checks it for late writes.
 ///
 /// [NewEntries], [Moves] and [Removals] run the other steps, and [Appends] appends to a file that has only grown.
-/// Placed files become durable at the next sync point. Only the control loop uses this class.
+/// The written files become durable at the next sync point (a periodic flush to disk). Only the control loop uses
+/// this class.
 public final class Materializer {
     private static final int UNDONE_FILES_MAX = 1000;
-    /// After this many reverted exchanges, a file is checked for writers before the next exchange as well as
-    /// after it.
+    /// After the replacement of a file has been reverted this many times, further attempts check for writing
+    /// programs before the files are exchanged, not only afterwards.
     private static final int UNDONE_EXCHANGES_MAX = 3;
 
     private final FolderIndex index;
@@ -57,7 +58,7 @@ public final class Materializer {
     private final Moves moves;
     private final NewEntries created;
     private final Removals removals;
-    /// For each file, how often its exchange was reverted because a program had the file open for writing.
+    /// For each file, how often its replacement was reverted because a program had the file open for writing.
     private final Map<Inode, Integer> undoneExchanges = new HashMap<>();
 
     /// Tells whether a directory contains only ignored files.
@@ -136,7 +137,8 @@ public final class Materializer {
     // --- existing files ---
 
     /// Replaces a file with another revision. The files are exchanged first and the old file is checked
-    /// afterwards, because a lease on a file that still has its name can make `open` fail in other programs.
+    /// afterwards, because the check takes a lease, and a lease on a file in the folder can make `open` fail in
+    /// other programs.
     private StepResult replace(Item item, Entry by, boolean isGrown, Location at) throws IOException {
         IndexRecord before = index.record(item.inode());
         Stamp now = at.root().stat(at.path());
@@ -192,7 +194,8 @@ public final class Materializer {
         created.placed(record, at.root().stat(at.path()));
         FailPoint.PLACING_RECORDED.pass();
         NewEntries.announce(at, staged.stamp());
-        // This event is for programs that watch the old inode instead of its directory.
+        // Also cause an inotify event on the old file, for programs that watch its inode instead of its
+        // directory.
         NewEntries.announce(out, displaced);
         if (item.content().equals(by.content())) {
             out.root().unlink(out.path());
@@ -211,11 +214,11 @@ public final class Materializer {
         return new StepResult.Busy(at.path());
     }
 
-    /// Reverts an exchange, because the old file was edited or is open for writing.
+    /// Reverts the exchange of the old and the new file, because the old file was edited or is open for writing.
     ///
-    /// If the reverse exchange takes a third file out of the folder, a program has replaced this node's file in
-    /// the meantime. The files are then exchanged once more, so that the newest file keeps the name, and the old
-    /// file is returned to the folder under a new name.
+    /// The reverse exchange may move a third file out of the folder, if a program has replaced the new file in
+    /// the meantime. The files are then exchanged once more, so that the program's file keeps the name. The old
+    /// file is moved back into the folder under a new name.
     private void undo(IndexRecord before, IndexRecord placed, Staging.Staged staged, Location at) throws IOException {
         Location from = staged.at();
         boolean isUndone = false;
@@ -228,8 +231,8 @@ public final class Materializer {
             Stamp out = from.root().stat(from.path());
             isUndone = out != null && out.isSameInode(staged.stamp());
         }
-        // Restore the index while the new file is still in the staging directory. After a kill, a record without
-        // its file would look like a deletion by a user.
+        // Restore the index while the new file is still in the staging directory. If the node were killed, an
+        // index record without its file would look like a deletion by a user.
         index.removeLater(placed.inode());
         index.put(before);
         // A program may have opened the new file during the moment in which that file was in the folder.
@@ -238,7 +241,7 @@ public final class Materializer {
                 ? ReadLease.stateOf(from, placed.content())
                 : ReadLease.State.CHANGED;
         switch (state) {
-            // Keep the staged content, because it may be one of the copies that made its commit durable.
+            // Keep the staged content, because it may be one of the copies that form the write quorum.
             case AS_EXPECTED, UNREAD -> staging.giveBack(placed.content(), staged);
             case DOUBTFUL -> from.root().unlink(from.path());
             case OPEN, CHANGED -> takenOut.giveBack(from, at.path());

@@ -22,15 +22,15 @@ import dev.lockstep.replication.scan.observed.Observation;
 import java.io.IOException;
 import java.util.function.Function;
 
-/// Runs the steps that rename files and directories. Only the control loop uses this class.
+/// Runs the reconciliation steps that rename files and directories. Only the control loop uses this class.
 ///
 /// A rename is replicated in three stages:
 ///
 /// 1. Files are identified by their inodes, so `Reconciler` treats a known inode under a new name as a move. A
 ///    file that is renamed over another file is treated as an edit of that other file instead (see `SavedOver`).
-/// 2. `ProposalSteps` proposes the move once all earlier proposals are decided. The move refers to the entry by
-///    its id and contains no content. A whole directory therefore moves with one change, and a concurrent edit
-///    applies to the moved file. The catalog's `Rules` resolve conflicts.
+/// 2. `ProposalSteps` proposes the move once all earlier proposals have their outcomes. The move refers to the
+///    entry by its id and contains no content. A whole directory therefore moves with one change, and a
+///    concurrent edit applies to the moved file. The catalog's `Rules` resolve conflicts.
 /// 3. On the other nodes, `Arrangement` orders the renames so that each target name is either free or exchanged.
 ///
 /// @param place creates the file of an entry; used when an entry moves to another file system
@@ -79,7 +79,7 @@ record Moves(
     }
 
     /// Moves an entry to another file system, which rename(2) cannot do. Creates a new file at the target, and
-    /// marks the old file as a spare, so that the next plan removes it.
+    /// marks the old file as a redundant copy (a spare), which the next reconciliation removes.
     private StepResult copy(Item item, IndexRecord old, DiskName to, Location at, Location target) throws IOException {
         if (ReadLease.isOpen(at, item.content())) {
             return new StepResult.Busy(at.path());
@@ -106,8 +106,8 @@ record Moves(
         return result;
     }
 
-    /// Handles two directories that seem to have the same path. One of them is a stale index record that was left
-    /// by a power loss, and is marked as missing.
+    /// Resolves the case in which two directories seem to have the same path. One of the two exists only as a
+    /// stale index record, left behind by a power loss. This method marks that directory as missing.
     private StepResult missDirectory(DiskName one, DiskName other, Location at) {
         missIfGone(one.directory());
         missIfGone(other.directory());
@@ -122,8 +122,8 @@ record Moves(
                 && now.kind() == item.stamp().kind();
     }
 
-    /// Records a completed rename. The record keeps its old stamp, so that the next scan reads the file, because
-    /// a program may have written to the file just before the rename.
+    /// Records a completed rename in the folder index. A program may have written to the file just before the
+    /// rename. The record therefore keeps the old stat data, which makes the next scan read the file.
     private void moved(IndexRecord base, DiskName to) {
         Inode inode = base.inode().movedTo(to);
         if (!inode.equals(base.inode())) {
@@ -164,16 +164,16 @@ record Moves(
             throw refused;
         }
         FailPoint.PLACING_MOVED.pass();
-        // The last inotify event for the target name is MOVED_FROM, although a file has that name. Cause another
-        // event, so that programs that watch the folder notice the file.
+        // The last inotify event for the target name is MOVED_FROM, although a file exists under that name. Cause
+        // another event, so that programs that watch the folder notice the file.
         target.root().announce(target.path());
         moved(one, other.diskName());
         moved(two, item.diskName());
         return new StepResult.Done();
     }
 
-    /// Marks the file as missing if it is no longer where the scan observed it. Called after a step that could
-    /// not run.
+    /// Marks the file as missing if it is no longer where the scan observed it. Call this when a step has found
+    /// that the folder changed.
     void missIfGone(Inode file) {
         Item item = observation.item(file);
         Location at = item == null ? null : locations.of(item.diskName());
@@ -186,7 +186,7 @@ record Moves(
                 observation.miss(file);
             }
         } catch (IOException unreadable) {
-            // The next scan reports the error.
+            // The error can be ignored here, because the next scan will report it.
         }
     }
 }

@@ -98,8 +98,8 @@ public final class NewEntries {
         batch.forEach(one -> ended.accept(one.step(), Locations.act(one.at(), _ -> reveal(one))));
     }
 
-    /// Stages one file. Checks in advance that the name is free only if the content is expensive to stage,
-    /// because the rename detects a taken name anyway.
+    /// Stages one file. The final rename fails anyway if the name is in use. The name is therefore checked in
+    /// advance only if staging the content is expensive.
     private StepResult stage(Step.Create step, Location at) throws IOException {
         Entry entry = step.entry();
         if (entry.content().inlineBytes() == 0 && at.root().stat(at.path()) != null) {
@@ -112,7 +112,8 @@ public final class NewEntries {
         }
         Staging.Staged file = staging.stage(entry, at, null, Revision.NONE, directory);
         if (file == null) {
-            // If an unscanned file has the name, it may already have this content, so scan it before fetching.
+            // A file that has not been scanned yet may exist under this name and already have this content. Scan
+            // that file before fetching the content.
             return entry.content().inlineBytes() > 0 && at.root().stat(at.path()) != null
                     ? changed(at)
                     : missing(entry, at);
@@ -146,7 +147,8 @@ public final class NewEntries {
         }
     }
 
-    /// Causes the inotify event of a saved file, for programs that watch the folder.
+    /// Triggers the inotify event that saving the file would cause, so that programs that watch the folder notice
+    /// the file.
     static void announce(Location at, Stamp stamp) throws IOException {
         if (stamp.kind() == Kind.FILE) {
             at.root().announce(at.path());
@@ -174,7 +176,7 @@ public final class NewEntries {
         try {
             at.root().mkdir(at.path(), permissions);
         } catch (FolderException refused) {
-            // If a directory with only ignored files already has this name, it is used for the entry.
+            // If a directory with only ignored files already has this name, that directory is reused.
             if (refused.errno() != Errno.EXISTS || !ignored.isHeldBy(at.path())) {
                 throw refused;
             }
@@ -220,8 +222,9 @@ public final class NewEntries {
                 !(entry.content() instanceof Content.File));
     }
 
-    /// Records the ctime that the rename has given the file. If size, mtime, owner or permissions differ too, a
-    /// program has changed the file. The record then keeps the old stamp, so that the next scan finds the change.
+    /// Updates the index record with the new ctime that the rename has caused. If size, mtime, owner or
+    /// permissions differ too, a program has changed the file. The record then keeps the old stat data, so that
+    /// the next scan finds the change.
     StepResult placed(IndexRecord record, @Nullable Stamp now) {
         owners.compare(record.attributes(), record.stamp(), record.diskName().name());
         if (now != null && Materializer.isSame(now, record.stamp()) && now.isAllowedAs(record.stamp())) {

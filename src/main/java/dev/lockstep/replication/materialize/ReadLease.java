@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// writing.
 ///
 /// While the lease is held, a program that opens the file for writing is blocked, or gets EAGAIN if it uses
-/// O_NONBLOCK. Therefore, lease a file that is still in the folder only if it is about to be moved or removed, or
-/// if it was found open before. If the kernel refuses leases, an open file may go unnoticed: see [DoubtfulFiles].
+/// O_NONBLOCK. Therefore, avoid leases on files in the folder. Take one only if the file is about to be moved or
+/// removed, or was found open before. If the kernel refuses leases, an open file may go unnoticed: see
+/// [DoubtfulFiles].
 final class ReadLease implements AutoCloseable {
     private final Content content;
     private final @Nullable FileHandle file;
@@ -38,11 +39,11 @@ final class ReadLease implements AutoCloseable {
     /// The state of a file that was moved out of the folder.
     enum State {
         AS_EXPECTED,
-        /// No program has the file open for writing, but it is too large to verify immediately. [DoubtfulFiles]
-        /// verifies it in the background.
+        /// No program has the file open for writing, but the file is too large to verify immediately.
+        /// [DoubtfulFiles] verifies the file in the background.
         UNREAD,
-        /// The file seems unchanged, but the kernel refused the lease. [DoubtfulFiles] watches it for late
-        /// writes.
+        /// The file seems unchanged, but the kernel refused the lease. [DoubtfulFiles] watches the file in case a
+        /// program still writes to it.
         DOUBTFUL,
         /// A program has the file open for writing.
         OPEN,
@@ -92,8 +93,9 @@ final class ReadLease implements AutoCloseable {
         }
     }
 
-    /// Ensures that later writes through a memory mapping change the stat data. For a large file this would take
-    /// too long, so writeback is only started, and some pages may need another attempt.
+    /// Ensures that later writes through a memory mapping change the stat data. For a large file, waiting for the
+    /// necessary writeback would take too long. The writeback is then only started, and some pages may need
+    /// another attempt.
     private static void exposeMappedWrites(FileHandle file) throws FolderException {
         long sizeBytes = file.stamp().sizeBytes();
         if (sizeBytes > Staging.PROMPT_BYTES_MAX) {
@@ -108,7 +110,8 @@ final class ReadLease implements AutoCloseable {
         return isBusy;
     }
 
-    /// Returns false if the kernel has refused the lease, so that a program may have the file open unnoticed.
+    /// Returns false if the kernel has refused the lease. A program may then have the file open without being
+    /// detected.
     boolean isCertain() {
         return isBusy || file == null || file.isLeased();
     }

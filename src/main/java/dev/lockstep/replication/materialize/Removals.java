@@ -27,10 +27,10 @@ import java.util.Map;
 import java.util.Objects;
 
 /// Removes deleted entries from the folder, and moves their files to the history. A file is removed under a
-/// lease, and only if it is still as the scan observed it. Only the control loop uses this class.
+/// [ReadLease], and only if the file has not changed since it was scanned. Only the control loop uses this class.
 public final class Removals {
-    /// The index is written after this many removals. A kill therefore leaves so few records without a file that
-    /// the next start does not mistake them for a mass deletion.
+    /// The folder index is written after this many removals. If the node is killed, only a few index records then
+    /// refer to removed files, so the next start does not mistake them for a mass deletion.
     private static final int UNWRITTEN_MAX = 64;
 
     private final FolderIndex index;
@@ -151,11 +151,12 @@ public final class Removals {
 
     // --- whole trees ---
 
-    /// Moves a directory tree out of the folder with one rename, so that programs see either all of it or
-    /// nothing, and then empties it.
+    /// Removes a directory tree. The tree is first moved out of the folder with one rename, so that programs see
+    /// either the whole tree or nothing. Its files are removed afterwards.
     ///
     /// If a program has written into the tree in the meantime, the directory is returned to the folder with the
-    /// changed files. If the node is killed during the removal, its next start returns the directory.
+    /// changed files. If the node is killed during the removal, the node moves the directory back at its next
+    /// start.
     ///
     /// @return the result of each step. The list is empty if the tree was left in the folder because it contains,
     ///     or may contain, an uncommitted, ignored or open file.
@@ -176,7 +177,7 @@ public final class Removals {
             FailPoint.PLACING_TREE.pass();
             return empty(tree, at, out, paths);
         } catch (IOException refused) {
-            // The caller falls back to removing the files one by one, which reports the error.
+            // The caller falls back to removing the files one by one, and any error is reported then.
             return List.of();
         }
     }

@@ -15,7 +15,8 @@ public sealed interface StepResult {
     /// @param path the path that has to be scanned again, with everything below it
     record Changed(RelativePath path) implements StepResult {}
 
-    /// The step cannot run yet, because the content is not on the file system of the target path.
+    /// The step cannot run yet, because the file's content is not yet available on the file system of the target
+    /// path.
     ///
     /// @param copy copies the content from another file system of this node; empty if it has to be fetched from a
     ///     peer

@@ -17,27 +17,27 @@ import java.util.Set;
 /// Collects the steps that make the folder match the catalog, and orders them so that each name is free when a
 /// step needs it. No step renames a file over another file, so a rename cannot destroy data.
 ///
-/// A plan renames each file at most once, and the next plan continues from the result. Cycles of renames do not
-/// cause a deadlock. If directories have to move into each other, the innermost directory can move first. In any
-/// other cycle, one file is set aside under a temporary name.
+/// One reconciliation plan renames each file at most once, and the next plan continues from the result. Cycles of
+/// renames do not cause a deadlock. If directories have to move into each other, the innermost directory can move
+/// first. In any other cycle, one file is set aside under a temporary name.
 ///
 /// If the target name is in use, the two names are exchanged atomically, so that programs never find a name
 /// missing. Rotated log files (see `Rotation`) are an exception, because a program such as `tail -F` would read
-/// every file that passes through the name of the log. They are renamed as on their original node, starting at
-/// the free end of the chain: first `log.1` to `log.2`, and then `log` to `log.1`.
+/// every file that passes through the name of the log. Log files are renamed in the same order as on the node
+/// that rotated them: first `log.1` to `log.2`, and then `log` to `log.1`.
 final class Arrangement {
     private final Trees trees;
     private final List<Step> steps = new ArrayList<>();
 
-    /// The exchanges run before all other steps, so that a directory has its new name before any part of the
-    /// directory that it replaces is moved into it.
+    /// The steps that exchange two names. They run before all other steps, so that a new directory gets its name
+    /// before any files are moved into it from the old directory.
     private final List<Step> exchanges = new ArrayList<>();
 
     /// The rotated log files that have to be renamed, by their target name.
     private final Map<DiskName, Item> rotated = new LinkedHashMap<>();
 
     private final List<Item> removed = new ArrayList<>();
-    /// The files that already have a step in this plan.
+    /// The files for which a step has already been planned.
     private final Set<Inode> used = new HashSet<>();
     private final Map<Inode, Boolean> claimedDirectories = new HashMap<>();
 
@@ -45,14 +45,16 @@ final class Arrangement {
         this.trees = trees;
     }
 
-    /// Plans to create an entry that the folder lacks, if its directory exists and its name is free.
+    /// Plans to create a catalog entry in the folder, provided that the parent directory exists and the name is
+    /// free.
     ///
-    /// A name with a pending proposal does not count as free, even if no file has that name. The entry may be
-    /// this node's own file, which a user has deleted since it was proposed. Only the outcome of the proposal
-    /// shows that.
+    /// A name with a pending proposal does not count as free, even if no file has that name. The entry may be a
+    /// file that this node proposed and a user has deleted since. Only the outcome of the proposal shows whether
+    /// that is the case.
     ///
-    /// If an unchanged file of another live entry has the name, that file is set aside, and the next plan creates
-    /// the entry. A file with local changes is left alone until its changes are committed.
+    /// If the name is occupied by an unchanged file that belongs to another existing entry, that file gets a
+    /// temporary name, and the next reconciliation plan creates the entry. A file with local changes is left
+    /// alone until its changes are committed.
     void place(Entry entry) {
         DiskName target = trees.target(entry);
         Item occupant = target == null ? null : trees.disk().at(target);
@@ -62,8 +64,8 @@ final class Arrangement {
         }
 
         if (occupant != null && trees.isUntouched(occupant) && trees.isAlive(occupant) && !trees.isRotated(occupant)) {
-            // The occupant may have to move into the new directory that takes its name, so it cannot move to its
-            // final name first.
+            // The occupant gets a temporary name first. Its final path may be inside the new directory, and that
+            // directory cannot be created until the occupant has freed the name.
             setAside(occupant, occupant);
         }
     }
@@ -74,16 +76,16 @@ final class Arrangement {
         }
     }
 
-    /// Plans one step that brings the item closer to its target name.
+    /// Plans one step that brings the item closer to its target name:
     ///
     /// - If the target name is free, the item is renamed. But if another file is to take the item's current name,
     ///   the item waits and is exchanged with that file, so that the name is never missing.
-    /// - If the target name belongs to a directory above the item, the two cannot be exchanged. The item is first
-    ///   set aside next to that directory.
+    /// - If the target name belongs to a directory above the item, the two cannot be exchanged. The item first
+    ///   gets a temporary name next to that directory.
     /// - If another file without local changes has the target name, the two files are exchanged. A later plan
     ///   then moves or removes the other file under its new name.
     ///
-    /// In all other cases the item waits for a later plan.
+    /// In all other cases the item waits for a later reconciliation plan.
     private void rename(Item item, DiskName target) {
         Item occupant = trees.disk().at(target);
         boolean isBlocked = occupant == null && isClaimed(item.diskName());
@@ -105,8 +107,9 @@ final class Arrangement {
         }
     }
 
-    /// Plans the renames of rotated log files, starting each chain at its free end. If a chain ends at a rotated
-    /// file that is still waiting for its last lines, the whole chain waits.
+    /// Plans the renames of rotated log files. Each chain of renames (such as `log` to `log.1` to `log.2`) starts
+    /// with the file whose target name is free. If the last target name belongs to a rotated file that has not
+    /// received its last lines yet, the whole chain waits.
     private void rotate() {
         Map<DiskName, DiskName> targets = new HashMap<>();
         rotated.forEach((target, item) -> targets.put(item.diskName(), target));
@@ -125,10 +128,10 @@ final class Arrangement {
         cycles.forEach((target, item) -> rename(item, target));
     }
 
-    /// Plans to move the last file of a chain of rotated logs. If a deleted file still has the target name, the
-    /// last file is only set aside, and a later plan exchanges it with the deleted file.
+    /// Plans to rename the last file in a chain of rotated logs. If a deleted file still has the target name, the
+    /// last file only gets a temporary name. A later reconciliation plan then exchanges the two files.
     ///
-    /// @return whether the current name of `last` is free after this plan
+    /// @return whether the current name of `last` is free after the planned steps have run
     private boolean leave(Item last, DiskName end) {
         Item occupant = trees.disk().at(end);
         if (occupant == null) {
@@ -143,9 +146,9 @@ final class Arrangement {
         return false;
     }
 
-    /// Returns false if an exchange would give a deleted directory the temporary name of an item that was set
-    /// aside. If a program saved a file in that directory, the directory would be replicated again under the
-    /// temporary name.
+    /// Returns whether the occupant may get the item's current name in an exchange. That is forbidden if the
+    /// occupant is a deleted directory and the item has a temporary name. If a program then saved a file in the
+    /// directory, the directory would be replicated again under the temporary name.
     private boolean mayTakeNameOf(Item item, Item occupant) {
         return !(occupant.content().isDirectory() && isAside(item));
     }
@@ -161,8 +164,8 @@ final class Arrangement {
         return record != null && trees.entry(record.id()) == null && trees.isUntouched(item);
     }
 
-    /// Returns whether the catalog assigns this name to a file that the folder has under another name, and that
-    /// file can be moved here.
+    /// Returns whether another file in the folder is about to be renamed to this name. That is the case if the
+    /// catalog assigns the name to that file, and no local change prevents the rename.
     private boolean isClaimed(DiskName diskName) {
         Entry entry = trees.entryAt(diskName);
         IndexRecord record = entry == null || !diskName.equals(trees.target(entry))
@@ -188,8 +191,8 @@ final class Arrangement {
         if (!trees.isNameAgreed(item) || !used.add(item.inode())) {
             return;
         }
-        // Setting the attributes of a file with several hard links would change the other links too, so such a
-        // file is replaced by a copy.
+        // Setting the attributes of a file would also affect its other hard links. A file with several links is
+        // therefore replaced by a copy.
         boolean isSame = item.content().equals(to.content()) && item.inode().name() == 0;
         steps.add(isSame ? new Step.SetAttributes(item, to.attributes()) : new Step.Replace(item, to, isGrown));
     }
@@ -200,9 +203,9 @@ final class Arrangement {
 
     /// Returns all steps in the order in which they have to run.
     ///
-    /// Removals come last, and the deepest paths come first. A directory is removed only if everything in it is
-    /// removed too, so a new or ignored file is never deleted together with its directory. A deleted file whose
-    /// name another file is about to take is not removed yet, so that the two files can be exchanged.
+    /// Removals come last, deepest paths first. A directory is removed only if everything in it is removed too,
+    /// so a new or ignored file is never deleted together with its directory. If another file is about to get the
+    /// name of a deleted file, the deleted file is not removed yet, so that the two files can be exchanged.
     List<Step> steps() {
         rotate();
         steps.addAll(0, exchanges);
@@ -232,9 +235,10 @@ final class Arrangement {
         return steps;
     }
 
-    /// Returns whether a directory above the item is about to be exchanged with another directory. The directory
-    /// keeps its deleted files until the exchange, so that programs never see it half empty. Files that are in
-    /// the way of a new entry are removed earlier, because the exchange waits for that entry.
+    /// Returns whether removing the item has to wait, because an ancestor directory is about to be exchanged with
+    /// another directory. Deleted files are kept until the exchange, so that programs never see the directory
+    /// half empty. Files that are in the way of a new entry are removed earlier, because the exchange cannot
+    /// happen until that entry exists.
     private boolean isInClaimed(Item item) {
         return trees.entryAt(item.diskName()) == null
                 && claimedDirectories.computeIfAbsent(item.diskName().directory(), _ -> {
@@ -257,7 +261,7 @@ final class Arrangement {
 
     /// Plans to rename the item to a temporary name in the directory that contains `beside`.
     ///
-    /// @param beside the file that currently has the contested name
+    /// @param beside the file that currently has the name that two entries need
     /// @return whether a step was added
     private boolean setAside(Item item, Item beside) {
         IndexRecord record = trees.index().record(item.inode());

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks which directories still lack committed files, so that programs never see a partial release. A symlink
-/// to such a directory is placed only after the missing files. For the same reason, such a directory does not
-/// take the name of another directory until the missing files have arrived.
+/// Tracks which directories still lack committed files, so that programs never see an incomplete directory, such
+/// as a half-deployed software release. A symlink to such a directory is written only after the missing files.
+/// For the same reason, such a directory does not replace another directory until the missing files have arrived.
 public final class Arrivals {
 
     private final Trees trees;
@@ -25,23 +25,23 @@ public final class Arrivals {
     private final Predicate<EntryId> open;
     private final Reconciler.Scope scope;
     private final LinkTargets targets;
-    /// For each directory, the lowest log index of a revision below it that the folder lacks. A file that is
-    /// missing entirely counts as log index 0, so that every symlink waits for it. The map is filled on first
-    /// use.
+    /// For each directory, the log index of the oldest revision that has not yet been written below that
+    /// directory. A file that is missing entirely counts as log index 0, so that every symlink to the directory
+    /// waits for the file. The map is filled on first use.
     private final Map<EntryId, Long> first = new HashMap<>();
 
     /// Like [#first], but a missing file counts with the log index of its revision instead of 0.
     private final Map<EntryId, Long> firstCommitted = new HashMap<>();
 
-    /// For each directory, the lowest log index of a move into it or below it that is not yet applied to the
-    /// folder.
+    /// For each directory, the log index of the oldest committed move that has not been applied to the folder
+    /// yet. Only moves into the directory or its subdirectories are considered.
     private final Map<EntryId, Long> firstMoved = new HashMap<>();
 
     private final Set<EntryId> awaitingLater = new HashSet<>();
     private boolean isAnyAwaited;
 
-    /// @param open tells whether a program has the file of an entry open for writing. Nothing waits for such a
-    ///     file, because it may stay open indefinitely.
+    /// @param open tells whether a program has the file of an entry open for writing. No symlink or move waits
+    ///     for such a file, because the file may stay open indefinitely.
     /// @param folder the absolute path of the folder, which is needed to resolve absolute symlinks
     Arrivals(Trees trees, Reconciler.Scope scope, Predicate<EntryId> open, Bytes folder) {
         this.trees = trees;
@@ -51,13 +51,13 @@ public final class Arrivals {
         this.targets = new LinkTargets(folder);
     }
 
-    /// Returns whether any symlink or move in this plan waits for files to be placed.
+    /// Returns whether any symlink or move was postponed until other files have been written to the folder.
     boolean isAnyAwaited() {
         return isAnyAwaited;
     }
 
-    /// Returns whether the entry is a symlink that has to wait, because a file at or below its target is missing
-    /// or is older than it was when the symlink was committed.
+    /// Returns whether the entry is a symlink that must not be written yet. A symlink waits while a file at or
+    /// below its target is missing, or lacks a revision that was committed before the symlink.
     boolean isAwaited(Entry link) {
         RelativePath path =
                 link.content() instanceof Content.Symlink ? trees.catalog().path(link.id()) : null;
@@ -79,7 +79,8 @@ public final class Arrivals {
         return isAwaited;
     }
 
-    /// Returns the symlinks that wait only for later or unknown files. See [Reconciler.Plan].
+    /// Returns the symlinks that are waiting only for files that were committed after the symlink, or for files
+    /// that this reconciliation does not know about. See [Reconciler.Plan].
     Set<EntryId> awaitingLater() {
         return awaitingLater;
     }
@@ -100,8 +101,8 @@ public final class Arrivals {
         return isAwaited;
     }
 
-    /// Returns whether the folder lacks the entry's directory or the current revision of the entry's file. Always
-    /// returns false for a symlink, because symlinks wait only for missing directories and files.
+    /// Returns whether the entry is a directory that is missing from the folder, or a file whose current revision
+    /// is missing. Always returns false for a symlink, because symlinks do not wait for other symlinks.
     ///
     /// @param entry null if the entry was deleted
     /// @param record null if the folder does not have the entry
@@ -125,8 +126,9 @@ public final class Arrivals {
         enter(firstCommitted, entry, entry.revision().logIndex());
     }
 
-    /// Returns whether the entry still has to be moved in the folder. Returns false if a symlink takes the old
-    /// name of the entry: the move then waits for that symlink, so the symlink must not wait for the move.
+    /// Returns whether the entry still has to be moved in the folder. Returns false if the catalog has a symlink
+    /// under the entry's old name. The move waits for that symlink, so the symlink must not wait for the move in
+    /// turn.
     private boolean isToMove(Entry entry, IndexRecord record) {
         if (record.diskName().equals(trees.target(entry))) {
             return false;

@@ -21,10 +21,11 @@ public interface Disk {
     @Nullable
     RelativePath path(DiskName diskName);
 
-    /// Returns whether every directory has been scanned since its last event.
+    /// Returns whether every directory has been scanned since its last inotify event.
     ///
     /// If not, a file that seems to be missing may only have been moved, and two directories may seem to contain
-    /// each other. A plan then handles only contents, attributes and new files, but no renames or deletions.
+    /// each other. The reconciler then processes only contents, attributes and new files, but no renames or
+    /// deletions.
     boolean isComplete();
 
     /// Returns whether all renames and deletions have been observed. Unlike [#isComplete], this is also true
@@ -33,8 +34,8 @@ public interface Disk {
 
     /// Returns whether so many changes are waiting for the end of the scan that they do not fit into memory.
     ///
-    /// If so, the changes that no deletion depends on are planned without waiting. This loses no data, but has
-    /// two side effects. A file that was renamed and replaced may be proposed as an edit and a new file, and a
-    /// symlink may overtake files that have not been scanned yet.
+    /// If so, the reconciler stops waiting for the scan, except for changes that a deletion depends on. This
+    /// loses no data, but has two side effects. A file that was renamed and replaced may be proposed as an edit
+    /// and a new file. Also, a symlink may be proposed ahead of files that have not been scanned yet.
     boolean isOverfull();
 }

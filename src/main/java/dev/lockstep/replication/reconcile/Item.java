@@ -17,10 +17,11 @@ import java.util.Set;
 /// @param content the content; only valid if `isRead` is true
 /// @param attributes the attributes in the form in which the cluster stores them; see `Owners`
 /// @param stamp the stat data at the time when the file was read
-/// @param isSettled whether an unchanged stamp proves an unchanged content; see [IndexRecord]
+/// @param isSettled whether unchanged stat data proves that the content is unchanged; see [IndexRecord]
 /// @param isRead false while a program is writing the file, or while a large file is still being read
 /// @param isOpen whether a program is known to have had the file open for writing when it was read
-/// @param prefixes the earlier (recorded or proposed) contents of the file that its current content starts with
+/// @param prefixes those earlier versions of the file (indexed or proposed) that are a prefix of its current
+///     content
 public record Item(
         Inode inode,
         DiskName diskName,
@@ -69,8 +70,8 @@ public record Item(
                 && attributes.equals(record.attributes());
     }
 
-    /// Returns whether the file has the recorded content. If the file has not been read yet, this compares only
-    /// size and mtime, which a rename does not change.
+    /// Returns whether the file has the content that the index record describes. If the file has not been read
+    /// yet, this method compares only size and mtime, because a rename changes neither.
     public boolean hasContentOf(IndexRecord record) {
         return isRead
                 ? content.equals(record.content())

@@ -7,24 +7,23 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 
-/// Tracks the names that remain in use in the catalog because a rename or a deletion is left out of a plan. A
-/// change that needs such a name has to be left out too, because the catalog would otherwise give it a conflict
-/// name.
+/// Tracks the names that remain in use in the catalog because a rename or a deletion is postponed. A change that
+/// needs such a name has to be postponed too. Otherwise the catalog would give the file a conflict name.
 final class KeptNames {
     private final Trees trees;
     private final boolean isPartial;
-    /// The files that keep their recorded name in the catalog, because their rename or deletion is left out.
+    /// The files that keep their old name in the catalog, because their rename or deletion is postponed.
     private final Set<Inode> kept;
 
-    /// The files whose rename or deletion is in the plan.
+    /// The files whose rename or deletion is part of the current reconciliation plan.
     private final Set<Inode> freed = new HashSet<>();
 
-    /// The directories that, in the catalog, still contain a file from [#kept]. They cannot be deleted yet.
+    /// The directories that cannot be deleted yet, because the catalog still has a file from [#kept] in them.
     private final Set<Inode> inhabited = new HashSet<>();
 
     /// @param held the files whose rename or deletion has to wait
-    /// @param isPartial whether more files are missing than the plan knows about; those files keep their names
-    ///     too
+    /// @param isPartial whether more files are missing on disk than the reconciler has compared; the names of
+    ///     those files stay in use too
     KeptNames(Trees trees, Set<Inode> held, boolean isPartial) {
         this.trees = trees;
         this.isPartial = isPartial;
@@ -36,10 +35,10 @@ final class KeptNames {
         freed.add(file);
     }
 
-    /// Returns whether a deletion has to be left out of the plan, and if so, marks its name as still in use.
+    /// Returns whether a deletion has to be postponed. If so, marks the name of the deleted file as still in use.
     ///
-    /// A deletion is left out if it is held, if the deleted directory still contains a kept file, or if the file
-    /// was overwritten by a rename that is left out.
+    /// A deletion is postponed in three cases: the caller holds it back, the deleted directory still contains a
+    /// file from [#kept], or the file was overwritten by a postponed rename.
     boolean keepsDeleted(IndexRecord record) {
         Item next = record.content().isDirectory() ? null : trees.disk().at(record.diskName());
         boolean isOverwrittenLater =
@@ -48,11 +47,11 @@ final class KeptNames {
                 && keep(record.inode(), record.diskName());
     }
 
-    /// Returns whether a move has to be left out of the plan, and if so, marks its old name as still in use.
+    /// Returns whether a move has to be postponed. If so, marks the old name of the file as still in use.
     ///
-    /// A move is left out if it is held or if its target name is still in use. The move of a directory is also
-    /// left out if it leads into a directory whose own move is left out, because that could create a cycle in the
-    /// catalog.
+    /// A move is postponed if the caller holds it back, or if the target name is still in use. The move of a
+    /// directory is also postponed if the move of a directory above the target is postponed, because that could
+    /// create a cycle in the catalog.
     boolean keepsMoved(IndexRecord to, DiskName from) {
         boolean isKept = kept.contains(to.inode())
                 || isTaken(to.diskName())
@@ -61,7 +60,8 @@ final class KeptNames {
         return isKept && keep(to.inode(), from);
     }
 
-    /// Returns whether a kept file still uses this name, or the name of a new directory above it.
+    /// Returns whether the name is still in use in the catalog because of a postponed change. For a name inside a
+    /// new directory, checks the name of that directory instead.
     boolean isTaken(DiskName diskName) {
         IndexRecord resident = trees.index().at(diskName);
         if (resident != null) {

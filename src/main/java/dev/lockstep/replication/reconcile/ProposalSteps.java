@@ -34,8 +34,8 @@ import java.util.stream.Stream;
 /// without conflict names. A name is freed before it is used again, and a directory is created before the files
 /// in it.
 ///
-/// These steps never change the folder. A change that is left out of one plan remains visible on disk, and a
-/// later plan finds it again.
+/// These steps never change the folder. A change that is left out of one reconciliation plan remains visible on
+/// disk, and a later plan finds it again.
 final class ProposalSteps {
     private final Trees trees;
     private final List<IndexRecord> deleted = new ArrayList<>();
@@ -43,7 +43,7 @@ final class ProposalSteps {
     private final Map<EntryId, IndexRecord> moved = new LinkedHashMap<>();
     private final Map<EntryId, DiskName> movedFrom = new HashMap<>();
 
-    /// The directories that a file was moved out of, directly or from a subdirectory.
+    /// The directories that contained a moved file before its move, directly or in a subdirectory.
     private final Set<Inode> left = new HashSet<>();
     private final SequencedSet<Item> created = new LinkedHashSet<>();
     private final List<Step> edited = new ArrayList<>();
@@ -68,12 +68,12 @@ final class ProposalSteps {
         movedFrom.put(record.id(), record.diskName());
     }
 
-    /// Adds an edit of a replicated file. The edit is normally based on the recorded revision.
+    /// Adds an edit of a replicated file. The edit is normally based on the revision in the folder index.
     ///
     /// There is one exception. If this node appended to the file while a program had it open, the program may
-    /// have overwritten the appended bytes without ever reading them. Unless the new content still starts with
-    /// the recorded content, the edit gets no base revision. The catalog then keeps both versions, the edit as a
-    /// conflict copy.
+    /// have overwritten the appended bytes without ever reading them. In that case the edit gets no base
+    /// revision, unless the file still starts with the indexed content. The catalog then keeps both versions, and
+    /// the edit becomes a conflict copy.
     void edit(IndexRecord record, Item item) {
         boolean isContinued = item.prefixes().contains(record.content());
         boolean isOvertaken = record.writer().isOvertaken();
@@ -93,8 +93,8 @@ final class ProposalSteps {
         }
     }
 
-    /// Proposes to mark the recorded revision as complete, because its writer has closed the file without further
-    /// changes.
+    /// Proposes to mark the file's revision as complete, because the writing program has closed the file without
+    /// further changes.
     void finish(IndexRecord record) {
         edited.add(
                 propose(new Step.ProposedChange(new Change.Finish(record.id(), record.revision()), List.of(record))));
@@ -108,11 +108,12 @@ final class ProposalSteps {
         change(record, new Step.ProposedChange(change, List.of(agreed)));
     }
 
-    /// Returns the proposals of this plan: first deletions, then moves, then new files, and finally edits.
+    /// Returns the proposals of this reconciliation plan: first deletions, then moves, then new files, and
+    /// finally edits.
     ///
-    /// Renames and deletions change which entry a name refers to, so they form one consistent change of the tree
-    /// together with the other changes of the plan. If the plan contains a rename or deletion, all its changes
-    /// therefore wait until no earlier proposal is pending and all missing files are known.
+    /// Renames and deletions change which entry a name refers to, so they have to be consistent with the other
+    /// changes of the plan. If the plan contains a rename or deletion, all changes of the plan therefore wait
+    /// until no earlier proposal is pending and all missing files are known.
     ///
     /// There are two exceptions. A rename or deletion that no other change depends on does not wait. And during a
     /// deletion that is too large for one plan, new and edited files do not wait unless files were also renamed.
@@ -164,7 +165,8 @@ final class ProposalSteps {
         return Objects.requireNonNull(movedFrom.get(id));
     }
 
-    /// Removes the held renames and deletions from the plan, together with all changes that depend on them.
+    /// Removes the renames and deletions of the `held` files from the reconciliation plan, together with all
+    /// changes that depend on them.
     private void leaveOut(Set<Inode> held, boolean isPartial) {
         if (held.isEmpty() && !isPartial) {
             return;
@@ -180,9 +182,9 @@ final class ProposalSteps {
         created.removeIf(item -> kept.isTaken(item.diskName()));
     }
 
-    /// Removes the file moves whose old and new names no other change uses from `moved`, and returns one proposal
-    /// for each. As a separate proposal, a move keeps its position among the files that were closed before and
-    /// after it.
+    /// Returns a separate proposal for each independent move, and removes those moves from `moved`. The move of a
+    /// file is independent if no other change uses its old or new name. A separate proposal lets the move keep
+    /// its order relative to the files that were closed before and after the move.
     private List<Step> independentMoves() {
         List<Step> steps = new ArrayList<>();
         for (IndexRecord one : List.copyOf(moved.values())) {
@@ -218,9 +220,9 @@ final class ProposalSteps {
         return item == null ? directory.equals(Inode.ROOT) : trees.isNameAgreed(item);
     }
 
-    /// Returns whether the file was deleted from a directory that was renamed and then replaced by another one.
-    /// The replacement has to be committed first, because until then other nodes still show the file under the
-    /// old path.
+    /// Returns whether the file was deleted from a directory that was renamed, and whose old name now belongs to
+    /// another directory. That replacement has to be committed before the deletion, because until then other
+    /// nodes still show the file under the old path.
     private boolean isInReplacedDirectory(IndexRecord gone) {
         return !moved.isEmpty()
                 && areNamesFree(gone)
@@ -231,16 +233,17 @@ final class ProposalSteps {
                                 && trees.disk().at(one.diskName()) != null);
     }
 
-    /// Returns whether no file on disk uses the recorded name of this file, or the name of a deleted directory
-    /// above it.
+    /// Returns whether the file's name in the folder index is unused on disk. The names of its deleted ancestor
+    /// directories must be unused too.
     private boolean areNamesFree(IndexRecord record) {
         return Stream.concat(Stream.of(record), goneAbove(record))
                 .allMatch(one -> trees.disk().at(one.diskName()) == null);
     }
 
-    /// Returns whether a deletion can be proposed without waiting for other changes. It must delete only one
-    /// entry, and no other file may have taken the name. No directory above may have a pending proposal either,
-    /// because after a move the catalog would not find the entry at the path that the deletion specifies.
+    /// Returns whether a deletion can be proposed without waiting for other changes. The deletion must affect
+    /// only one entry, and no other file may have the entry's name. Also, no ancestor directory may have a
+    /// pending proposal. If that proposal were a move, the catalog would not find the entry at the path that the
+    /// deletion specifies.
     private boolean isIndependent(IndexRecord gone, boolean isPartial) {
         boolean mayHoldAny = gone.content().isDirectory()
                 && (!trees.undecided().isEmpty() || trees.index().holdsAny(gone.inode()));
@@ -250,11 +253,11 @@ final class ProposalSteps {
                 && !trees.isBelowUndecided(gone.diskName());
     }
 
-    /// Returns the change that deletes the recorded entry.
+    /// Returns the change that deletes the entry of this index record.
     ///
-    /// If directories above the entry were deleted too, the deletion applies only if those directories are still
-    /// at their recorded paths. A directory that another node moves at the same time therefore keeps all its
-    /// files.
+    /// If ancestor directories were deleted too, the deletion is conditional: it applies only if the catalog
+    /// still has those directories at the same paths. If another node moves one of the directories at the same
+    /// time, that directory therefore keeps all its files.
     private Step.ProposedChange deletion(IndexRecord record) {
         Change delete = new Change.Delete(record.id(), record.revision(), trees.entryPath(record.diskName()));
         // A condition can list only a limited number of directories, so the outermost ones are used.
@@ -266,7 +269,7 @@ final class ProposalSteps {
                 directories.isEmpty() ? delete : new Change.Conditional(directories, List.of(delete)), List.of(record));
     }
 
-    /// Returns the records of the directories above the file that are missing from the disk, the outermost first.
+    /// Returns the index records of the file's ancestor directories that are missing on disk, outermost first.
     private Stream<IndexRecord> goneAbove(IndexRecord gone) {
         return trees.above(gone.diskName()).reversed().stream()
                 .map(trees.index()::record)
@@ -275,9 +278,9 @@ final class ProposalSteps {
 
     /// Turns the replacement of a directory into an exchange of two names.
     ///
-    /// If a moved entry has taken the name of a deleted directory, the deleted directory is moved to the old name
-    /// of that entry in the same change. A later plan deletes it under that name, together with any deleted
-    /// directories above that name. Other nodes therefore see either the old tree or the new tree under the name,
+    /// Suppose that a user has deleted directory A and renamed B to A. This method then proposes to rename the
+    /// deleted directory to B in the same change. A later reconciliation plan deletes B, together with any
+    /// deleted ancestors of B. Other nodes therefore see either the old tree or the new tree under the name A,
     /// but never a mixture.
     private void exchangeNames() {
         Set<Inode> exchanged = new HashSet<>();
@@ -299,11 +302,12 @@ final class ProposalSteps {
 
     /// Proposes the remaining moves, and then the deletions of the directories that files were moved out of.
     ///
-    /// If an entry takes the name of a deleted directory, it is moved twice within one log entry. The first move
-    /// gives it a conflict name, and the second move gives it its real name once the directory is deleted. One
-    /// entry of a rename cycle that is too long for a single change is moved twice in the same way.
+    /// An entry that gets the name of a deleted directory is moved twice within one log entry. The first move
+    /// gives the entry a conflict name. The second move, after the directory is deleted, gives the entry its real
+    /// name. If a cycle of renames is too long for a single change, one of its entries is moved twice in the same
+    /// way.
     ///
-    /// @param overwritten the deletions of the files whose names the moved files take
+    /// @param overwritten the deletions of the files that the moves overwrite
     /// @return false if not all moves fit into one proposal. Later changes then have to wait, because they may
     ///     need the names that the remaining moves free.
     private boolean move(List<Step> steps, List<Step.ProposedChange> overwritten) {
@@ -316,8 +320,8 @@ final class ProposalSteps {
             deleted.clear();
             changes.addAll(relocation(order()));
         }
-        // A move creates missing directories in the catalog implicitly. They are also proposed explicitly,
-        // because this node learns their entry ids from the outcomes.
+        // A move creates missing directories in the catalog implicitly. The directories are also proposed
+        // explicitly, because this node learns their entry ids only from the results of those changes.
         List<Item> made = order.stream()
                 .flatMap(one -> trees.above(one.diskName()).stream())
                 .distinct()
@@ -341,8 +345,8 @@ final class ProposalSteps {
         return isAll;
     }
 
-    /// Returns as many moves as fit into one proposal. If moves form a chain in which each file takes the name of
-    /// the next file, the last move of the chain comes first, because its target name is free.
+    /// Returns as many moves as fit into one proposal. In a chain of moves, such as a to b and b to c, the last
+    /// move comes first, because its target name is free.
     private List<IndexRecord> order() {
         List<IndexRecord> order = new ArrayList<>();
         Set<EntryId> seen = new HashSet<>();
@@ -413,8 +417,8 @@ final class ProposalSteps {
     /// Proposes the new files and directories.
     ///
     /// A new directory is proposed together with as many of its files as fit into one proposal. The remaining
-    /// files wait until the directory has an entry. Until then they could refer to the directory only by its
-    /// name, and the catalog would not find the directory if it were renamed in the meantime.
+    /// files wait until the directory has a catalog entry. Without the entry id, a proposal could identify the
+    /// directory only by name, which fails if the directory is renamed in the meantime.
     private void create(List<Step> steps) {
         Map<Inode, Group> groups = new HashMap<>();
         List<Item> topDown = new ArrayList<>(created);

@@ -13,7 +13,7 @@ import java.util.Set;
 /// Tracks the files that have a pending proposal (one whose outcome is not known yet), and the names that those
 /// files will have afterwards. Only the control loop uses this class.
 public final class ProposedFiles {
-    /// The number of pending changes for each file. The next map has the same count for each name.
+    /// The number of pending changes for each file. The `names` map counts the same changes for each name.
     private final Map<Inode, Integer> files = new HashMap<>();
     private final Map<DiskName, Integer> names = new HashMap<>();
 
@@ -21,7 +21,7 @@ public final class ProposedFiles {
 
     /// Registers a pending change.
     ///
-    /// @param agreed the index records that apply once the change is decided
+    /// @param agreed the index records that apply once the outcome of the change has arrived
     public void add(List<IndexRecord> agreed) {
         count(agreed, 1);
         agreed.forEach(one -> last.put(one.inode(), one));

@@ -37,9 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// | different | same | Both sides made the same change. Update the base. |
 /// | different | different | A user changed the file here. Propose the change. |
 ///
-/// This class never decides a conflict. A local edit is proposed with the revision that it is based on. If
-/// another node has edited the entry in the meantime, the catalog's `Rules` keep the later edit as a conflict
-/// copy.
+/// This class never decides a conflict. A local edit is proposed together with its base revision. If another node
+/// has edited the entry in the meantime, the catalog's `Rules` keep the later edit as a conflict copy.
 ///
 /// No bytes are lost, for three reasons. First, a plan replaces or removes a file only if its content equals the
 /// base, which means that no user has edited it. Second, a plan has no step for a file whose proposal is pending,
@@ -52,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 /// [Arrangement] orders the steps that change the folder, and [ProposalSteps] orders the changes to propose.
 public final class Reconciler {
     private static final int DEPTH_MAX = 4096;
-    /// The maximum number of missing files below missing directories that one plan compares.
+    /// The maximum number of files below missing directories that one reconciliation plan compares.
     private static final int BELOW_MAX = 2048;
 
     private final Trees trees;
@@ -62,13 +61,13 @@ public final class Reconciler {
     private final ProposalSteps proposals;
     private final Arrivals arrivals;
     private final Predicate<EntryId> open;
-    /// The entries that this plan has matched with a file on disk. The plan must not create them a second time.
+    /// The catalog entries that have been matched with a file on disk, and therefore must not be created a second
+    /// time.
     private final Set<EntryId> found = new HashSet<>();
-    /// The log indexes of the commits that contain a move that has to wait. The other moves of such a commit wait
-    /// too.
+    /// The log indexes of the commits in which a move has to wait. All other moves of such a commit wait too.
     private final Set<Long> awaitedCommits = new HashSet<>();
 
-    /// The number of missing files below missing directories that this plan has added to the dirty set.
+    /// The number of files below missing directories that have been added to `dirty` so far.
     private int below;
 
     private Reconciler(Trees trees, Arrivals arrivals, Predicate<EntryId> open) {
@@ -80,8 +79,8 @@ public final class Reconciler {
     }
 
     /// The entries and files that may differ between catalog, folder index and disk. Events, commits and scans
-    /// add to this set, and a plan removes the elements that are equal in all three trees. The reconciler keeps
-    /// no other state between two plans.
+    /// add to this set, and a reconciliation plan removes the elements on which all three agree. The reconciler
+    /// keeps no other state between two plans.
     ///
     /// @param entries the entries that a commit has changed
     /// @param files the files that have appeared, changed or disappeared on disk
@@ -94,12 +93,12 @@ public final class Reconciler {
     /// The result of one three-way merge.
     ///
     /// @param steps the steps, in the order in which they have to run
-    /// @param left the entries and files that are not yet equal in all three trees
+    /// @param left the entries and files on which catalog, folder index and disk do not agree yet
     /// @param isAwaiting whether a symlink or a move waits for other files, so that another plan may find more
-    ///     steps once those files are placed
+    ///     steps once those files are written to the folder
     /// @param isPartial whether more files are missing from the disk than this plan has compared
-    /// @param awaitingLater the symlinks that have no step because they wait only for files that were committed
-    ///     after the symlink, or for files that this plan does not know about
+    /// @param awaitingLater the symlinks that are waiting only for files that were committed after the symlink,
+    ///     or for files that this plan does not know about
     /// @param entries the entries that this plan has read from the catalog; the value is empty for a deleted
     ///     entry
     public record Plan(
@@ -110,7 +109,8 @@ public final class Reconciler {
             Set<EntryId> awaitingLater,
             Map<EntryId, Optional<Entry>> entries) {}
 
-    /// Defines which part of the backlog one plan compares, and summarizes the remaining backlog.
+    /// Defines which of the changed entries and files one reconciliation plan compares, and summarizes the
+    /// changes that are left for later plans.
     ///
     /// @param dirty the entries and files to compare
     /// @param held the files whose rename or deletion has to wait; changes that need their names have to wait too
@@ -121,7 +121,7 @@ public final class Reconciler {
     public record Scope(
             DirtySet dirty, Set<Inode> held, Set<EntryId> lacking, boolean isMoreLacking, boolean isPartial) {}
 
-    /// The inputs of a plan that describe this node's folder.
+    /// The inputs of a reconciliation that describe this node's folder.
     ///
     /// @param undecided the files that have a pending proposal
     /// @param open tells whether a program has the file of an entry open for writing
@@ -134,10 +134,12 @@ public final class Reconciler {
             Predicate<EntryId> open,
             Bytes path) {}
 
-    /// Compares the three trees within `scope`, and returns the steps that bring them closer together.
+    /// Compares catalog, folder index and disk within `scope`, and returns the steps that bring them closer
+    /// together.
     ///
-    /// @param catalog must not contain commits whose outcomes the folder index lacks. Otherwise a file that this
-    ///     node has proposed would look like a new entry that is missing from the folder.
+    /// @param catalog the current catalog. If the catalog contains a commit that this node proposed, the folder
+    ///     index must already reflect that commit. Otherwise the proposed file would look like a new entry that
+    ///     is missing from the folder.
     /// @param known a cache of catalog entries; the plan adds the entries that it reads
     public static Plan plan(Catalog.View catalog, Map<EntryId, Optional<Entry>> known, Folder folder, Scope scope) {
         DirtySet dirty = scope.dirty();
@@ -157,8 +159,9 @@ public final class Reconciler {
                 known);
     }
 
-    /// Returns whether a directory above the file was created or moved on this node, and that change is not
-    /// committed yet. The file then has a new path, so the file is kept even if another node deletes its entry.
+    /// Returns whether an ancestor directory of the file was created or moved on this node, and that change is
+    /// not committed yet. The file then counts as moved, and is kept even if another node deletes the file's
+    /// entry.
     public static boolean isMovedAlong(FolderIndex index, Disk disk, Item file) {
         Item at = disk.item(file.diskName().directory());
         for (int depth = 0; at != null && depth < DEPTH_MAX; depth++) {
@@ -173,16 +176,17 @@ public final class Reconciler {
 
     /// Runs the phases of the merge.
     ///
-    /// Files that were saved over other files ([SavedOver]) get a plan of their own. That plan only attaches
-    /// index records to the new inodes, so that the next plan sees an edit instead of a deletion and a new file.
+    /// Files that were saved over other files ([SavedOver]) get a separate reconciliation plan. That plan only
+    /// attaches index records to the new inodes, so that the next plan sees an edit instead of a deletion and a
+    /// new file.
     ///
     /// Otherwise, the files with an index record are compared first, and the files without a record second.
     /// Entries that still have no file after these two phases are created in the folder.
     private List<Step> plan(boolean isPartial, Set<Inode> held) {
         List<Step> replaced = new SavedOver(trees).steps(dirty.files());
         if (!replaced.isEmpty()) {
-            // Pending proposals and the index records below a replaced directory refer to the old inodes. Unless
-            // all replacements are new files, they therefore wait until no proposal is pending.
+            // Pending proposals, and the index records below a replaced directory, refer to the old inodes. The
+            // replacements therefore wait until no proposal is pending, unless all of them are new files.
             return trees.undecided().isEmpty() || replaced.stream().allMatch(this::isOfNewFile) ? replaced : List.of();
         }
         dirty.files().forEach(this::noteAwaitedExchange);
@@ -193,19 +197,20 @@ public final class Reconciler {
                 .filter(entry -> entry != null && isLacking(entry) && !arrivals.isAwaited(entry))
                 .filter(entry -> !mayGetDeletedFile(entry))
                 .forEach(arrangement::place);
-        // The index updates have to run first, because the steps that change the folder write newer records.
+        // The index updates have to run first, because the steps that change the folder write newer index
+        // records.
         List<Step> steps = new ArrayList<>(records);
         steps.addAll(arrangement.steps());
         steps.addAll(proposals.steps(isPartial, held));
         return steps;
     }
 
-    /// Returns whether the entry is a directory that a user deleted here while the proposal of a file in it was
-    /// pending.
+    /// Returns whether the entry is a directory that a local user deleted while a file in that directory had a
+    /// pending proposal.
     ///
     /// The catalog creates such a directory again in order to store the file. Creating the directory in the
-    /// folder would undo the user's deletion. The plan waits for the outcome instead, and a later plan proposes
-    /// to delete both the file and the directory.
+    /// folder would undo the user's deletion. The reconciler therefore waits for the outcome of the proposal, and
+    /// then proposes to delete both the file and the directory.
     private boolean mayGetDeletedFile(Entry entry) {
         DiskName target = entry.content().isDirectory() && !trees.undecided().isEmpty() ? trees.target(entry) : null;
         IndexRecord before = target == null ? null : trees.index().at(target);
@@ -226,8 +231,8 @@ public final class Reconciler {
         }
     }
 
-    /// Adds the file and its entry to the dirty set. For a missing directory, also adds the missing files below
-    /// it.
+    /// Adds the file and its catalog entry to `dirty`. For a missing directory, also adds the missing files below
+    /// the directory.
     private void add(Inode file) {
         IndexRecord record = trees.index().record(file);
         if (dirty.files().add(file) && record != null) {
@@ -235,8 +240,8 @@ public final class Reconciler {
             if (record.content().isDirectory()
                     && trees.undecided().isEmpty()
                     && trees.disk().item(file) == null) {
-                // Files that were moved out of the directory are skipped, because the scan has marked them as
-                // dirty.
+                // Files that were moved out of the directory are skipped, because the scan has already reported
+                // them as changed.
                 List<Inode> gone = new ArrayList<>();
                 trees.index().below(file, one -> {
                     if (trees.disk().item(one.inode()) == null) {
@@ -250,7 +255,8 @@ public final class Reconciler {
         }
     }
 
-    /// Returns the part of the dirty set that the next plan has to compare again.
+    /// Returns the entries and files that still differ, so that the next reconciliation plan has to compare them
+    /// again.
     private DirtySet left() {
         DirtySet left = new DirtySet();
         for (Inode file : dirty.files()) {
@@ -287,14 +293,15 @@ public final class Reconciler {
 
     // --- files without an index record ---
 
-    /// Decides about a file that is on disk but not in the folder index.
+    /// Plans the steps for a file that is on disk but not in the folder index.
     ///
-    /// If the catalog has an entry with the same name and content, and the folder lacks that entry, both sides
-    /// created the same file. The file is recorded as that entry, and nothing has to be transferred.
+    /// If the catalog has an entry with the same name and content, and no local file belongs to that entry, two
+    /// nodes have created the same file. The local file is assigned to that entry, and nothing has to be
+    /// transferred.
     ///
     /// Otherwise the file is proposed as a new entry. If the catalog has a different content under that name, the
-    /// catalog stores the file as a conflict copy. The entry does not overwrite the file in the meantime, because
-    /// [Arrangement#place] creates entries only under free names.
+    /// catalog stores the file as a conflict copy. The existing entry does not overwrite the file in the
+    /// meantime, because [Arrangement#place] creates entries only under free names.
     private void compareNew(Inode file) {
         Item item = trees.index().record(file) == null ? trees.disk().item(file) : null;
         if (item == null || !item.isRead() || !isNameCertain(item)) {
@@ -310,9 +317,9 @@ public final class Reconciler {
 
     /// Returns whether it is safe to propose the item as a new entry under its current path.
     ///
-    /// If the index has another file under the name, only a complete scan shows whether that file was renamed or
-    /// overwritten. If the name or a directory above it has a pending proposal, the outcome determines which
-    /// entries the path refers to. The new file has to wait in both cases.
+    /// The new file has to wait in two cases. If the folder index has another file under the name, only a
+    /// complete scan shows whether that other file was renamed or overwritten. If the name or an ancestor
+    /// directory has a pending proposal, only the outcome of the proposal shows which entries the path refers to.
     private boolean isNameCertain(Item item) {
         boolean isFree = trees.disk().isComplete() || trees.index().at(item.diskName()) == null;
         if (!isFree || !trees.isReachable(item.diskName()) || trees.undecided().contains(item.inode())) {
@@ -327,8 +334,8 @@ public final class Reconciler {
         return !trees.isBelowUndecided(item.diskName());
     }
 
-    /// Returns the catalog entry with the item's name and content if the folder lacks that entry, and null
-    /// otherwise.
+    /// Returns the catalog entry that has the item's name and content. Returns null if there is no such entry, or
+    /// if a local file already belongs to the entry.
     private @Nullable Entry lackingAt(Item item) {
         Entry entry = trees.entryAt(item.diskName());
         return entry != null && isLacking(entry) && entry.content().equals(item.content()) ? entry : null;
@@ -338,7 +345,7 @@ public final class Reconciler {
         return trees.index().main(entry.id()) == null && !found.contains(entry.id());
     }
 
-    /// Records the item as the file of the entry, without changing the disk or the catalog.
+    /// Assigns the item to an existing catalog entry. Only the folder index changes, not the disk or the catalog.
     private void adopt(Entry entry, Item item) {
         found.add(entry.id());
         rebase(item.record(entry.id(), entry.revision(), false));
@@ -350,12 +357,12 @@ public final class Reconciler {
 
     // --- files with an index record ---
 
-    /// Decides about a file that has an index record.
+    /// Plans the steps for a file that is in the folder index.
     ///
-    /// The file is skipped while it has a pending proposal, because its base is about to change. While the scan
-    /// is incomplete, a file that seems to be missing may only have been moved to a directory that was not
-    /// scanned yet. Proposing its deletion would be wrong, so an incomplete scan compares only the files that are
-    /// still at their recorded path (for the exception, see [#isIndependentMove]).
+    /// The file is skipped while it has a pending proposal, because its index record is about to change. While
+    /// the scan is incomplete, a file that seems to be missing may only have been moved to a directory that was
+    /// not scanned yet. Proposing its deletion would be wrong, so an incomplete scan compares only the files that
+    /// are still at their indexed path (for the exception, see [#isIndependentMove]).
     private void compare(Inode file) {
         IndexRecord written = trees.index().record(file);
         Item item = trees.disk().item(file);
@@ -385,19 +392,22 @@ public final class Reconciler {
         } else if (entry != null
                 && !written.isSpare()
                 && isGeneratedByRename(Trees.resumed(written, item), item, entry)) {
-            // A move would get a conflict name if another node generated the same file first. Delete the old
-            // entry instead. The file stays on disk, and a later plan proposes it as a new generated file.
+            // Do not propose a move, because the file would get a conflict name if another node generated the
+            // same file first. Delete the old entry instead. The file stays on disk, and is later proposed as a
+            // new generated file.
             proposals.delete(written);
         } else if (entry != null && !written.isSpare()) {
-            // This is the normal case: the file exists in all three trees. Its path is compared even if its
-            // content has not been read yet, because another file may already use its old name.
+            // This is the normal case: the file exists in the catalog, in the folder index and on disk. The path
+            // is compared even if the content has not been read yet, because another file may already use the old
+            // name.
             IndexRecord base = comparePath(Trees.resumed(written, item), item, entry);
             IndexRecord agreed = item.isRead() ? compareContent(base, item, entry) : base;
             if (!agreed.equals(written)) {
                 rebase(agreed);
             }
         } else if (item.isRead() && entry != null && isWrittenLate(written, item)) {
-            // The record of such a file has no base revision, so the catalog keeps the edit as a conflict copy.
+            // The index record of such a file has no base revision, so the catalog keeps the edit as a conflict
+            // copy.
             proposals.edit(written, item);
         } else if (item.isRead()) {
             compareSurplus(written, item);
@@ -417,14 +427,15 @@ public final class Reconciler {
                 });
     }
 
-    /// Returns whether the item is an old revision that a program wrote to after this node had replaced it.
-    /// `DoubtfulFiles` returns such a file to the folder under a temporary name.
+    /// Returns whether the item is an old revision that received a late write: a program wrote to the file after
+    /// this node had replaced the file. `DoubtfulFiles` moves such a file back into the folder under a temporary
+    /// name.
     private static boolean isWrittenLate(IndexRecord record, Item item) {
         return item.diskName().isAside(record.id()) && !item.content().equals(record.content());
     }
 
-    /// Returns whether a program has renamed a replicated temporary file to the name of a generated file in the
-    /// same directory.
+    /// Returns whether a program has just created a generated file by renaming a temporary file in the same
+    /// directory, and the temporary file was already replicated.
     private boolean isGeneratedByRename(IndexRecord base, Item item, Entry entry) {
         return !base.diskName().equals(item.diskName())
                 && base.diskName().directory().equals(item.diskName().directory())
@@ -434,12 +445,12 @@ public final class Reconciler {
                 && trees.isGenerated(item, trees.entryPath(item.diskName()));
     }
 
-    /// Decides about a file that is in the folder index but no longer on disk.
+    /// Plans the steps for a file that is in the folder index but no longer on disk.
     ///
-    /// Only the index record is removed in three cases. If the entry is deleted in the catalog too, both sides
-    /// agree. If another file on this disk holds the same entry, the entry is not missing. If another node has
-    /// moved the entry, the move wins over the deletion, and a later plan creates the file again under its new
-    /// path.
+    /// In three cases, the index record is removed and nothing is proposed. First, the entry is deleted in the
+    /// catalog too. Second, another local file belongs to the same entry, so the entry is not missing. Third,
+    /// another node has moved the entry. The move wins over the deletion, and the file is later created again
+    /// under its new path.
     ///
     /// Otherwise a user deleted the file, and the deletion is proposed with the base revision. If another node
     /// has edited the entry in the meantime, the catalog rejects the deletion, so that edit is not lost.
@@ -447,8 +458,8 @@ public final class Reconciler {
     /// @param entry null if the entry is deleted in the catalog
     private void compareMissing(IndexRecord record, @Nullable Entry entry) {
         if (entry == null && record.content().isDirectory() && trees.isAboveUndecided(record.inode())) {
-            // The catalog will create this directory again for a file whose proposal is pending. Keep the record,
-            // so that a later plan deletes both the file and the directory.
+            // The catalog will create this directory again, because a file in the directory has a pending
+            // proposal. Keep the index record, so that both the file and the directory are deleted later.
             return;
         }
         boolean isHeldElsewhere = trees.index().of(record.id()).stream()
@@ -460,8 +471,8 @@ public final class Reconciler {
         }
     }
 
-    /// Returns whether the catalog still has the entry, and every missing directory above it, at the path that
-    /// the folder index has recorded. An entry that another node has moved survives a local deletion.
+    /// Returns whether no other node has moved the entry or one of its missing ancestor directories. An entry
+    /// that another node has moved survives a local deletion.
     private boolean isWhereItWas(IndexRecord record) {
         Entry entry = trees.entry(record.id());
         IndexRecord directory = trees.index().record(record.diskName().directory());
@@ -474,12 +485,12 @@ public final class Reconciler {
                 && (directory == null || trees.disk().item(directory.inode()) != null || isWhereItWas(directory));
     }
 
-    /// Decides about a file that the catalog no longer needs: its entry was deleted, or the file is a spare (a
-    /// second file on this disk for the same entry). The first matching case applies:
+    /// Plans the steps for a file that the catalog no longer needs. Either the file's entry was deleted, or the
+    /// file is a spare (a second local file for the same entry). The first matching case applies:
     ///
     /// 1. A user has edited or moved the file. A change wins over a deletion, so only the index record is
-    ///    removed, and a later plan proposes the file as a new entry. A file whose entry was released from
-    ///    replication also loses only its record, and stays in the folder as an ignored file.
+    ///    removed, and the file is later proposed as a new entry. If the entry was released from replication, the
+    ///    file also loses only its index record, and stays in the folder as an ignored file.
     /// 2. The catalog has a new entry with the same name and content. The file is recorded as that entry.
     /// 3. The file is a spare, and the entry has no main file any more. The spare becomes the main file.
     /// 4. Otherwise the file has no local change that could be lost. It is moved from the folder to the history.
@@ -490,8 +501,8 @@ public final class Reconciler {
         boolean isChanged = !item.diskName().equals(base.diskName())
                 || !item.content().equals(base.content())
                 || (!isDamaged && isMovedAlong(trees.index(), trees.disk(), item));
-        // If this lock file lost a conflict and the winner has been deleted, the lock file is proposed again,
-        // because the document that it locks is still open on this node.
+        // A lock file that lost a conflict is proposed again once the winning lock file is deleted, because the
+        // locked document is still open on this node.
         boolean isLostLock = isDamaged
                 && trees.entry(written.id()) == null
                 && LockFiles.isOne(item.diskName().name(), item.content());
@@ -506,11 +517,12 @@ public final class Reconciler {
         }
     }
 
-    /// Merges the path of a file that exists in all three trees, and returns the new base.
+    /// Merges the path of a file that exists in the catalog, in the folder index and on disk. Returns the new
+    /// index record (the merge base).
     ///
     /// If the disk and the catalog have the same path, that path becomes the base. If the path on disk differs
     /// from the base, a user has renamed the file, and the move is proposed. When two nodes move one entry, the
-    /// later commit wins, which does not affect the content.
+    /// later commit determines the path, and the content is unaffected.
     ///
     /// Otherwise another node has moved the entry, and the file is renamed on disk. The rename waits until the
     /// target directory exists, until the scan is complete, and until every local change of the file is
@@ -533,23 +545,24 @@ public final class Reconciler {
 
     /// Returns whether a committed move has to wait before it is applied to the folder. There are three reasons:
     ///
-    /// - The file needs its new content first. If a program renamed a complete file, the new name must never show
-    ///   an older or partial version. The move does not wait for the content if the file is open for writing
-    ///   here.
-    /// - A symlink is to take the old name of the file, and that symlink is waiting for the files at its target.
+    /// - The file's new content has not been written yet. The new name must never show an older or partial
+    ///   version of a file that was complete when it was renamed. The move does not wait for the content if the
+    ///   file is open for writing here.
+    /// - A symlink will get the old name of the file, and that symlink is waiting for the files at its target.
     /// - The same commit replaces a directory, and that replacement is waiting (see [#noteAwaitedExchange]).
     private boolean isMoveAwaited(IndexRecord base, Item item, Entry entry) {
         Entry next = trees.entryAt(item.diskName());
-        // If the file's directory is being merged into another directory, `next` can be the entry itself.
+        // If the file's directory is being merged into another directory, `next` can be the same entry as
+        // `entry`.
         boolean isNameAwaited = next != null && !next.id().equals(entry.id()) && arrivals.isAwaited(next);
         return (!base.content().equals(entry.content()) && !open.test(entry.id()))
                 || isNameAwaited
                 || awaitedCommits.contains(entry.changed().logIndex());
     }
 
-    /// If a directory is to take the name of another directory, delays all moves of that commit until both
-    /// directories contain the files that were committed earlier. Programs therefore never see a partial
-    /// directory under the name.
+    /// Checks whether a commit replaces one directory by renaming another. If so, delays all moves of that commit
+    /// until both directories contain all files that were committed earlier. Programs therefore never see an
+    /// incomplete directory under the name.
     private void noteAwaitedExchange(Inode file) {
         IndexRecord record = trees.index().record(file);
         Entry entry = record == null || !record.content().isDirectory() ? null : trees.entry(record.id());
@@ -566,7 +579,8 @@ public final class Reconciler {
         }
     }
 
-    /// Merges the content of a file that exists in all three trees, and returns the new base.
+    /// Merges the content of a file that exists in the catalog, in the folder index and on disk. Returns the new
+    /// index record (the merge base).
     ///
     /// If the disk and the catalog have the same content, the catalog's revision becomes the base. If the disk
     /// has the content of the base, only the catalog has changed, and [#compareAttributes] plans to replace the
@@ -585,13 +599,15 @@ public final class Reconciler {
         return base;
     }
 
-    /// Merges the attributes of a file whose content no user has changed, and returns the new base. Mode, mtime,
-    /// owner and group are merged separately, so that two nodes can change different attributes at the same time.
+    /// Merges the attributes of a file whose content is unchanged locally, and returns the new index record (the
+    /// merge base). Mode, mtime, owner and group are merged separately, so that two nodes can change different
+    /// attributes at the same time.
     ///
-    /// If a user has changed an attribute to a value that the catalog lacks, that change is proposed first,
-    /// because updating the file would overwrite it. Otherwise, if the content or an attribute differs from the
-    /// catalog, the difference comes from another node, and the file is updated. A symlink gets a new target only
-    /// when the files at that target have arrived. If nothing differs, the state of the file becomes the base.
+    /// If a user has changed an attribute and the catalog has a different value, the change is proposed first,
+    /// because updating the file would undo the change. Otherwise, if the content or an attribute differs from
+    /// the catalog, the difference comes from another node, and the file is updated. A symlink gets a new target
+    /// only when the files at that target have arrived. If nothing differs, the state of the file becomes the
+    /// base.
     private IndexRecord compareAttributes(IndexRecord base, Item item, Entry entry) {
         Attributes before = base.attributes();
         Attributes now = item.attributes();
@@ -608,7 +624,7 @@ public final class Reconciler {
         return base;
     }
 
-    /// Records whether a program has the file open for writing, and returns the new base.
+    /// Records whether a program has the file open for writing, and returns the new index record.
     ///
     /// A revision that was read while a program had the file open is marked as unfinished in the catalog. If the
     /// program closes the file without further changes, that revision was complete, and this method proposes to

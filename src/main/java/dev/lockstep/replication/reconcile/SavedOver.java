@@ -12,14 +12,15 @@ import java.util.Set;
 /// Detects atomic saves. Many programs save a file by writing a new file and renaming it over the old file.
 ///
 /// By inode, such a save looks like one deleted file and one new file. This class transfers the index record of
-/// the old file to the new inode instead. The next plan then sees an edit that is based on the old revision, so
-/// other nodes never find the name missing, and a concurrent edit on another node is detected as a conflict.
+/// the old file to the new inode instead. The next reconciliation plan then sees an edit that is based on the old
+/// revision, so other nodes never find the name missing, and a concurrent edit on another node is detected as a
+/// conflict.
 ///
-/// If the new file already had an entry of its own, because it was replicated under its temporary name, the two
-/// files exchange their entries.
+/// The new file may already have a catalog entry of its own, because it was replicated under its temporary name.
+/// In that case the two files exchange their entries.
 record SavedOver(Trees trees) {
-    /// Returns a [Step.Rebase] for each of the files that has replaced a recorded file. Waits until the scan has
-    /// seen all renames, because the old file may only have been moved.
+    /// Returns a [Step.Rebase] for each of the given files that has replaced an indexed file. Returns nothing
+    /// until the scan has seen all renames, because the old file may only have been moved.
     List<Step> steps(Set<Inode> files) {
         List<Step> replaced = new ArrayList<>();
         for (Inode file : trees.disk().areRenamesKnown() || trees.disk().isOverfull() ? files : Set.<Inode>of()) {
@@ -39,9 +40,9 @@ record SavedOver(Trees trees) {
         return replaced;
     }
 
-    /// Returns whether the item may take over the entry of `before`. That is the case if the item has no index
-    /// record, or if a user renamed it over `before` and no other file has taken its old name. A log rotation is
-    /// not a save.
+    /// Returns whether the item may inherit the catalog entry of `before`. That is the case if the item has no
+    /// index record. It is also the case if a user renamed the item over `before`, and the item's old name is
+    /// still free. A log rotation does not count as saving a file.
     private boolean isNewOrSavedOver(IndexRecord before, Item item) {
         IndexRecord own = trees.index().record(item.inode());
         Entry agreed = trees.entryAt(item.diskName());
@@ -55,8 +56,9 @@ record SavedOver(Trees trees) {
                         && agreed.id().equals(before.id()));
     }
 
-    /// Returns whether the recorded file has given up its entry. This includes a file that an editor has renamed
-    /// to a new backup name: the entry then belongs to the edited file, and the backup becomes a new file.
+    /// Returns whether the indexed file no longer represents its catalog entry. Either the file is missing, or an
+    /// editor has renamed it to a new backup name. In the second case, the entry passes to the edited file, and
+    /// the backup becomes a new file.
     private boolean isFileGone(IndexRecord record) {
         Item item = trees.disk().item(record.inode());
         return item == null
@@ -68,8 +70,8 @@ record SavedOver(Trees trees) {
                         && trees.entryAt(item.diskName()) == null);
     }
 
-    /// Returns whether the scan knows enough to decide about the item. A new file does not have to wait until all
-    /// other files are read, which may take a long time.
+    /// Returns whether the scan has progressed far enough to tell whether the item has replaced another file. For
+    /// a new file, the scan does not have to be complete, because reading all other files may take a long time.
     private boolean isCertain(Item item) {
         return trees.disk().isComplete()
                 || ((item.content() instanceof Content.File || trees.disk().isOverfull())

@@ -9,12 +9,14 @@ import dev.lockstep.disk.index.Inode;
 import java.util.List;
 import java.util.Optional;
 
-/// One action of a plan. A step that changes the folder contains the items that it expects to find. If one of
-/// those items has changed since the scan, the step does nothing, and the path is scanned and planned again.
+/// One action of a reconciliation plan. A step that changes the folder contains the scanned state ([Item]) of
+/// each file that it affects. If such a file has changed since the scan, the step does nothing, and the path is
+/// scanned and planned again.
 public sealed interface Step {
     // --- steps that change only the folder index ---
 
-    /// Writes a new base to the folder index: a state on which the folder and the catalog agree.
+    /// Writes an index record that describes a state on which the folder and the catalog agree (the new merge
+    /// base).
     ///
     /// @param instead the inode whose record is replaced; usually the inode of `record` itself
     record Rebase(IndexRecord record, Inode instead) implements Step {}
@@ -32,9 +34,9 @@ public sealed interface Step {
 
     /// A change, together with its effect on the folder index.
     ///
-    /// @param agreed the index records that apply once the change is decided. For a [Change.Put], they get the
-    ///     entry and the revision from the outcome. For a [Change.Delete], they are removed. The records are
-    ///     stored before the change is sent, so that the outcome can still be recorded after a crash.
+    /// @param agreed the index records that apply once the outcome of the change has arrived. For a [Change.Put],
+    ///     the outcome supplies their entry id and revision. For a [Change.Delete], the records are removed. The
+    ///     records are stored before the change is sent, so that the outcome can still be recorded after a crash.
     record ProposedChange(Change change, List<IndexRecord> agreed) {}
 
     // --- steps that change the folder ---
@@ -49,7 +51,8 @@ public sealed interface Step {
     /// Replaces a file with another revision, or appends to the file. A replacement, like a [Remove], waits while
     /// a program has the file open for writing.
     ///
-    /// @param isGrown whether the new revision was created by appending to the file on its original node
+    /// @param isGrown whether the new revision was created by appending to the file on the node that proposed the
+    ///     revision
     record Replace(Item item, Entry by, boolean isGrown) implements OnItem {}
 
     /// Records how many bytes this node had appended to a file before the append was interrupted.
@@ -72,8 +75,8 @@ public sealed interface Step {
     /// Moves a file from the folder to the history, or removes an empty directory.
     record Remove(Item item) implements OnItem {}
 
-    /// Removes a directory with everything in it. The tree is taken out of the folder by a single rename if that
-    /// is worthwhile and safe, and file by file otherwise.
+    /// Removes a directory with everything in it. If it is worthwhile and safe, the whole tree is moved out of
+    /// the folder by a single rename. Otherwise the files are removed one by one.
     ///
     /// @param steps the individual removals; each directory comes after its children
     record RemoveTree(List<Remove> steps) implements Step {

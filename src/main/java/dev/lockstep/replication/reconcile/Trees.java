@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
-/// Combines the three trees of a merge (catalog, folder index and disk), and answers the queries of one plan.
+/// Combines the three trees of a merge (catalog, folder index and disk), and answers the queries of one
+/// reconciliation plan.
 ///
 /// @param entries a cache of the catalog's entries
 /// @param undecided the files that have a pending proposal; a plan has no steps for them
@@ -68,7 +69,7 @@ record Trees(
                 name -> disk.at(new DiskName(item.diskName().directory(), name)) != null);
     }
 
-    /// Returns whether programs have only appended to the entry's file since the recorded revision.
+    /// Returns whether programs have only appended to the entry's file since the revision in `base`.
     boolean isGrown(IndexRecord base, Entry entry) {
         return base.content() instanceof Content.File from
                 && entry.content() instanceof Content.File to
@@ -86,14 +87,15 @@ record Trees(
                 && Rotation.is(item.diskName().name(), entry.name());
     }
 
-    /// Returns whether the item is the main file (not a spare) of an entry that still exists in the catalog.
+    /// Returns whether the item's entry still exists in the catalog, and the item is the entry's main file rather
+    /// than a second (spare) copy.
     boolean isAlive(Item item) {
         IndexRecord record = index.record(item.inode());
         return record != null && !record.isSpare() && entry(record.id()) != null;
     }
 
-    /// Returns whether the item is at its recorded name and has no pending proposal, which means that no local
-    /// rename is waiting to be committed.
+    /// Returns whether no local rename of the item is waiting to be committed. That is the case if the item has
+    /// the name in its index record and has no pending proposal.
     boolean isNameAgreed(Item item) {
         IndexRecord record = index.record(item.inode());
         return record != null
@@ -101,8 +103,8 @@ record Trees(
                 && resumed(record, item).diskName().equals(item.diskName());
     }
 
-    /// Returns whether the item equals its base and has no pending proposal. A file with a local change must not
-    /// be moved until the change is committed, because the proposal refers to the file's path.
+    /// Returns whether the item matches its index record and has no pending proposal. A file with a local change
+    /// must not be moved until the change is committed, because the proposal refers to the file's path.
     boolean isUntouched(Item item) {
         IndexRecord record = index.record(item.inode());
         return record != null
@@ -118,7 +120,7 @@ record Trees(
 
     // --- ancestor directories ---
 
-    /// Returns the directories above a name, from its parent up to the root of the folder.
+    /// Returns the ancestor directories of a name, from the parent up to the root of the folder.
     ///
     /// The list ends before the root if a directory has not been scanned yet. It also ends early if two
     /// directories seem to contain each other, which happens if one of them was renamed during the scan.
@@ -144,7 +146,7 @@ record Trees(
         return undecided.names().stream().anyMatch(name -> above(name).contains(directory));
     }
 
-    /// Returns whether a directory above the name has a pending proposal.
+    /// Returns whether an ancestor directory of the name has a pending proposal.
     boolean isBelowUndecided(DiskName diskName) {
         for (Inode directory : above(diskName)) {
             if (undecided.contains(directory)) {

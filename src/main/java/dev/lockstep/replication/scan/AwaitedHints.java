@@ -6,14 +6,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/// Tracks the hints that barriers (such as `lockstep sync`) are waiting for. The files of those hints are read
-/// even if programs are still writing them. Only the control loop uses this class.
+/// Tracks which change hints a `sync` barrier (such as `lockstep sync`) is waiting for. A file with such a hint
+/// is read even if a program is still writing the file. Only the control loop uses this class.
 final class AwaitedHints {
-    /// For each subtree, the sequence number of the last hint that a barrier is waiting for.
+    /// For each subtree, the sequence number of the last change hint that a `sync` barrier is waiting for.
     private final Map<Subtree, Long> last = new HashMap<>();
 
-    /// Records that a barrier waits for all hints in the subtree up to `sequence`, and forgets the subtrees whose
-    /// awaited hints have all been handled.
+    /// Records that a `sync` barrier is waiting for all change hints in the subtree up to `sequence`. Also
+    /// forgets each subtree in which all awaited hints have been processed.
     ///
     /// @param oldest returns the sequence number of the oldest unhandled hint in a subtree
     void add(Subtree subtree, long sequence, ToLongFunction<Subtree> oldest) {

@@ -26,23 +26,23 @@ import org.jspecify.annotations.Nullable;
 /// An *attempt* begins when a changed file is scanned. The attempt is *lost* if the file changes again before
 /// that version is proposed, that is, while the file is being read or copied to the other nodes.
 ///
-/// A file that loses several attempts in a row is *listed* as a problem. A listed file is read again only after a
-/// pause, when it has stopped changing, or once for each barrier. A barrier stops waiting for the file if an
-/// attempt that began after the barrier is lost. The file stays listed until a newer version is committed, so
-/// that the caller of the barrier can report it.
+/// A file with several lost attempts in a row is *listed* as a problem. A listed file is read again only in three
+/// cases: a pause has ended, the file has stopped changing, or a new `sync` barrier asks for the file. A barrier
+/// stops waiting for the file when an attempt that began after the barrier is lost. The file stays listed until a
+/// newer version is committed, so that the caller of the barrier can report the file.
 public final class ChangingFiles {
     public static final String REASON = "changes faster than it can be read";
 
     private static final long SECOND_NANOS = 1_000_000_000L;
 
-    /// A file is listed as a problem after this many failed read attempts in a row, if they span
-    /// `LOSING_NANOS_MIN`.
+    /// A file is reported as a problem after this many failed read attempts in a row, provided that the attempts
+    /// span at least `LOSING_NANOS_MIN`.
     private static final int LOST_MIN = 3;
 
     private static final long LOSING_NANOS_MIN = 5 * SECOND_NANOS;
 
-    /// If a version stayed unchanged for this long and was still not proposed, the cause is not the file's rate
-    /// of change, but something else, such as a missing quorum.
+    /// If a file stayed unchanged for this long and was still not proposed, the file does not change too fast.
+    /// The delay has another cause, such as a missing quorum.
     private static final long VALID_NANOS = 10 * SECOND_NANOS;
 
     /// The pause after a failed read attempt, as a multiple of the duration of that attempt.
@@ -56,7 +56,8 @@ public final class ChangingFiles {
     /// The maximum number of files whose attempts are tracked. If there are more, the oldest file is forgotten.
     private static final int TRIED_MAX = 4096;
 
-    /// The maximum number of listed files. Further files get no backoff, and barriers keep waiting for them.
+    /// The maximum number of files that are reported as changing too fast. Further files get no backoff, and
+    /// `sync` barriers keep waiting for those files.
     private static final int LISTED_MAX = 1000;
 
     private final ObservedFolder folder;
@@ -67,21 +68,22 @@ public final class ChangingFiles {
     private static final class Attempts {
         private final Inode inode;
 
-        /// The content that the file had when it was last proposed or placed.
+        /// The last content of the file that this node proposed or wrote to the folder.
         private final Optional<Content> base;
 
         private final long firstNanos;
         private int lost;
 
-        /// The latest attempt, or null if that attempt is known to have failed.
+        /// The latest attempt to read the file, or null if that attempt is known to have failed.
         private @Nullable Attempt current;
 
-        /// The sequence number of the last failed attempt since the file was listed.
+        /// The sequence number of the last failed read attempt. It is set only once the file is reported as a
+        /// problem.
         private long lostSequence;
 
         private long pauseEndNanos;
 
-        /// The pause ends early when the file has been unchanged for this long.
+        /// The backoff ends early when the file has been unchanged for this long.
         private long quietNanos = QUIET_NANOS_MIN;
 
         private Stamp seen;
@@ -98,7 +100,8 @@ public final class ChangingFiles {
 
     /// One attempt to read and propose a file.
     ///
-    /// @param sequence a number that is higher than the sequence number of every earlier hint and barrier
+    /// @param sequence a number that is higher than the sequence number of every earlier change hint and `sync`
+    ///     barrier
     /// @param readNanos the time at which the read succeeded; empty until then
     private record Attempt(long sequence, long begunNanos, Optional<Long> readNanos) {}
 
@@ -108,10 +111,10 @@ public final class ChangingFiles {
 
     // --- before and after a scan of a path ---
 
-    /// Checks whether the file has changed since the last attempt to read it. Call this before the path is
-    /// scanned.
+    /// Checks whether the file has changed since the last read attempt, and if so, counts that attempt as failed.
+    /// Call this before the path is scanned.
     ///
-    /// @param sequence the sequence number of the oldest hint for the path
+    /// @param sequence the sequence number of the oldest change hint for the path
     /// @return the sequence number to use for the path from now on
     long review(RelativePath path, long sequence, long nowNanos) {
         Attempts file = find(path);
@@ -162,7 +165,8 @@ public final class ChangingFiles {
         return true;
     }
 
-    /// Returns the nanoseconds for which the path should not be scanned, unless a barrier is waiting for it.
+    /// Returns how many nanoseconds the next scan of the path should be delayed. The caller ignores the delay if
+    /// a `sync` barrier is waiting for the path.
     long restNanos(RelativePath path, long nowNanos) {
         Attempts file = listed.get(path);
         return file == null || file.current != null || nowNanos - file.seenNanos >= file.quietNanos
@@ -173,8 +177,8 @@ public final class ChangingFiles {
     /// Records the result of scanning a path. Call this after each scan of a path.
     ///
     /// @param item the observed file; null if the path does not exist or cannot be read
-    /// @param sequence supplies a number that is higher than the sequence number of every earlier hint and
-    ///     barrier
+    /// @param sequence supplies a number that is higher than the sequence number of every earlier change hint and
+    ///     `sync` barrier
     void compared(RelativePath path, @Nullable Item item, ScanResult result, LongSupplier sequence, long nowNanos) {
         // Small and growing files need no backoff. A small file is sent inside its proposal, and an append does
         // not invalidate the bytes that were already read.
@@ -204,7 +208,8 @@ public final class ChangingFiles {
 
     // --- for barriers and the status ---
 
-    /// Returns whether a barrier with this sequence number can stop waiting for the file.
+    /// Returns whether the `sync` barrier with this sequence number may stop waiting for the file, because the
+    /// file changes too fast to be read.
     public boolean isPassable(Inode inode, long sequence) {
         return !listed.isEmpty()
                 && !folder.undecided().contains(inode)
@@ -234,15 +239,15 @@ public final class ChangingFiles {
         listed.remove(path);
     }
 
-    /// Returns whether the backoff can end, because a newer version is committed or the file no longer has a
-    /// change.
+    /// Returns whether the file's backoff can end. That is the case if a newer version is committed, or if the
+    /// file matches the folder index again.
     private boolean isOver(Attempts file) {
         return !folder.undecided().contains(file.inode)
                 && !(folder.observation().isDiffering(file.inode)
                         && latest(file.inode).equals(file.base));
     }
 
-    /// Returns the content that the file had when it was last proposed or placed.
+    /// Returns the last content of the file that this node proposed or wrote to the folder.
     private Optional<Content> latest(Inode inode) {
         return folder.undecided()
                 .content(inode)
@@ -253,7 +258,7 @@ public final class ChangingFiles {
         try {
             return folder.root().stat(path);
         } catch (IOException unreadable) {
-            // The scan of the path reports the error.
+            // The error can be ignored here, because the regular scan of this path will report it.
             return null;
         }
     }

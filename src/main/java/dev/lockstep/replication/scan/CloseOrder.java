@@ -29,16 +29,17 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Records the order in which programs completed their changes. This class does not delay any change itself.
-/// [OrderRules] does that, based on the positions ([Completion]) that are recorded here.
+/// Records the order in which programs completed their changes (the *change order*). The *position* of a change
+/// in that order is a [Completion]. This class only records positions. [OrderRules] uses the positions to delay
+/// changes.
 ///
-/// A file or symlink is complete when it is closed, linked or renamed. It first waits in the [ScanQueue]. After
-/// it has been scanned, it is tracked as a [ClosedFile] until it is committed. [NameEvents] records the positions
-/// of all other changes.
+/// A file or symlink is complete when it is closed, linked or renamed. A complete file first waits in the
+/// [ScanQueue]. From its scan until its commit, the file is tracked as a [ClosedFile]. [NameEvents] records the
+/// positions of all other changes.
 ///
-/// A read can be ahead of the events: it may find a version whose event is still in the kernel's queue, behind
-/// the events of other files. The position of a version is therefore certain only after the watch has been
-/// drained once more. Only the control loop uses this class.
+/// A scan can read a version of a file while the inotify event for that version is still in the kernel's queue,
+/// behind the events of other files. The position of a version is therefore certain only after the kernel's queue
+/// has been flushed (*drained*) once more. Only the control loop uses this class.
 public final class CloseOrder {
     /// While the length of the scan queue is between these two limits, new directories are listed before the
     /// queued files are scanned.
@@ -59,26 +60,28 @@ public final class CloseOrder {
     private final Set<ClosedFile> uncertain = new LinkedHashSet<>();
     private final Set<RelativePath> hurried = new LinkedHashSet<>();
 
-    /// The time for the position of the next event: the latest ctime that was seen for an event. See
-    /// [Completion#timeNanos].
+    /// The timestamp that the next inotify event gets in the change order. It is the latest ctime that was seen
+    /// for any event. See [Completion#timeNanos].
     private long eventTimeNanos = Long.MIN_VALUE;
 
     private long listedTimeNanos = Long.MIN_VALUE;
 
-    /// The latest position of any file that was scanned in queue order.
+    /// How far the scan queue has been processed: the latest [Completion] of any file that was scanned in queue
+    /// order.
     private Completion reached = Completion.EARLIEST;
 
     private final ScanProgress progress = new ScanProgress();
     private final NameEvents names;
 
-    /// The positions of the renames of replicated files, by new path. A position is kept until that path is
-    /// scanned.
+    /// For each replicated file that was renamed, the position of the rename in the change order. The key is the
+    /// new path, and is removed when that path is scanned.
     private final Map<RelativePath, Renamed> renamed = new HashMap<>();
 
-    /// The number of the last drain that [#drainSoon] has promised, or 0 if that drain has finished.
+    /// The number of the last inotify queue flush that [#drainSoon] has promised, or 0 if that flush has
+    /// finished.
     private long promisedDrain;
 
-    /// The position of a rename.
+    /// The position of a rename in the change order.
     ///
     /// @param first the position of an earlier, unproposed version at the new path; equal to `last` if there is
     ///     none
@@ -94,7 +97,7 @@ public final class CloseOrder {
         this.names = new NameEvents(folder, clock, drains);
     }
 
-    /// Returns the paths that are waiting for a scan but are not closed files.
+    /// Returns the paths that are waiting for a scan, except for closed files, which wait in the [ScanQueue].
     DirtyPaths dirty() {
         return dirty;
     }
@@ -117,7 +120,8 @@ public final class CloseOrder {
 
     // --- from a hint to the scan of its path ---
 
-    /// Queues a file after an event has reported that a program closed it, or linked or renamed it to this path.
+    /// Queues a file for scanning. Call this when an event reports that the file was closed, or was linked or
+    /// renamed to this path.
     void closed(RelativePath path, long sequence, Cause cause) {
         if (queue.size() == 0 && closed.isEmpty() && names.isEmpty() && !walk.isUnderWay()) {
             // Nothing is pending, so reset the times, in case the system clock has been set back.
@@ -151,8 +155,9 @@ public final class CloseOrder {
                                 before.cause()));
     }
 
-    /// Returns the earlier of two positions of one path. The event is preferred to a listing, because the listing
-    /// may have found the same version before its event arrived.
+    /// Returns the earlier of two positions that one path has in the change order. If `before` comes from a
+    /// directory listing, returns `event` instead, because the listing may have found the very version that the
+    /// event reports.
     private static Completion earliest(Completion before, Completion event) {
         return before.isListed() ? event : before.min(event);
     }
@@ -162,8 +167,9 @@ public final class CloseOrder {
         return Completion.ofEvent(eventTimeNanos, sequence);
     }
 
-    /// Advances the event time to the ctime of the path while listings are relevant. An event can be ordered
-    /// relative to listed files only by its ctime.
+    /// Advances `eventTimeNanos` to the ctime of the path, but only if [#isListing] returns true. Files that a
+    /// directory listing finds have no event, so the ctime is the only way to order an event relative to those
+    /// files.
     private void advanceTime(RelativePath path) {
         Stamp stamp = isListing() ? stat(path) : null;
         eventTimeNanos = stamp == null || stamp.kind() == Kind.DIRECTORY
@@ -188,11 +194,10 @@ public final class CloseOrder {
                 file.isNamed());
     }
 
-    /// Handles an event that reports the rename of a file, symlink or directory to this path from within the
-    /// folder.
+    /// Records that a file, symlink or directory was renamed to this path from elsewhere in the folder.
     ///
     /// @return true if the path was queued as a new file. Otherwise the path may belong to a replicated entry,
-    ///     and the caller has to scan it immediately.
+    ///     and the caller has to scan the path immediately.
     boolean renamedTo(RelativePath path, long sequence) {
         Stamp stamp = stat(path);
         if (stamp != null
@@ -213,12 +218,12 @@ public final class CloseOrder {
         return false;
     }
 
-    /// Returns whether a name that was just created is already complete. That is true for a symlink and for a
-    /// name that link(2) gave to a complete file, because neither will get a close event.
+    /// Returns whether a newly created path is already complete, so that no close event will follow. That is true
+    /// for a symlink, and for a complete file that got this name from link(2).
     ///
-    /// A file that is still empty is not probed for writers, because its program may be in the middle of opening
-    /// it. A file that has already been deleted counts as complete, because later changes may have depended on
-    /// it.
+    /// An empty file is not checked for writers, because a program may be in the middle of opening the file. A
+    /// file that has already been deleted counts as complete, because later changes may have depended on that
+    /// file.
     boolean isCompleteWhenCreated(RelativePath path) {
         Stamp stamp = stat(path);
         if (stamp == null || stamp.kind() != Kind.FILE) {
@@ -238,13 +243,13 @@ public final class CloseOrder {
         try {
             return root.stat(path);
         } catch (IOException unreadable) {
-            // The scan of the path reports the error.
+            // The error can be ignored here, because the regular scan of this path will report it.
             return null;
         }
     }
 
-    /// Handles an event that reports a write to the path. A version that was read just before may already include
-    /// the written bytes, so its position moves to just before this event.
+    /// Records that a program wrote to the path. If the file was read a moment ago, that read may already include
+    /// the written bytes. The version that was read is therefore ordered just before this write event.
     void written(RelativePath path, long sequence) {
         ClosedFile file = closed.get(path);
         if (file != null && uncertain.contains(file)) {
@@ -254,7 +259,8 @@ public final class CloseOrder {
         }
     }
 
-    /// Queues a file that a directory listing has found to differ from the folder index.
+    /// Queues a file for scanning, because a directory listing has shown that the file differs from the folder
+    /// index.
     void listed(Walk.Visit visit, Completion closing) {
         if (!covers(visit.path(), visit.sequence(), visit.cause())) {
             listedTimeNanos = Math.max(listedTimeNanos, closing.timeNanos());
@@ -264,8 +270,8 @@ public final class CloseOrder {
         }
     }
 
-    /// Records that a scan after an unwatched period has begun or has found another changed file. Newer files
-    /// wait for that scan as long as it keeps finding changed files.
+    /// Records that more changed files are likely to be found, so that newer changes keep waiting. Call this when
+    /// a scan begins after a period without inotify events, and whenever that scan finds a changed file.
     void expectFiles() {
         progress.expectFiles(clock.getAsLong());
     }
@@ -275,14 +281,15 @@ public final class CloseOrder {
         names.scanBegins(Completion.ofEvent(eventTimeNanos, sequence));
     }
 
-    /// Handles an event that reports a change of the mode, the owner or the timestamps of the path.
+    /// Records that the mode, the owner or the timestamps of the path have changed.
     void attributesChanged(RelativePath path, long sequence) {
         if (!dirty.mayBeOpen(path) && queue.get(path) == null && !closed.containsKey(path)) {
             names.attributesChanged(path, Completion.ofEvent(eventTimeNanos, sequence));
         }
     }
 
-    /// Returns whether the path is already in the scan queue. If so, merges this hint into the queued file.
+    /// Returns whether the path is already in the scan queue. If so, merges `sequence` and `cause` into the
+    /// existing element of the queue.
     boolean covers(RelativePath path, long sequence, Cause cause) {
         Queued file = queue.get(path);
         if (file != null && (sequence < file.sequence() || (cause == Cause.WRITTEN && file.cause() != cause))) {
@@ -307,7 +314,8 @@ public final class CloseOrder {
         renamed.remove(path);
     }
 
-    /// Like [#left], but for a rename within the folder. The old and the new path get the same position.
+    /// Like [#left], but for a rename within the folder. The old and the new path get the same position in the
+    /// change order.
     void movedTo(RelativePath from, RelativePath to, long sequence) {
         advanceTime(to);
         left(from, sequence);
@@ -315,8 +323,9 @@ public final class CloseOrder {
 
     /// Like [#left], but for a file that was renamed to an unknown path.
     ///
-    /// The file may now be in a new directory that is not watched yet, where a listing finds it with the ctime of
-    /// the rename. The rename has set the same ctime on the old directory, so the event is extended to that time.
+    /// The file may now be in a new directory that is not watched yet. A directory listing would order the file
+    /// by its ctime, which is the time of the rename. The rename has set the same ctime on the old directory, so
+    /// this method records that the rename may have happened as late as that ctime.
     void movedOut(RelativePath path, long sequence) {
         left(path, sequence);
         if (isListing() && names.orderedAbove(path).isPresent()) {
@@ -329,7 +338,8 @@ public final class CloseOrder {
         }
     }
 
-    /// Returns the position of the earliest unproposed version at the path, or `otherwise` if there is none.
+    /// Returns the position in the change order of the path's earliest unproposed version, or `otherwise` if the
+    /// path has no such version.
     private Completion firstUnproposed(RelativePath path, Completion otherwise) {
         Queued file = queue.get(path);
         Renamed rename = renamed.get(path);
@@ -339,16 +349,16 @@ public final class CloseOrder {
         return read != null && !read.hasLeft && isUnproposed(read) ? first.min(read.first) : first;
     }
 
-    /// Moves a queued file to the front, because its observed state is outdated or other changes are waiting for
-    /// it.
+    /// Moves a file to the front of the scan queue. Call this if the last scan of the file is outdated, or if
+    /// other changes are waiting for the file.
     public void hurry(RelativePath path) {
         if (queue.get(path) != null) {
             hurried.add(path);
         }
     }
 
-    /// Returns whether the path is a closed file in an ordered directory, where later changes wait until it is
-    /// read.
+    /// Returns whether the path is a closed file in an ordered directory. In such a directory, later changes have
+    /// to wait until the file has been read.
     boolean isAwaitedInOrder(RelativePath path) {
         return closed.containsKey(path) && names.orderedAbove(path).isPresent();
     }
@@ -367,8 +377,9 @@ public final class CloseOrder {
 
     /// Returns the earliest queued files that may be scanned now.
     ///
-    /// @param isCrowded whether many scanned files are already waiting. If so, returns only files that a listing
-    ///     has found late, because the scanned files are waiting for those.
+    /// @param isCrowded whether many scanned files are already waiting to be proposed. If so, this method returns
+    ///     only files that precede an already scanned file in the change order, because such files delay the
+    ///     scanned files.
     List<Queued> next(int limit, boolean isCrowded) {
         return queue.all().stream()
                 .takeWhile(file -> !isCrowded || file.closing().isBefore(reached))
@@ -377,8 +388,9 @@ public final class CloseOrder {
                 .toList();
     }
 
-    /// Like [#next], but also records that the returned files are being scanned. During a bulk copy, returns no
-    /// files until the new directories are listed, because the scanned files would only wait for those listings.
+    /// Like [#next], but also records that the returned files are being scanned. During a bulk copy, this method
+    /// returns no files until the new directories have been listed, because no file could be proposed before
+    /// then.
     List<Queued> takeNext(int limit, boolean isCrowded) {
         if (queue.size() >= LISTED_AHEAD_MIN
                 && queue.size() < LISTED_AHEAD_MAX
@@ -392,9 +404,9 @@ public final class CloseOrder {
         return files;
     }
 
-    /// Returns whether a queued file may be scanned now. If an earlier small version of the file is still waiting
-    /// to be proposed, that version is kept for up to 2 s. Otherwise a file that is saved repeatedly would always
-    /// move to the end of the order.
+    /// Returns whether a queued file may be scanned now. The scan is delayed by up to 2 s while an earlier small
+    /// version of the file is waiting to be proposed. Without this delay, a file that is saved repeatedly would
+    /// keep moving to the end of the change order.
     boolean mayCompare(Queued next) {
         ClosedFile file = closed.get(next.path());
         return file == null
@@ -408,8 +420,8 @@ public final class CloseOrder {
                 || isStillOnDisk(file);
     }
 
-    /// Returns whether the version that was read is still on disk. The queued event then refers to that same
-    /// version, which a listing found before the event arrived.
+    /// Returns whether the file is unchanged since it was read. If so, the queued close event does not report a
+    /// newer version. A directory listing merely found the file before the event arrived.
     private boolean isStillOnDisk(ClosedFile file) {
         if (!file.isOverwritten) {
             Stamp now = stat(file.path);
@@ -431,9 +443,9 @@ public final class CloseOrder {
         file.queuedNanos = next.cause() == Cause.WRITTEN ? clock.getAsLong() : next.sinceNanos();
     }
 
-    /// Starts to track the next version at a path. If the previous version was never proposed, the new version
-    /// substitutes for it. The position never moves to an earlier point, even if a listing finds the same version
-    /// again while it is being read.
+    /// Starts to track the next version of the file at a path. If the previous version was never proposed, the
+    /// new version replaces it. The closing position in the change order then never moves backwards, even if a
+    /// directory listing finds the same version a second time.
     private ClosedFile follow(RelativePath path, Completion first, Completion closing, long sinceNanos) {
         ClosedFile before = closed.remove(path);
         uncertain.remove(before);
@@ -448,7 +460,7 @@ public final class CloseOrder {
 
     /// Records the result of scanning a path. Call this after each scan of a path.
     ///
-    /// @param visit the hint that caused the scan
+    /// @param visit the path, together with the reason why it was scanned
     /// @param item the observed file; null if the path does not exist or cannot be read
     void compared(Walk.Visit visit, @Nullable Item item, long lastSequence) {
         RelativePath path = visit.path();
@@ -459,8 +471,8 @@ public final class CloseOrder {
             file = follow(path, rename.first(), rename.last(), clock.getAsLong());
             file.isNamed = true;
         } else if (rename != null) {
-            // The renamed file has already been deleted or renamed again, and the event for that has not arrived
-            // yet.
+            // The renamed file has already been deleted or renamed again, but the event for that second change
+            // has not arrived yet.
             names.skipped(new ClosedFile(path, rename.first(), rename.last(), clock.getAsLong()));
         } else if (file == null
                 && item != null
@@ -484,8 +496,8 @@ public final class CloseOrder {
         }
     }
 
-    /// Returns the position of a changed file that had no close or rename event. A listed symlink counts as later
-    /// than the files that have the same ctime.
+    /// Returns the position in the change order for a changed file that had no close or rename event. If a
+    /// directory listing finds a symlink and files with the same ctime, the symlink is ordered last.
     private Completion withoutEvent(Walk.Visit visit, Item item, long lastSequence) {
         if (visit.cause() != Cause.LISTED && visit.cause() != Cause.SCAN) {
             return Completion.ofEvent(Math.max(eventTimeNanos, listedTimeNanos), lastSequence)
@@ -497,10 +509,10 @@ public final class CloseOrder {
                 .foundBy(visit.sequence());
     }
 
-    /// Cleans up after a file was removed from `closed`, and records its version as skipped if it was never
-    /// proposed.
+    /// Cleans up after a file was removed from the `closed` map. If the file was deleted or reopened before its
+    /// version was proposed, records that version as skipped.
     ///
-    /// @param now the current observation of the file; null if the file is missing
+    /// @param now the file as it was last scanned; null if the file is missing
     private void drop(ClosedFile file, @Nullable Item now) {
         uncertain.remove(file);
         boolean isGoneOrOpen = now == null || !now.isRead() || now.isOpen();
@@ -516,8 +528,8 @@ public final class CloseOrder {
         uncertain.add(file);
     }
 
-    /// Requests a drain of the watch, so that the events of all changes that have been observed so far are
-    /// handled.
+    /// Requests a flush of the kernel's inotify queue (a drain), so that the events arrive for all changes that
+    /// scans have seen so far.
     ///
     /// @return the number of that drain, to pass to [#isDrained]
     public long drainSoon() {
@@ -531,21 +543,23 @@ public final class CloseOrder {
         return drain <= drains.lastTaken();
     }
 
-    /// Requests a drain of the watch if the position of any change is uncertain.
+    /// Requests a flush of the kernel's inotify queue if the order of any change is still uncertain.
     void drain() {
         if (!uncertain.isEmpty() || names.isAnyUncertain() || !isDrained(promisedDrain)) {
             drains.request();
         }
     }
 
-    /// Returns whether a drain is needed and none is in progress, so that the control loop must not go to sleep.
+    /// Returns whether a flush of the inotify queue has to be started. If so, the control loop must not go to
+    /// sleep.
     boolean isDrainDue() {
         return (names.isAnyUncertain() || !isDrained(promisedDrain)) && !drains.isUnderWay();
     }
 
-    /// Marks the positions as certain whose drain has finished.
+    /// Marks the position of each change as certain if the inotify queue has been flushed since the change was
+    /// seen.
     ///
-    /// @param sequence the sequence number of the last hint that was handled
+    /// @param sequence the sequence number of the last change hint that was processed
     /// @return whether any position has become certain
     boolean confirm(long sequence) {
         long ended = drains.lastTaken();
@@ -563,8 +577,8 @@ public final class CloseOrder {
 
     /// Returns the completed files and symlinks that still have to be proposed.
     ///
-    /// @param resting the files that were left out of all plans since the last call, so that only a scan can have
-    ///     changed their state
+    /// @param resting the files that no reconciliation plan has examined since the last call. Only a scan can
+    ///     have changed the state of these files.
     public List<ClosedFile> waiting(Set<Inode> resting) {
         List<ClosedFile> waiting = new ArrayList<>();
         closed.values().removeIf(file -> {
@@ -582,7 +596,7 @@ public final class CloseOrder {
     }
 
     /// Records that a proposal did not take effect. If the file has a newer version by now, the newer version
-    /// substitutes for the proposed one.
+    /// replaces the proposed version in the change order.
     void withdrawn(RelativePath path, Content content) {
         ClosedFile file = closed.get(path);
         if (file != null && file.item != null && !file.item.content().equals(content)) {
@@ -590,7 +604,7 @@ public final class CloseOrder {
         }
     }
 
-    /// Updates a closed file from the current observation, and returns whether it still has an uncommitted
+    /// Updates a closed file from its latest scan result, and returns whether the file still has an uncommitted
     /// change.
     private boolean refresh(ClosedFile file) {
         Item item = file.item == null ? null : observation.item(file.item.inode());
@@ -610,7 +624,7 @@ public final class CloseOrder {
         return true;
     }
 
-    /// Returns whether the file's version has not been proposed and also differs from its index record.
+    /// Returns whether the scanned version of the file is neither proposed nor recorded in the folder index.
     private boolean isUnproposed(ClosedFile file) {
         Item item = file.item;
         IndexRecord known =
@@ -618,8 +632,8 @@ public final class CloseOrder {
         return item == null || known == null || !isAs(item, known);
     }
 
-    /// Returns whether the item is a completed change that needs a position in the order. A file that is open for
-    /// writing is not complete, unless it has just got its name from a rename or link(2).
+    /// Returns whether the item is a completed change, and therefore needs a position in the change order. A file
+    /// that is open for writing counts as completed only if it was just renamed or linked to this path.
     private boolean isToPropose(RelativePath path, Item item, boolean isNamed) {
         if (item.content().isDirectory() || !observation.isDiffering(item.inode())) {
             return false;

@@ -7,8 +7,8 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// A version of a file or symlink that a program has completed and the scan has seen. It is tracked until it is
-/// committed. Only the control loop uses this class.
+/// A version of a file or symlink that a program has finished writing and that has been scanned. The version is
+/// tracked until it is committed. Only the control loop uses this class.
 public final class ClosedFile {
     final RelativePath path;
     final long sinceNanos;
@@ -22,10 +22,11 @@ public final class ClosedFile {
     long seenNanos;
     long queuedNanos;
 
-    /// The number of the first drain of the watch that was requested after the file was read.
+    /// The number of the first inotify queue flush that was requested after the file was read. See [EventDrains].
     long drain;
 
-    /// The value of [#horizon()]; [Long#MAX_VALUE] until the drain has finished.
+    /// The value of [#horizon()]. It is [Long#MAX_VALUE] until the inotify queue flush with the number `drain`
+    /// has finished.
     long horizon = Long.MAX_VALUE;
 
     /// Whether the file got its name from a rename or link(2), and therefore counts as closed.
@@ -51,8 +52,8 @@ public final class ClosedFile {
         this.queuedNanos = sinceNanos;
     }
 
-    /// Merges two objects for the same inode, which exist if the file was renamed while it was waiting. The later
-    /// version substitutes for the earlier version.
+    /// Merges two instances that describe the same inode under different names. That happens if a file is renamed
+    /// while it waits to be proposed. The later version replaces the earlier version.
     public static ClosedFile ofBothNames(ClosedFile one, ClosedFile other) {
         ClosedFile later = one.closing.isBefore(other.closing) ? other : one;
         later.first = one.first.min(other.first);
@@ -63,34 +64,35 @@ public final class ClosedFile {
         return path;
     }
 
-    /// Returns the file as it was observed at the last call of [CloseOrder#waiting].
+    /// Returns the scanned state of the file, as of the last call of [CloseOrder#waiting].
     public Item item() {
         return Objects.requireNonNull(item);
     }
 
-    /// Returns the position of the earliest version that has not been proposed yet.
+    /// Returns the position in the change order of the file's earliest unproposed version.
     public Completion first() {
         return first;
     }
 
-    /// Returns the position of the version that was read.
+    /// Returns the position in the change order of the version that the scan has read.
     public Completion closing() {
         return closing;
     }
 
-    /// Returns the highest sequence number of a hint whose change may have been completed before this file.
-    /// Returns empty while the events of such changes may still be in the kernel's queue.
+    /// Returns a sequence number that separates earlier from later changes: a change hint with a higher number
+    /// describes a change that was completed after this file. Returns empty while events for earlier changes may
+    /// still be in the kernel's queue.
     public OptionalLong horizon() {
         return horizon == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(horizon);
     }
 
-    /// Returns the time of the first hint about a version that has not been proposed yet.
+    /// Returns when the node first noticed a version of the file that has not been proposed yet.
     public long sinceNanos() {
         return sinceNanos;
     }
 
-    /// Returns the time at which the latency stage `read` ended for this file, or [#sinceNanos] if it had no such
-    /// stage.
+    /// Returns when the file was taken out of the scan queue, which ends the `read` stage of the latency
+    /// statistics. Returns [#sinceNanos] if the scan was not caused by a write.
     public long queuedNanos() {
         return queuedNanos;
     }
@@ -99,7 +101,7 @@ public final class ClosedFile {
         return seenNanos;
     }
 
-    /// Returns whether the folder index has neither this inode nor another file under its name.
+    /// Returns whether the file is new: the folder index contains neither its inode nor its name.
     public boolean isNew() {
         return isNew;
     }

@@ -16,9 +16,10 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/// Handles the rename of a replicated directory without scanning its whole tree. The folder index refers to a
-/// file by the inode of its directory, so the records below a renamed directory remain valid. Only the scans that
-/// may have raced with the rename are repeated: see [RecentPaths]. Only the control loop uses this class.
+/// Processes the rename of a replicated directory without rescanning everything below the directory. The folder
+/// index refers to a file by the inode of its parent directory, so the index records of those files remain valid.
+/// Only the scans that may have raced with the rename are repeated: see [RecentPaths]. Only the control loop uses
+/// this class.
 final class DirectoryRenames {
     private static final long DRAIN_EVERY_NANOS = 250_000_000;
 
@@ -27,11 +28,12 @@ final class DirectoryRenames {
     private final LargeReads largeReads;
     private final LongSupplier clock;
     private final RecentPaths recent = new RecentPaths();
-    /// All events from before this time have been handled.
+    /// All inotify events from before this time have been processed.
     private long handledNanos;
 
     private long requestedNanos;
-    /// The number of the drain that was requested at `requestedNanos`; 0 once that drain has finished.
+    /// The number of the inotify queue flush that was requested at `requestedNanos`; 0 once that flush has
+    /// finished.
     private long drain;
 
     DirectoryRenames(ObservedFolder folder, CloseOrder order, LargeReads largeReads, LongSupplier clock) {
@@ -48,16 +50,15 @@ final class DirectoryRenames {
         recent.add(new RecentPaths.Look(path.parent(), false), clock.getAsLong());
     }
 
-    /// Remembers that a directory was listed. Call this when a visit begins, and again when its listing has
-    /// finished.
+    /// Remembers that a directory was listed. Call this both before and after listing the directory.
     void visited(Walk.Visit visit) {
         if (visit.levels() > 0) {
             recent.add(new RecentPaths.Look(visit.path(), visit.levels() == Walk.ALL_LEVELS), clock.getAsLong());
         }
     }
 
-    /// Drains the watch from time to time, and forgets the recent scans that can no longer have raced with a
-    /// rename.
+    /// Flushes the kernel's inotify queue from time to time, and forgets the recent scans that can no longer have
+    /// raced with a rename.
     void step() {
         if (restNanos() == 0) {
             requestedNanos = clock.getAsLong();
@@ -73,7 +74,8 @@ final class DirectoryRenames {
         recent.forgetBefore(handledNanos, clock.getAsLong());
     }
 
-    /// Returns the nanoseconds until the next drain is due, or [Long#MAX_VALUE] if none is needed.
+    /// Returns the nanoseconds until the inotify queue has to be flushed again, or [Long#MAX_VALUE] if no flush
+    /// is needed.
     long restNanos() {
         return drain == 0 && recent.isAnySince(handledNanos)
                 ? Math.max(0, requestedNanos + DRAIN_EVERY_NANOS - clock.getAsLong())
@@ -105,9 +107,9 @@ final class DirectoryRenames {
         return recent.afterRename(from, to);
     }
 
-    /// Returns whether the directory at the new path is one that was last observed at the old path, or one that
-    /// this node has renamed itself. A directory that was found missing in between does not count, because the
-    /// observed state of its files may have been discarded.
+    /// Returns whether the directory at `to` is already known, because it was last scanned at `from` or because
+    /// this node made the rename itself. Returns false if a scan has found the directory missing in the meantime,
+    /// because the scan results for its files may have been discarded.
     private boolean isKnownDirectory(RelativePath from, RelativePath to) {
         Observation observation = folder.observation();
         Inode renamed = observation.recordedAt(from);

@@ -10,12 +10,14 @@ import java.util.PriorityQueue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Debounces hints. Stores the paths that may differ from the folder index, and the time at which each path is
-/// due for a scan. All times are nanoseconds of a monotonic clock. Only the control loop uses this class.
+/// Debounces change hints from the file watcher. Stores the paths that may differ from the folder index, and the
+/// time at which each path is due for a scan. All times are nanoseconds of a monotonic clock. Only the control
+/// loop uses this class.
 ///
-/// Each path keeps the sequence number of its first unhandled hint, because barriers wait for those numbers.
+/// Each path keeps the sequence number of its oldest unprocessed hint, because `sync` barriers wait for those
+/// numbers.
 public final class DirtyPaths {
-    /// Backpressure limit: while this many paths are waiting, further hints stay in the [Hints] queue.
+    /// Backpressure limit: while this many paths are waiting, further change hints stay in the [Hints] queue.
     static final int PATHS_MAX = 20_000;
 
     public static final long SETTLE_NANOS = 200_000_000;
@@ -30,7 +32,7 @@ public final class DirtyPaths {
     enum Use {
         /// No write to the file is known.
         NONE,
-        /// The name was created. It may be a new hard link to a complete file.
+        /// The path was just created, possibly as a new hard link to a complete file.
         CREATED,
         /// The file was written to and has not been closed yet.
         OPEN,
@@ -54,15 +56,15 @@ public final class DirtyPaths {
 
     /// A path that is waiting for its scan.
     ///
-    /// @param sequence the sequence number of the first unhandled hint for the path
+    /// @param sequence the sequence number of the oldest unprocessed change hint for the path
     record DirtyPath(RelativePath path, long sequence, long firstNanos, long dueNanos, Use use) {}
 
     private final Map<RelativePath, DirtyPath> byPath = new HashMap<>();
     private final PriorityQueue<DirtyPath> byDue =
             new PriorityQueue<>((a, b) -> Long.signum(a.dueNanos() - b.dueNanos()));
 
-    /// Makes a path due immediately. A file that may still be open for writing keeps its due time instead, unless
-    /// `use` reports something new about the file.
+    /// Schedules an immediate scan of a path. There is one exception: if the file may still be open for writing
+    /// and `use` is [Use#NONE], the scan keeps its scheduled time.
     void now(RelativePath path, long sequence, long nowNanos, Use use) {
         DirtyPath before = byPath.get(path);
         if (before != null
@@ -74,8 +76,8 @@ public final class DirtyPaths {
         }
     }
 
-    /// Makes a path due once it has had no hint for [#SETTLE_NANOS], but no later than [#SETTLE_LONGEST_NANOS]
-    /// after its first hint.
+    /// Schedules a scan for when the path has had no event for [#SETTLE_NANOS], but no later than
+    /// [#SETTLE_LONGEST_NANOS] after the first event.
     void whenSettled(RelativePath path, long sequence, long nowNanos, Use use) {
         DirtyPath before = byPath.get(path);
         long firstNanos = before == null ? nowNanos : before.firstNanos();
@@ -85,15 +87,16 @@ public final class DirtyPaths {
         } else if (before == null || before.use() != Use.UNFINISHED) {
             schedule(path, sequence, firstNanos, settledNanos, use);
         } else if (sequence < before.sequence()) {
-            // The read for an older hint has failed. A barrier may be waiting for that hint, so retry soon.
+            // An earlier read of the file has failed. A `sync` barrier may be waiting for that read, so retry
+            // soon.
             schedule(path, sequence, firstNanos, settledNanos, Use.OPEN);
         } else {
             whenFinished(before, nowNanos);
         }
     }
 
-    /// Makes a file due when it is closed or has not been written to for [#UNFINISHED_NANOS], but no later than
-    /// [#UNFINISHED_LONGEST_NANOS] after its first hint.
+    /// Schedules a scan for when the file is closed or has not been written to for [#UNFINISHED_NANOS], but no
+    /// later than [#UNFINISHED_LONGEST_NANOS] after the file's first event.
     void whenFinished(DirtyPath file, long nowNanos) {
         // The time is rounded, so that not every write adds an element to the priority queue.
         long stepNanos = nowNanos - Math.floorMod(nowNanos, SETTLE_LONGEST_NANOS);
@@ -101,7 +104,7 @@ public final class DirtyPaths {
         schedule(file.path(), file.sequence(), file.firstNanos(), dueNanos, Use.UNFINISHED);
     }
 
-    /// Makes a path due after a delay, unless the path already has a due time.
+    /// Schedules a scan of a path after a delay, unless a scan is already scheduled.
     void later(RelativePath path, long sequence, long nowNanos, long delayNanos, Use use) {
         DirtyPath before = byPath.get(path);
         if (before != null) {
@@ -111,8 +114,8 @@ public final class DirtyPaths {
         }
     }
 
-    /// Sets the due time of a path. The path keeps its lowest sequence number, so that a barrier keeps waiting
-    /// for the older hint.
+    /// Sets the time at which a path is scanned. The path keeps its lowest sequence number, so that a `sync`
+    /// barrier keeps waiting for the path's oldest change.
     ///
     /// @param use [Use#NONE] if nothing new is known about the file
     private void schedule(RelativePath path, long sequence, long firstNanos, long dueNanos, Use use) {
@@ -148,7 +151,7 @@ public final class DirtyPaths {
         }
     }
 
-    /// Removes and returns up to `limit` paths that are due.
+    /// Removes and returns up to `limit` paths that are due for a scan.
     List<DirtyPath> take(long nowNanos, int limit) {
         List<DirtyPath> due = new ArrayList<>();
         while (due.size() < limit && !byDue.isEmpty() && byDue.peek().dueNanos() - nowNanos <= 0) {
@@ -160,7 +163,7 @@ public final class DirtyPaths {
         return due;
     }
 
-    /// Returns the nanoseconds until the next path is due, or [Long#MAX_VALUE] if no path is waiting.
+    /// Returns the nanoseconds until the next path is due for a scan, or [Long#MAX_VALUE] if no path is waiting.
     long untilDue(long nowNanos) {
         while (!byDue.isEmpty() && !byDue.peek().equals(byPath.get(byDue.peek().path()))) {
             byDue.poll();

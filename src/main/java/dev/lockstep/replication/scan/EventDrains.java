@@ -4,33 +4,34 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/// Determines when the control loop has received the hints for all changes before a point in time. Each such
-/// check is called a drain. Drains are numbered from 1, and only one is in progress at a time. Only the control
-/// loop uses this class.
+/// Flushes the kernel's inotify queue, and determines when the control loop has received all flushed events. Each
+/// such flush is called a *drain*. Drains are numbered from 1, and only one drain is in progress at a time. Only
+/// the control loop uses this class.
 public final class EventDrains {
     private final Hints hints;
     private final Supplier<CompletableFuture<Void>> drain;
     private final Executor loop;
     private long requested;
     private long taken;
-    /// The current drain has finished once this many hints have been taken from the queue. The value is
-    /// [Long#MAX_VALUE] until the watch has flushed its events.
+    /// The current flush is complete once the control loop has taken this many elements from `hints` in total.
+    /// The value is [Long#MAX_VALUE] until the watcher has delivered the flushed events.
     private long hintsToTake;
 
-    /// @param drain flushes the watch; its future completes when `hints` contains the hints for all earlier
-    ///     changes
+    /// @param drain flushes the kernel's inotify queue, and returns a future that completes when all earlier
+    ///     changes have been added to `hints`
     public EventDrains(Hints hints, Supplier<CompletableFuture<Void>> drain, Executor loop) {
         this.hints = hints;
         this.drain = drain;
         this.loop = loop;
     }
 
-    /// Returns the number of the next drain, which is the first drain that covers all changes made so far.
+    /// Returns the number that the next flush of the inotify queue will have. That flush is the first to cover
+    /// all changes made so far.
     long next() {
         return requested + 1;
     }
 
-    /// Starts a drain, unless a drain is already in progress.
+    /// Starts a flush of the inotify queue, unless a flush is already in progress.
     void request() {
         if (taken < requested) {
             return;
@@ -52,7 +53,7 @@ public final class EventDrains {
         return lastTaken() < requested;
     }
 
-    /// Returns the number of the last drain whose hints have all been taken from the queue.
+    /// Returns the number of the last flush whose events the control loop has received completely.
     long lastTaken() {
         taken = hints.taken() >= hintsToTake ? requested : taken;
         return taken;

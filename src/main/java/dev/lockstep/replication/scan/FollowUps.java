@@ -36,7 +36,8 @@ final class FollowUps {
         return changing;
     }
 
-    /// Handles the result of scanning one path.
+    /// Acts on the result of scanning one path: schedules another scan if necessary, and updates the reported
+    /// problems.
     ///
     /// @param large the background read that preceded the scan; null if there was none
     void take(Walk.Visit visit, ScanResult result, LargeReads.@Nullable Finished large, long nowNanos) {

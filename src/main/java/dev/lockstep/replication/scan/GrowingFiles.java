@@ -12,15 +12,16 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Rate-limits the reads of files that programs or this node keep appending to. Only reading the whole file
-/// proves that its old bytes are unchanged, so each such file may be read for at most about 10 % of the time.
-/// Only the control loop uses this class.
+/// Rate-limits the reading of files that keep growing, whether a program or this node appends to them. Verifying
+/// that the old bytes are unchanged requires reading the whole file. The node therefore spends at most about 10 %
+/// of the time reading each such file. Only the control loop uses this class.
 final class GrowingFiles {
     private static final int REST = 9;
     private static final long REST_NANOS_MAX = 60_000_000_000L;
     private static final int READ_NANOS_PER_BYTE = 2;
-    /// How long a new read waits for the previous version to be committed. A new read replaces the previous
-    /// version, so without this wait a file that grows continuously might never be proposed.
+    /// The maximum time for which reading a file again is delayed until its previous version is committed. Each
+    /// read replaces the previous version, so without this delay a continuously growing file might never be
+    /// proposed.
     private static final long DECISION_NANOS_MAX = 5_000_000_000L;
     private static final long POLL_NANOS = 50_000_000;
     /// The maximum number of tracked files. Other files are read without a pause.
@@ -62,10 +63,10 @@ final class GrowingFiles {
         }
     }
 
-    /// Returns the nanoseconds for which the path should not be scanned. Returns 0 if the file has changed in any
-    /// other way than by growing.
+    /// Returns how many nanoseconds the next scan of the path should be delayed. Returns 0 if the file has
+    /// changed in any other way than by growing.
     ///
-    /// @param isAwaited whether a barrier is waiting for the file
+    /// @param isAwaited whether a `sync` barrier is waiting for the file
     long restNanos(RelativePath path, boolean isAwaited, long nowNanos) {
         Rest rest = resting.get(path);
         if (rest == null) {

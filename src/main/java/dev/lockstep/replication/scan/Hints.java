@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/// The queue that passes hints from the watch to the control loop. It is separate from the queue of commits, so
-/// that a million new files do not delay commits. Thread-safe.
+/// The queue that passes change hints from the file watcher to the control loop. It is separate from the queue of
+/// commits, so that a million new files do not delay commits. Thread-safe.
 ///
-/// When the queue is full, one hint for the whole folder is added, and further hints are dropped until the
-/// control loop has taken that hint. Files that are saved outside the directories of the burst are still queued,
-/// because the full scan might take minutes to reach them.
+/// When a burst of changes fills the queue, one hint is added that requests a scan of the whole folder. Further
+/// hints are dropped until the control loop has taken that hint. Hints for files that are saved outside the
+/// directories of the burst are still queued, because the full scan might take minutes to reach those files.
 public final class Hints {
     static final int KEPT_MAX = 20_000;
 
@@ -22,7 +22,8 @@ public final class Hints {
 
     private final Queue<Hint> waiting = new ArrayDeque<>();
 
-    /// The queued hint for the whole folder that replaces the dropped hints; null if no hints are being dropped.
+    /// The queued request for a full scan, which replaces the hints that were dropped on overflow; null if no
+    /// hints are being dropped.
     private @Nullable Hint everything;
 
     private RelativePath runDirectory = RelativePath.ROOT;

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Lists the directories that the [Walk] reaches, and passes the names in them back to the walk. Only the control
-/// loop uses this class.
+/// Lists each directory that the [Walk] reaches, and passes the names of its children back to the walk. Only the
+/// control loop uses this class.
 final class Listings {
     private static final int AT_ONCE = Walk.LISTED_MAX / 2;
 
@@ -36,9 +36,9 @@ final class Listings {
     /// @param listing empty if the directory cannot be read
     private record Listed(Reached directory, Optional<ListedNames> listing) {}
 
-    /// @param listed is called, on any thread, for each directory that is listed by a scan that no event has
-    ///     caused
-    /// @param entered is called with the visit of each directory after the directory has been listed
+    /// @param listed is called, on any thread, for each directory that a rescan lists. It is not called if an
+    ///     inotify event caused the listing.
+    /// @param entered is called after each directory has been listed
     Listings(
             DirectoryLister lister,
             Walk walk,
@@ -60,8 +60,8 @@ final class Listings {
         return unreadable;
     }
 
-    /// Lists a directory. After an event this happens immediately. During a full scan, directories are listed in
-    /// batches.
+    /// Lists a directory. If an inotify event caused the visit, the directory is listed immediately. During a
+    /// full scan, directories are listed in batches.
     void add(Walk.Visit visit, Inode directory) {
         walk.list(visit);
         toList.add(new Reached(visit, directory));
@@ -70,7 +70,7 @@ final class Listings {
         }
     }
 
-    /// Lists the directories of an incomplete batch.
+    /// Lists the directories that have been collected so far, without waiting for a full batch.
     void flush() {
         if (!toList.isEmpty()) {
             listAll(Cause.SCAN);

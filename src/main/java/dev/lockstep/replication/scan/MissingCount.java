@@ -15,9 +15,9 @@ import java.util.Deque;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the entries that a scan has found missing without a matching event, including everything that was below
-/// them. The whole folder may be missing, so the work is split into several steps. Only the control loop uses
-/// this class.
+/// Counts the entries that have disappeared without a deletion event, including everything below missing
+/// directories. The whole folder may be missing, so the counting is spread over several calls of [#step]. Only
+/// the control loop uses this class.
 final class MissingCount {
     private final FolderRoot root;
     private final FolderIndex index;
@@ -27,10 +27,10 @@ final class MissingCount {
     private final Cursor<Inode> toCount;
     /// The directories whose children are being visited, innermost first.
     private final Deque<Level> open = new ArrayDeque<>();
-    /// The missing files that still have to be examined. Null once all are examined, or if `missed` was complete
-    /// from the start.
+    /// The missing files that still have to be checked on disk before the counting begins. Null if all files have
+    /// been checked, or if no check is needed.
     private @Nullable Cursor<Inode> toExamine;
-    /// The missing file that is being examined.
+    /// The missing file that is currently being checked on disk.
     private @Nullable Inode examined;
 
     private long count;
@@ -38,13 +38,15 @@ final class MissingCount {
 
     /// A directory whose children are being visited.
     ///
-    /// @param path the path of the directory while its children are examined; null while they are counted
+    /// @param path the path of the directory if its children are being checked on disk; null if they are only
+    ///     being counted
     private record Level(
             Cursor<IndexRecord> children, @Nullable RelativePath path) {}
 
     /// @param missed the files to count; files that have reappeared are removed from this set
-    /// @param explained the files that do not have to be examined; each examined file is added to this set
-    /// @param wasUnwatched whether all missing files have to be examined, because their events may have been lost
+    /// @param explained the missing files that need no check on disk; each checked file is added to this set
+    /// @param wasUnwatched whether the folder was not watched for a while, so that all missing files have to be
+    ///     checked on disk
     MissingCount(ObservedFolder folder, SpillingSet<Inode> missed, SpillingSet<Inode> explained, boolean wasUnwatched) {
         this.root = folder.root();
         this.index = folder.index();
@@ -55,7 +57,7 @@ final class MissingCount {
         this.toExamine = wasUnwatched ? observation.missing() : null;
     }
 
-    /// Does the next part of the work. Returns the count when it is complete, and empty until then.
+    /// Counts some more entries. Returns the total once the counting is complete, and empty until then.
     OptionalLong step() {
         for (int i = 0; i < observation.bounds().filesMax() / 2 && !isDone; i++) {
             if (!open.isEmpty()) {
@@ -106,9 +108,9 @@ final class MissingCount {
         }
     }
 
-    /// Counts a file as missing if nothing exists at its path. If the path of a missing directory exists, its old
-    /// children are examined in the same way, because the directory may have been replaced by an empty one. This
-    /// method checks the disk, because new files may not have been scanned yet.
+    /// Counts a file as missing if nothing exists at its path. If something exists at the path of a missing
+    /// directory, the old children are checked in the same way, because an empty directory may have replaced the
+    /// original. This method looks at the disk itself, because new files may not have been scanned yet.
     private void examine(IndexRecord record, RelativePath path) {
         if (!exists(path)) {
             missed.add(record.inode());

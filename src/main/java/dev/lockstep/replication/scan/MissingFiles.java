@@ -30,17 +30,18 @@ final class MissingFiles {
 
     /// The replicated files that a full scan has found missing without an event.
     private final SpillingSet<Inode> missed;
-    /// While [#wasUnwatched] is true, the missing files that had an event or were classified earlier. All other
-    /// missing files count, even if they were found missing before the full scan reached them.
+    /// The missing files that had a deletion event or were already classified. This set is used only while
+    /// [#wasUnwatched] is true. Every other missing file is then suspicious, whether or not the full scan was the
+    /// first to find it missing.
     private final SpillingSet<Inode> explained;
-    /// The count that is in progress after a scan; null at all other times.
+    /// Counts the missing files after a scan; null while no counting is in progress.
     private @Nullable MissingCount counting;
 
     private boolean isFolderScanned;
-    /// Whether a drain of the watch is in progress.
+    /// Whether a flush of the kernel's inotify queue is in progress.
     private boolean isAwaiting;
     private boolean wasAwaiting;
-    /// The last time at which no events were outstanding.
+    /// The last time at which this class was not waiting for inotify events.
     private long quietNanos;
     /// Whether the folder was unwatched for some time, for example before the node started, and has not been
     /// scanned completely since.
@@ -48,8 +49,8 @@ final class MissingFiles {
     /// Whether the current full scan was started because events were lost.
     private boolean areEventsLost;
 
-    /// @param drain runs a task in the control loop once `hints` contains the hints for all earlier changes
-    /// @param take handles one of those hints
+    /// @param drain flushes the inotify queue, and then runs the given task in the control loop
+    /// @param take processes one element of `hints`
     MissingFiles(
             ObservedFolder folder,
             Hints hints,
@@ -84,7 +85,8 @@ final class MissingFiles {
         areEventsLost = true;
     }
 
-    /// Handles the loss of the folder itself, by making the deletion guard update its reason for halting.
+    /// Makes the deletion guard check the folder again. Call this when the folder itself was moved, unmounted or
+    /// replaced.
     void folderGone() {
         boolean _ = guard.checkForDeletion();
     }
@@ -94,12 +96,12 @@ final class MissingFiles {
         counting = null;
     }
 
-    /// Records that a scan did not find a file, although the file had no event.
+    /// Records that a scan did not find a file, although no event has reported its deletion.
     void missed(Inode file) {
         missed.add(file);
     }
 
-    /// Records a deletion event, which explains why the file at the path is missing.
+    /// Records that an event has reported the deletion of the path, so that the missing file is not suspicious.
     void deleted(RelativePath path) {
         Inode file = wasUnwatched || !missed.isEmpty() ? observation.recordedAt(path) : null;
         if (file != null) {
@@ -110,8 +112,8 @@ final class MissingFiles {
         }
     }
 
-    /// Drains the watch if a file is missing, because an outstanding event may show that the file was moved. Also
-    /// drains the watch after a full scan, because the scan may be ahead of the events of a large deletion.
+    /// Flushes the kernel's inotify queue in two cases. If a file is missing, a queued event may show that the
+    /// file was only moved. After a full scan, the events of a large deletion may still be queued.
     void step() {
         count();
         boolean isScanned = isFolderScanned && !walk.isUnderWay() && !isCounting();
@@ -124,7 +126,7 @@ final class MissingFiles {
         areEventsLost &= walk.isUnderWay() || isFolderScanned;
     }
 
-    /// Returns whether no further event is expected that could explain a missing file.
+    /// Returns whether the wait for the deletion or rename events of missing files is over.
     boolean areEventsHandled() {
         return !isFolderScanned && (!isAwaiting || clock.getAsLong() - quietNanos > AWAITING_NANOS_MAX);
     }

@@ -21,12 +21,12 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Records the positions of all changes other than closed files: deletions, renames, new directories and
-/// attribute changes.
+/// Records when deletions, renames, new directories and attribute changes happened, as positions in the order of
+/// all changes (see [Completion]). [CloseOrder] does the same for closed files.
 ///
-/// In an ordered directory, each such change is kept as an [Event] until it is committed. Elsewhere only
-/// deletions need a position. A bounded list of recent paths supplies either the exact position or a later one.
-/// Only the control loop uses this class.
+/// In an ordered directory, each such change is kept as an [Event] until it is committed. In other directories,
+/// only deletions need a position. The position of a deletion is looked up in a bounded list of recent paths. If
+/// the path has dropped out of that list, a later position is used. Only the control loop uses this class.
 public final class NameEvents {
     private static final int RECENT_MAX = 8192;
 
@@ -34,8 +34,8 @@ public final class NameEvents {
     /// while the folder was not watched.
     private static final int EVENTS_MAX = 100_000;
 
-    /// How long the detected ordered directories are cached. The cache has to expire, because a repository that
-    /// this node writes to the folder causes no hints.
+    /// How long the set of detected ordered directories is cached. The cache has to expire, because this node
+    /// gets no change hints when it writes such a directory (a repository, for example) to the folder itself.
     private static final long LAYOUTS_VALID_NANOS = 1_000_000_000;
 
     private final OrderedDirectories<Inode> directories;
@@ -44,17 +44,19 @@ public final class NameEvents {
     private final SequencedMap<RelativePath, Completion> recent = new LinkedHashMap<>();
     private final Map<RelativePath, Deque<Event>> byDirectory = new LinkedHashMap<>();
 
-    /// The events of skipped versions whose end position is not known yet, by path.
+    /// The events for file versions that disappeared before they were proposed, by path. An event stays in this
+    /// map until it is known when the version disappeared.
     private final Map<RelativePath, Event> openEnded = new HashMap<>();
 
-    /// An upper bound for the position of the last event of any path that is not in [#recent].
+    /// A position in the change order that is used for paths that are not in [#recent]. No such path had an event
+    /// after this position.
     private Completion forgotten = Completion.EARLIEST;
 
     private int events;
     private long layoutsNanos;
 
-    /// A change of a name or of attributes in an ordered directory, or a version in such a directory that
-    /// disappeared before it was proposed.
+    /// One change in an ordered directory: a changed name, changed attributes, or a file version that disappeared
+    /// before it was proposed.
     public static final class Event {
         private final RelativePath path;
         private final Completion first;
@@ -62,7 +64,7 @@ public final class NameEvents {
         private final boolean isOfVersion;
         private Completion last;
 
-        /// The number of the drain after which `last` is certain; 0 if `last` is already certain.
+        /// The number of the inotify queue flush after which `last` is certain; 0 if `last` is already certain.
         private long drain;
 
         private Event(RelativePath path, Completion first, Completion last, long sinceNanos, boolean isOfVersion) {
@@ -89,8 +91,9 @@ public final class NameEvents {
             return sinceNanos;
         }
 
-        /// Returns whether this event stands for a closed version that was skipped. The next version at the path
-        /// substitutes for the skipped version, even if a program still has the next version open.
+        /// Returns whether this event represents a file version that was closed but never proposed. The next
+        /// version at the same path replaces the skipped version, even if a program still has the next version
+        /// open.
         public boolean isOfVersion() {
             return isOfVersion;
         }
@@ -147,7 +150,8 @@ public final class NameEvents {
 
     /// Records that the path was deleted, renamed, or taken over by another file or directory.
     ///
-    /// @param first the position of an unproposed version at the path; equal to `position` if there is none
+    /// @param first the position in the change order of an unproposed version at the path; equal to `position` if
+    ///     there is no such version
     void named(RelativePath path, Completion first, Completion position) {
         recent.putLast(path, position);
         if (recent.size() > RECENT_MAX) {
@@ -161,8 +165,8 @@ public final class NameEvents {
         add(new Event(path, first, position, clock.getAsLong(), false));
     }
 
-    /// Records a rename whose exact position is unknown. The file left the path at `first`, and a listing may
-    /// give its new path a position as late as `last`.
+    /// Records a rename whose exact position in the change order is unknown. The file left the old path at
+    /// `first`. A directory listing may order the new path as late as `last`.
     void underWay(RelativePath path, Completion first, Completion last) {
         add(new Event(path, first, last, clock.getAsLong(), false));
     }
@@ -171,8 +175,8 @@ public final class NameEvents {
         add(new Event(path, position, position, clock.getAsLong(), false));
     }
 
-    /// Records that a closed version was deleted, renamed or reopened before it was proposed. The event that
-    /// reports this may still be in the kernel's queue.
+    /// Records that a file was closed, and was then deleted, renamed or reopened before it could be proposed. The
+    /// event for that second change may still be in the kernel's queue.
     void skipped(ClosedFile file) {
         Event event = new Event(file.path, file.first, file.closing, file.sinceNanos, true);
         if (!openEnded.containsKey(file.path) && add(event)) {
@@ -200,9 +204,9 @@ public final class NameEvents {
         return !openEnded.isEmpty();
     }
 
-    /// Fixes the end positions of the skipped versions whose drain has finished.
+    /// Sets the final position of each skipped file version for which the inotify queue has been flushed.
     ///
-    /// @param now the position of the last hint that was handled
+    /// @param now the position in the change order of the last event that was processed
     /// @return whether the position of any event has become certain
     boolean confirm(long endedDrain, Completion now) {
         return openEnded.values().removeIf(event -> {
@@ -216,7 +220,8 @@ public final class NameEvents {
 
     // --- queries ---
 
-    /// Returns the position at which the path was deleted, or a later position if the exact one is not known.
+    /// Returns the position of the path's deletion in the change order, or a later position if the exact position
+    /// is not known.
     public Completion deletion(RelativePath path) {
         Completion latest = forgotten;
         for (RelativePath at = path; !at.isRoot(); at = at.parent()) {
@@ -225,8 +230,8 @@ public final class NameEvents {
         return latest;
     }
 
-    /// Returns the position of the last deletion or rename of exactly this path, or [Completion#EARLIEST] if
-    /// there was no recent one.
+    /// Returns the position in the change order at which exactly this path was last deleted or renamed. Returns
+    /// [Completion#EARLIEST] if that has not happened recently.
     public Completion lastNamed(RelativePath path) {
         return recent.getOrDefault(path, Completion.EARLIEST);
     }
@@ -244,7 +249,8 @@ public final class NameEvents {
         return events == 0;
     }
 
-    /// Removes events that no change is waiting for any more.
+    /// Removes the given events from an ordered directory. Call this when no change is waiting for those events
+    /// any more.
     public void remove(RelativePath directory, Set<Event> finished) {
         Deque<Event> all = byDirectory.getOrDefault(directory, new ArrayDeque<>());
         int before = all.size();

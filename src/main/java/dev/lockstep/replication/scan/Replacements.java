@@ -9,9 +9,9 @@ import java.util.Set;
 /// Detects that a directory is being replaced by two renames. For example, a plug-in update moves the old
 /// directory away and then moves the new directory to the same name.
 ///
-/// After a directory is moved away, renames and deletions wait for the second rename and for the files in the new
-/// directory. Other nodes can then exchange two complete directories in one step. Only the control loop uses this
-/// class.
+/// After a directory is moved away, this node delays proposing renames and deletions. It waits for the second
+/// rename and for the files in the new directory. Other nodes can then exchange two complete directories in one
+/// step. Only the control loop uses this class.
 final class Replacements {
     /// How long to wait for the second rename. This is longer than a shell needs between two `mv` commands.
     private static final long SUCCESSOR_NANOS = 50_000_000;
@@ -25,7 +25,8 @@ final class Replacements {
         this.observation = observation;
     }
 
-    /// Starts the wait if the path was a replicated directory. Further renames do not extend the wait.
+    /// Starts waiting for a replacement if the path was a replicated directory. Further renames do not extend the
+    /// waiting time.
     void movedAway(RelativePath path, long nowNanos) {
         Inode inode = observation.recordedAt(path);
         if (inode != null && observation.isRecordedDirectory(inode)) {
@@ -42,8 +43,8 @@ final class Replacements {
         return !moved.isEmpty();
     }
 
-    /// Returns the nanoseconds until the wait may end without an event, or [Long#MAX_VALUE] if nothing is
-    /// waiting.
+    /// Returns the nanoseconds until the next check for a timeout, or [Long#MAX_VALUE] if no replacement
+    /// directory is expected.
     long restNanos(long nowNanos) {
         return moved.isEmpty() ? Long.MAX_VALUE : SUCCESSOR_NANOS - (nowNanos - sinceNanos) % SUCCESSOR_NANOS;
     }

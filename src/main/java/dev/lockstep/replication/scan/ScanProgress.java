@@ -11,7 +11,8 @@ final class ScanProgress {
     private OptionalLong walkingSinceNanos = OptionalLong.empty();
     private OptionalLong busySinceNanos = OptionalLong.empty();
 
-    /// Records that a scan after an unwatched period has begun or has found another changed file.
+    /// Records that more changed files are likely to be found. Call this when a scan begins after a period
+    /// without inotify events, and whenever that scan finds a changed file.
     void expectFiles(long nowNanos) {
         findingUntilNanos = OptionalLong.of(nowNanos + OrderRules.PATIENCE_NANOS);
     }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// The closed files that are waiting to be scanned, sorted by their [Completion] and indexed by directory. Only
 /// the control loop uses this class.
 final class ScanQueue {
-    /// Backpressure limit: while this many files are queued, further hints stay in the [Hints] queue, and the
-    /// walk pauses.
+    /// Backpressure limit: while this many files are queued, further change hints stay in the [Hints] queue, and
+    /// the directory walk pauses.
     static final int FILES_MAX = 40_000;
 
     /// A directory with at most this many queued files does not count as part of a bulk copy.
@@ -41,9 +41,9 @@ final class ScanQueue {
 
     /// A closed file that is waiting to be scanned.
     ///
-    /// @param first the position of the earliest version that has not been read
-    /// @param closing the position of the latest version
-    /// @param sequence the sequence number of the first unhandled hint for the path
+    /// @param first the position in the change order of the earliest version that has not been read
+    /// @param closing the position in the change order of the latest version
+    /// @param sequence the sequence number of the oldest unprocessed change hint for the path
     /// @param sinceNanos the time of that hint
     /// @param isNamed whether the file got its name from a rename or link(2), and therefore counts as closed
     record Queued(
@@ -62,7 +62,7 @@ final class ScanQueue {
         }
     }
 
-    /// A directory that has queued files in it or below it.
+    /// A directory that contains queued files, directly or in subdirectories.
     private static final class Branch {
         private final NavigableSet<Queued> own = new TreeSet<>();
         private final Set<Branch> children = new LinkedHashSet<>();
@@ -129,13 +129,13 @@ final class ScanQueue {
         return byPath.size();
     }
 
-    /// Returns whether any queued file was found by a scan that no event has caused.
+    /// Returns whether any queued file was found by a rescan rather than through an inotify event.
     boolean hasScanned() {
         return scanned > 0;
     }
 
-    /// Returns the earliest position of any queued file in or below the directory, or [Completion#NEVER] if there
-    /// is none.
+    /// Returns when the earliest queued file in or below the directory was closed, or [Completion#NEVER] if there
+    /// is no such file.
     Completion first(RelativePath directory) {
         Branch top = branches.get(directory);
         if (top == null || directory.isRoot()) {
@@ -161,8 +161,9 @@ final class ScanQueue {
                         .toList();
     }
 
-    /// Returns files from directories in which few files are queued, such as a document that is saved while a
-    /// tree is copied elsewhere. Directories closer to the root come first.
+    /// Returns queued files that are probably not part of a bulk copy, because few files are queued in their
+    /// directories. An example is a document that is saved while a tree is copied elsewhere. Directories closer
+    /// to the root come first.
     List<Queued> outsideBulkCopy(int limit) {
         List<Queued> found = new ArrayList<>();
         Deque<Branch> open = new ArrayDeque<>();

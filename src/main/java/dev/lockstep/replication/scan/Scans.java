@@ -40,13 +40,16 @@ import org.slf4j.LoggerFactory;
 /// `StampProof` shows that it is unchanged.
 ///
 /// A lost event delays a change, but never loses it. The whole folder is scanned when the node starts, and when
-/// the kernel's queue or [Hints] overflows. `Rescans` also scans it periodically, after a pause of 50 times the
-/// duration of the last scan, but between 1 and 10 minutes. Without inotify, the folder is scanned every 10 s.
+/// the kernel's queue or [Hints] overflows. `Rescans` also scans the folder periodically. The pause is 50 times
+/// the duration of the last scan, but at least 1 and at most 10 minutes. Without inotify, the folder is scanned
+/// every 10 s.
 ///
-/// Each path keeps the sequence number of its first unhandled hint, because barriers wait for those numbers.
+/// Each path keeps the sequence number of its oldest unprocessed hint, because `sync` barriers wait for those
+/// numbers.
 public final class Scans {
     private static final int AT_ONCE = 256;
-    /// The maximum time that one step spends walking the folder, so that a full scan does not delay edits.
+    /// The maximum time that one call of [#step] spends walking the folder, so that a full scan does not delay
+    /// edits.
     private static final long STEP_NANOS_MAX = 20_000_000;
 
     private static final int HINTS_AT_ONCE = 2048;
@@ -72,7 +75,7 @@ public final class Scans {
 
     private final CloseOrder order;
     private final DirtyPaths dirty;
-    /// The files that programs have started to write to since the last step.
+    /// The files that programs have started to write to since the last call of [#step].
     private final Set<RelativePath> begun = new HashSet<>();
 
     private final LargeReads largeReads;
@@ -92,19 +95,20 @@ public final class Scans {
     public enum Capacity {
         /// There is no limit, and all paths are scanned.
         PLENTY,
-        /// Many scanned files are waiting, so the scan takes no further closed files in queue order.
+        /// Many scanned files are waiting to be proposed, so the scan stops advancing through the queue of closed
+        /// files.
         CROWDED,
         /// Only files outside the directories of a bulk copy are scanned.
         SCARCE,
         NONE
     }
 
-    /// The connections of the scan to the watch and to the latency measurements.
+    /// The queue and the callbacks that connect the scan to the file watcher and to the latency statistics.
     ///
-    /// @param drain runs a task in the control loop once `hints` contains the hints for all earlier changes
-    /// @param listed is called, on any thread, for each directory that is listed by a scan that no event has
-    ///     caused
-    /// @param read is called after a written file has been scanned, with its path and the time of its first hint
+    /// @param drain flushes the inotify queue, and then runs the given task in the control loop
+    /// @param listed is called, on any thread, for each directory that a rescan lists. It is not called if an
+    ///     inotify event caused the listing.
+    /// @param read is called after a written file has been scanned, with its path and the time of its first event
     public record Events(
             Hints hints, Consumer<Runnable> drain, Consumer<RelativePath> listed, ObjLongConsumer<RelativePath> read) {}
 
@@ -179,9 +183,10 @@ public final class Scans {
         }
     }
 
-    /// Returns whether a hint has to be dropped because too many paths are waiting already. This can happen
-    /// because barriers and the check for missing files take hints regardless of backpressure. Saved files are
-    /// dropped last, because the full scan might take minutes to reach them.
+    /// Returns whether a change hint has to be dropped because too many paths are waiting already. Backpressure
+    /// does not always prevent this, because `sync` barriers and the check for missing files empty the whole hint
+    /// queue. Hints for saved files are dropped last, because the full scan might take minutes to reach those
+    /// files.
     private boolean isTooMuch(Hint hint) {
         return switch (hint) {
             case Hint.Dirty(RelativePath _, Hint.Cause cause)
@@ -192,8 +197,8 @@ public final class Scans {
         };
     }
 
-    /// Handles the rename of a replicated directory. The new path is scanned immediately, so that the directory
-    /// is never observed as missing.
+    /// Scans a replicated directory under its new name after a rename. The scan is immediate, so that the
+    /// directory never appears to be missing.
     private void followDirectory(RelativePath to, List<RecentPaths.Look> looks) {
         order.left(to, lastSequence);
         scanner.begin();
@@ -274,14 +279,15 @@ public final class Scans {
         now(path, Use.NONE);
     }
 
-    /// Scans a path again after the proposal of its content did not take effect.
+    /// Scans a path again, because the proposal for that file did not take effect.
     public void withdrawn(RelativePath path, Content content) {
         order.withdrawn(path, content);
         now(path);
     }
 
-    /// Schedules another scan of a file whose proposal was decided. This is needed if the file was open or its
-    /// stat data was too recent to be trusted, because writes through a memory mapping cause no event.
+    /// Schedules another scan of a file after the outcome of its proposal has arrived. This is needed if the file
+    /// was open, or if its stat data was too recent to be trusted. In both cases, a write through a memory
+    /// mapping may have gone unnoticed, because such writes cause no event.
     public void later(RelativePath path) {
         dirty.later(path, ++lastSequence, clock.getAsLong(), DirtyPaths.SETTLE_NANOS, Use.NONE);
     }
@@ -294,8 +300,8 @@ public final class Scans {
         }
     }
 
-    /// Records that this node has created a directory and has watched it since it was empty. The creation event
-    /// of that directory then does not have to trigger a listing.
+    /// Records that this node has created a directory and started to watch it while it was still empty. The
+    /// directory then does not have to be listed when its creation event arrives.
     public void made(RelativePath directory) {
         walk.made(directory);
     }
@@ -305,13 +311,13 @@ public final class Scans {
         walk.add(new Walk.Visit(path, ++lastSequence, Cause.EVENT));
     }
 
-    /// Like [#subtree], but for a path that changed without an event, so that programs may still be writing to
-    /// it.
+    /// Like [#subtree], but for a path that changed without an inotify event. The scan assumes that programs may
+    /// still be writing to the files.
     public void unexpected(RelativePath path) {
         walk.add(new Walk.Visit(path, ++lastSequence, Cause.SCAN));
     }
 
-    /// Schedules a scan of the whole folder, to find changes that caused no hint.
+    /// Schedules a scan of the whole folder, to find changes that caused no inotify event.
     public void folder() {
         missing.folderScanBegins();
         expectFiles();
@@ -325,8 +331,8 @@ public final class Scans {
         }
     }
 
-    /// Makes all hinted paths in the subtree due immediately, because a barrier is waiting for them. This
-    /// includes files that are still being written.
+    /// Schedules an immediate scan of all changed paths in the subtree, because a `sync` barrier is waiting for
+    /// them. This includes files that are still being written.
     public void allNow(Subtree subtree) {
         events.hints().take(Integer.MAX_VALUE).forEach(this::take);
         awaited.add(subtree, lastSequence, this::oldestSequence);
@@ -335,9 +341,9 @@ public final class Scans {
 
     // --- comparing ---
 
-    /// Handles a batch of hints, and scans some of the paths that are due.
+    /// Processes a batch of change hints, and scans some of the paths that are due.
     ///
-    /// @return whether a new plan may find more work
+    /// @return whether the scan made progress, so that reconciling again may find more work
     public boolean step(Capacity capacity) {
         scanner.begin();
         takeHints();
@@ -376,7 +382,8 @@ public final class Scans {
     private void takeHints() {
         List<Hint> hints = canTakeHints() ? events.hints().take(HINTS_AT_ONCE) : List.of();
         for (int i = 0; i < hints.size(); i++) {
-            // A file that is written to right after its creation is not a new hard link, so it needs no probe.
+            // If a write follows the creation directly, the file is not a new hard link. Skipping the creation
+            // event avoids checking the file for open writers.
             boolean isRedundant = hints.get(i) instanceof Hint.Dirty(RelativePath _, Hint.Cause cause)
                     && cause == Hint.Cause.CREATED
                     && i + 1 < hints.size()
@@ -391,8 +398,8 @@ public final class Scans {
         return dirty.size() + walk.size() < DirtyPaths.PATHS_MAX && canQueueFiles();
     }
 
-    /// Confirms the positions whose drain has finished, and immediately starts another drain for the files that
-    /// were read during the previous one.
+    /// Confirms the order of the changes for which the inotify queue has been flushed. Then starts the next
+    /// flush, for the files that were read during the previous flush.
     private boolean confirmOrder() {
         boolean isAny = order.confirm(lastSequence);
         order.drain();
@@ -454,16 +461,16 @@ public final class Scans {
         return !files.isEmpty();
     }
 
-    /// Walks the path if it is a directory. A directory may have replaced a file while the file was queued, and
-    /// walks skip queued paths.
+    /// Schedules a walk of the path if the path is a directory. A directory may have replaced a file that was in
+    /// the scan queue, and other walks skip the paths in that queue.
     private void walkIfDirectory(RelativePath path, long sequence) {
         if (!path.isRoot() && scanner.directoryAt(path) != null) {
             walk.add(new Walk.Visit(path, sequence, Cause.EVENT));
         }
     }
 
-    /// Returns whether a program may still be writing to a new file. Also adds the file to the observation, so
-    /// that its name counts as taken.
+    /// Returns whether a program may still be writing to a new file. Also records that the file exists, so that
+    /// its name counts as being in use.
     private boolean isUnfinished(RelativePath path, Use use) {
         return (use == Use.CREATED || use == Use.OPEN)
                 && !path.isRoot()
@@ -495,7 +502,7 @@ public final class Scans {
             return;
         }
         if (dirty.mayBeOpen(path)) {
-            // The file is scanned when it is closed, or immediately if a barrier is waiting for it.
+            // The file is scanned when it is closed, or immediately if a `sync` barrier is waiting for it.
             dirty.now(path, sequence, clock.getAsLong(), awaited.contains(path, sequence) ? Use.CLOSED : Use.NONE);
             return;
         }
@@ -549,7 +556,7 @@ public final class Scans {
 
     /// Scans a path immediately.
     ///
-    /// @return true if the path has no change that still has to be proposed or decided
+    /// @return true if the path has neither an unproposed change nor a pending proposal
     public boolean compareWithRecord(RelativePath path) {
         scanner.begin();
         ScanQueue.Queued file = order.queue().get(path);
@@ -590,7 +597,7 @@ public final class Scans {
                 : restNanos;
     }
 
-    /// Returns whether the path has a hint and has not been scanned yet.
+    /// Returns whether the path may have changed and is still waiting to be scanned.
     public boolean isPending(RelativePath path) {
         return dirty.contains(path)
                 || order.queue().get(path) != null
@@ -611,8 +618,9 @@ public final class Scans {
         return walk.isUnderWay() || order.queue().hasScanned() || missing.isCounting();
     }
 
-    /// Returns whether the directories that are still to be scanned probably contain changes. That is the case
-    /// after an event or an unwatched period, but not during a periodic scan.
+    /// Returns whether the directories that are still to be scanned probably contain changes. That is the case if
+    /// an inotify event caused the scan, or if the folder was not watched for a while. It is not the case during
+    /// a periodic scan.
     public boolean isFindingMore() {
         return walk.isUnderWay() && (missing.wasUnwatched() || walk.isAfterEvent());
     }
@@ -621,8 +629,8 @@ public final class Scans {
         return lastSequence;
     }
 
-    /// Returns the sequence number of the oldest unhandled hint in the subtree, or [Long#MAX_VALUE] if there is
-    /// none.
+    /// Returns the sequence number of the oldest unprocessed change hint in the subtree, or [Long#MAX_VALUE] if
+    /// there is none.
     public long oldestSequence(Subtree subtree) {
         long queued = order.queue().all().stream()
                 .filter(file -> subtree.contains(file.path()))

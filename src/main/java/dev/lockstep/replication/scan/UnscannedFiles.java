@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Determines whether any file that was completed before a change has not been scanned yet. An instance caches
-/// its answers, so it is valid only until the next path is scanned.
+/// Determines whether a change has to wait for files that were completed earlier but have not been scanned yet.
+/// An instance caches its answers, so the instance is valid only until the next path is scanned.
 public final class UnscannedFiles {
     /// The number of waiting files that counts as a bulk copy.
     static final int BULK_FILES_MIN = 1024;
@@ -27,7 +27,7 @@ public final class UnscannedFiles {
 
     /// The state of the scan.
     ///
-    /// @param isBlind whether a scan after an unwatched period is in progress
+    /// @param isBlind whether a scan is in progress because the folder was not watched for a while
     /// @param isFinding whether that scan has started or found a changed file within the last 2 s
     /// @param isWalkLong whether the listing of new directories has been in progress for at least 2 s
     /// @param isBulkCopy whether `isWalkLong` is true, or very many files have been waiting for at least 2 s
@@ -40,14 +40,14 @@ public final class UnscannedFiles {
         this.nowNanos = nowNanos;
     }
 
-    /// Returns whether a bulk copy is in progress: so many files have been waiting for so long that a later file
-    /// would overtake them in the end anyway.
+    /// Returns whether a bulk copy is in progress. In a bulk copy, so many files have been waiting for so long
+    /// that a later change would be proposed ahead of them anyway.
     public boolean isBulkCopy() {
         return progress.isBulkCopy();
     }
 
-    /// Returns whether an unscanned file in or below the directory was, or may have been, completed before the
-    /// change.
+    /// Returns whether the directory or a subdirectory has an unscanned file that may have been completed before
+    /// `change`.
     ///
     /// @param horizon see [ClosedFile#horizon]
     public boolean isAnyBefore(Completion change, long horizon, RelativePath directory) {
@@ -78,11 +78,11 @@ public final class UnscannedFiles {
 
     /// A stricter form of [#isAnyBefore], for a change that waits without a time limit.
     ///
-    /// This method also counts a file at `top` itself, a file that was closed both before and after the change,
-    /// and any file that a scan in progress may still find. A periodic scan counts only if the change itself was
-    /// found by a listing.
+    /// This method also considers a file at `top` itself, a file that was closed both before and after the
+    /// change, and any file that a running scan may still find. A periodic scan is considered only if the change
+    /// itself was found by listing a directory.
     ///
-    /// @param own the path of the change, whose own later versions do not count
+    /// @param own the path of the change; later versions at this path are ignored
     public boolean mayAnyPrecede(RelativePath own, Completion change, long horizon, RelativePath top) {
         ScanQueue.Queued file = top.equals(own) ? null : queue.get(top);
         return (file != null && file.first().isBefore(change))
@@ -98,8 +98,9 @@ public final class UnscannedFiles {
                                 : unlisted.computeIfAbsent(top, _ -> walk.oldestSequence(top, false)));
     }
 
-    /// Returns whether the walk may still find a file that precedes the change. A full queue pauses the walk, so
-    /// listed files must not wait for the walk when the queue is filling up.
+    /// Returns whether the directory walk may still find a file that was completed before the change. If the
+    /// change itself was found by a directory listing, returns false once the scan queue is half full. A full
+    /// queue pauses the walk, so the change must not wait for the walk.
     private boolean isUnlisted(Completion change, long horizon, long walkSequence) {
         return (!change.isListed() || queue.size() < ScanQueue.FILES_MAX / 2)
                 && walkSequence != Long.MAX_VALUE

@@ -24,8 +24,9 @@ final class Walk {
 
     /// A path to scan.
     ///
-    /// @param sequence the sequence number of the hint that caused the visit
-    /// @param closing the position of a regular file that can be queued in the [ScanQueue]; null for other paths
+    /// @param sequence the sequence number of the change hint that caused the visit
+    /// @param closing for a regular file that can be added to the [ScanQueue], its position in the change order;
+    ///     null for other paths
     /// @param levels the depth of the visit: 0 for only the path, 1 for its children too, or [#ALL_LEVELS]
     record Visit(
             RelativePath path,
@@ -47,7 +48,8 @@ final class Walk {
                     : top.startsWith(path) && children.hasDirectory(top.names().get(path.depth()));
         }
 
-        /// Returns whether an unvisited child is `top` or a path above `top`, and was not listed as a directory.
+        /// Returns whether an unvisited child is `top` or an ancestor of `top`. Only children that are not
+        /// directories are considered.
         boolean reachesAsFile(RelativePath top) {
             RelativePath path = directory.path();
             if (top.depth() <= path.depth() || !top.startsWith(path)) {
@@ -59,14 +61,14 @@ final class Walk {
 
     private final Set<RelativePath> made = new HashSet<>();
     private final Deque<Visit> subtrees = new ArrayDeque<>();
-    /// The causes for which `subtrees` already contains a visit of the whole folder.
+    /// The scan causes for which a visit of the whole folder is already queued in `subtrees`.
     private final Set<Cause> queuedWhole = EnumSet.noneOf(Cause.class);
 
     private final Deque<Level> open = new ArrayDeque<>();
     /// The directories that are currently being listed.
     private final List<Visit> listed = new ArrayList<>();
 
-    /// Records that this node has created a directory and has watched it since it was empty.
+    /// Records that this node has created a directory and started to watch it while it was still empty.
     void made(RelativePath directory) {
         if (made.size() == MADE_MAX) {
             made.clear();
@@ -86,7 +88,7 @@ final class Walk {
     }
 
     /// Queues a visit of a path and of the paths below it. A visit of the whole folder is not queued twice,
-    /// because a visit that has not started yet also covers later hints.
+    /// because the visit that is already queued will also find later changes.
     void add(Visit subtree) {
         boolean isWhole = subtree.path().isRoot() && subtree.levels() == ALL_LEVELS;
         if (!isWhole || queuedWhole.add(subtree.cause())) {
@@ -146,8 +148,8 @@ final class Walk {
                 directory.levels() == ALL_LEVELS ? ALL_LEVELS : 0);
     }
 
-    /// Returns the sequence number of the oldest hint whose visits may still reach the subtree, or
-    /// [Long#MAX_VALUE] if there is none.
+    /// Returns the lowest sequence number of all unfinished visits that may still reach the subtree, or
+    /// [Long#MAX_VALUE] if there is no such visit.
     long oldestSequence(Subtree subtree) {
         return open.stream()
                 .filter(level -> level.reachesAsFile(subtree.top()))
@@ -155,10 +157,10 @@ final class Walk {
                 .reduce(oldestSequence(subtree.top(), true), Math::min);
     }
 
-    /// Returns the sequence number of the oldest hint whose visits may still find a file in or below a directory,
-    /// or [Long#MAX_VALUE] if there is none.
+    /// Returns the lowest sequence number of all unfinished visits that may still find a file in or below `top`,
+    /// or [Long#MAX_VALUE] if there is no such visit.
     ///
-    /// @param areScansCounted whether to include visits that no event has caused
+    /// @param areScansCounted whether to include rescans, which are not caused by an inotify event
     long oldestSequence(RelativePath top, boolean areScansCounted) {
         Stream<Visit> whole = Stream.concat(subtrees.stream(), listed.stream())
                 .filter(visit -> visit.path().startsWith(top) || top.startsWith(visit.path()));

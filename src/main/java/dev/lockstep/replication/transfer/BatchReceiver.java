@@ -31,9 +31,10 @@ import org.slf4j.LoggerFactory;
 /// Receives the batches that [BatchSender] sends, and makes all contents of a batch durable together.
 /// Thread-safe.
 ///
-/// The receiver refuses a content if another transfer is already receiving it, if it is already in the folder, or
-/// if the folder has an older revision that may contain most of its bytes. If the sender still needs this node
-/// for its quorum, it falls back to a call. That call joins the other transfer or reuses the bytes in the folder.
+/// The receiver refuses a file in three cases: another transfer is already receiving the same content, the
+/// content is already in the folder, or the folder has an older revision that may contain most of the bytes. If
+/// the sender still needs this node for its write quorum, the sender falls back to an individual request. That
+/// request joins the other transfer, or reuses the bytes in the folder.
 final class BatchReceiver {
     private static final int LIST_BYTES_MAX = 1 << 20;
     /// The maximum number of batches that are received at the same time, which limits the number of open files.
@@ -46,8 +47,8 @@ final class BatchReceiver {
     private final Map<Digest, CompletableFuture<Void>> underWay;
     private final Semaphore permits = new Semaphore(BATCHES_MAX);
 
-    /// @param underWay the contents that this node is currently receiving. Whoever adds a content to this map is
-    ///     responsible for receiving it.
+    /// @param underWay the contents that this node is currently receiving. The code that adds a digest to this
+    ///     map is responsible for receiving that content.
     BatchReceiver(ContentStore store, Map<Digest, CompletableFuture<Void>> underWay) {
         this.store = store;
         this.underWay = underWay;
@@ -207,7 +208,7 @@ final class BatchReceiver {
         void run() throws IOException;
     }
 
-    /// One content of a batch.
+    /// One file content that is being received as part of a batch.
     private final class Incoming {
         private final Content.File content;
         private final Optional<RelativePath> path;

@@ -29,16 +29,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends many contents to a peer in one batch. Thread-safe.
+/// Sends the contents of many files to a peer in one batch. Thread-safe.
 ///
-/// The sender lists the contents of a batch, and the [BatchReceiver] answers which of them it lacks. The sender
-/// then sends the bytes of those contents back to back, and the receiver answers which contents are durable. All
+/// The sender lists the contents of a batch, and the [BatchReceiver] replies which contents it lacks. The sender
+/// then sends those contents back to back, and the receiver replies which contents it has stored durably. All
 /// batches for one peer share at most two long-lived streams.
 final class BatchSender implements AutoCloseable {
     /// The first byte of a stream for batches. Other streams start with a digest instead.
     static final byte MARK = 2;
-    /// The length of the header that starts with `MARK`. It equals the length of a digest, which the receiver
-    /// reads first.
+    /// The length of the header that starts with `MARK`. The header is as long as a digest, because the receiver
+    /// begins every stream by reading that many bytes.
     static final int MARK_BYTES = 33;
 
     static final int CONTENTS_MAX = 128;
@@ -49,7 +49,7 @@ final class BatchSender implements AutoCloseable {
     static final byte WORKING = 2;
 
     static final int BUFFER_BYTES = 256 << 10;
-    /// No further content is added to a batch once it has this many bytes.
+    /// A batch is closed once it contains at least this many bytes.
     private static final long BYTES_MIN = 16L << 20;
     /// The maximum number of streams to one peer. While one batch waits for the peer's disk, a second batch can
     /// be sent.
@@ -58,7 +58,8 @@ final class BatchSender implements AutoCloseable {
     /// The idle time after which the sender closes a stream. It is shorter than the receiver's idle timeout.
     private static final long UNUSED_NANOS = Duration.ofSeconds(20).toNanos();
     static final Duration SILENCE_MAX = Duration.ofSeconds(3);
-    /// How long no batches are sent to a peer that did not respond or does not support batches.
+    /// How long the sender avoids batches to a peer after the peer has failed to respond or has turned out not to
+    /// support batches.
     private static final long AVOIDED_NANOS = Duration.ofSeconds(10).toNanos();
     private static final Duration CLOSING_MAX = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(BatchSender.class);
@@ -81,7 +82,8 @@ final class BatchSender implements AutoCloseable {
 
     enum Arrival {
         DURABLE,
-        /// The content was not stored through a batch. A call can still transfer it, or report the reason.
+        /// The peer did not store the content from the batch. An individual request can still transfer the
+        /// content, or report why the peer refuses it.
         REFUSED,
         /// The peer did not respond, so it is unknown whether the content arrived.
         SILENT
@@ -94,7 +96,7 @@ final class BatchSender implements AutoCloseable {
     /// @param path the path of the file in the folder, if known
     CompletableFuture<Arrival> send(NodeId peer, Content.File content, Optional<RelativePath> path) {
         if (store.inFolder().isGrown(content.digest())) {
-            // The file has only grown, and a call transfers only the appended bytes.
+            // The file has only grown, and an individual request transfers only the appended bytes.
             return CompletableFuture.completedFuture(Arrival.REFUSED);
         }
         Shipment item = new Shipment(content, path, new CompletableFuture<>());
@@ -116,7 +118,8 @@ final class BatchSender implements AutoCloseable {
             this.id = id;
         }
 
-        /// Queues a content and returns empty, or returns the reason why it cannot be sent in a batch now.
+        /// Queues a file content for the next batch, and returns empty. If the content cannot be sent in a batch
+        /// now, returns the reason instead.
         private synchronized Optional<Arrival> add(Shipment item) {
             if (isClosed || refusedUntilNanos - System.nanoTime() > 0) {
                 return Optional.of(refusal);
@@ -166,7 +169,7 @@ final class BatchSender implements AutoCloseable {
         }
     }
 
-    /// Returns the number of batches that failed, so that their contents had to be transferred by calls.
+    /// Returns the number of failed batches, whose files had to be transferred by individual requests instead.
     long fallbacks() {
         return fallbacks.get();
     }
@@ -302,8 +305,8 @@ final class BatchSender implements AutoCloseable {
             }
         }
 
-        /// Writes a content to the stream. If the content can no longer be read, writes the same number of other
-        /// bytes instead. The receiver rejects them, because their digest does not match.
+        /// Writes a file content to the stream. If the file can no longer be read, writes the same number of
+        /// arbitrary bytes instead. The receiver rejects those bytes, because their digest does not match.
         private void put(Stream to, Content.File content, ByteBuffer buffer) throws IOException {
             try (OpenContent open = openOrNull(content)) {
                 boolean isReadable = open != null && open.sizeBytes() == content.sizeBytes();
@@ -361,7 +364,8 @@ final class BatchSender implements AutoCloseable {
         running.forEach(Sender::closeStream);
         try {
             for (Sender sender : running) {
-                // Wait for the thread, because it may still be reading from the folder, which is closed next.
+                // Wait for the thread, because it may still be reading files, and the folder is about to be
+                // closed.
                 sender.thread.join(CLOSING_MAX);
             }
         } catch (InterruptedException hurried) {

@@ -27,12 +27,12 @@ import java.util.function.Predicate;
 
 /// Answers the requests of peers for file contents. Thread-safe.
 final class ContentCalls {
-    /// The approximate number of bytes of a content that one list of chunks covers.
+    /// One list of chunks describes about this many bytes of a file.
     private static final long CUT_BYTES = 64L << 20;
     /// The number of cached chunk lists. Several peers usually request the same list at about the same time.
     private static final int CUTS_KEPT_MAX = 16;
-    /// The answer that announces support for batches. Older versions that support only streams send an empty
-    /// answer.
+    /// The reply with which this node announces that it supports batches. Older versions, which support streams
+    /// but not batches, send an empty reply.
     private static final Bytes TAKES_BATCHES = Bytes.wrap(new byte[] {BatchSender.MARK});
 
     private static final Duration STAGE_WAIT = Duration.ofSeconds(2);
@@ -63,7 +63,7 @@ final class ContentCalls {
         this.downloads = downloads;
     }
 
-    /// Answers a call whose method begins with [Transfer#PREFIX].
+    /// Answers a peer's request whose method name begins with [Transfer#PREFIX].
     Bytes serve(String method, Bytes request, boolean isFar) throws IOException {
         return switch (method) {
             case Transfer.FETCH -> limited(serveFetch(Messages.decode(Wire.Fetch.parser(), request)), isFar);

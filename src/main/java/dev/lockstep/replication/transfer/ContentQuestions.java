@@ -18,13 +18,16 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Asks several nodes in parallel a yes-or-no question about each of a list of contents. All methods block.
+/// Asks several nodes in parallel a yes-or-no question about file contents, such as whether they store each
+/// content. All methods block.
 ///
-/// @param link must also handle calls to this node itself, if this node is among the nodes that are asked
+/// @param link sends the requests; if this node is among the nodes that are asked, the link must also accept
+///     requests to this node
 record ContentQuestions(PeerLink link) {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /// Returns the nodes that respond. The probe is a question about no contents, which every version supports.
+    /// Returns the nodes that respond. Each node is asked about an empty list of contents, because every version
+    /// of Lockstep supports that request.
     Set<NodeId> answering(Collection<NodeId> nodes) {
         Set<NodeId> answering = new TreeSet<>(nodes);
         answering.removeAll(ask(Transfer.HAS, List.of(), nodes, _ -> TIMEOUT, new HashMap<>()));

@@ -21,15 +21,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Finds a content on any node of the cluster. The methods block, so call them on virtual threads.
+/// Finds the content of a file on any node of the cluster. The methods block, so call them on virtual threads.
 public final class ContentSearch {
     /// The timeout for a reader node. It is short because a reader may be offline for weeks.
     private static final Duration READER_TIMEOUT = Duration.ofSeconds(1);
 
     private static final int RECEIVING_MAX = 4;
-    /// How long a failed search is retried. A content that is being moved into or out of the folder cannot be
-    /// found until the index has recorded the move. All nodes move it at about the same time, just after the
-    /// commit.
+    /// How long a failed search is retried. While a file is being moved into or out of the folder, its content
+    /// cannot be found until the folder index has recorded the move. Asking other nodes does not help, because
+    /// all nodes move the file at about the same time, just after the commit.
     private static final Duration MOVING = Duration.ofSeconds(1);
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
@@ -37,8 +37,8 @@ public final class ContentSearch {
     private final NodeId self;
     private final Supplier<List<NodeId>> voters;
     private final Supplier<List<NodeId>> others;
-    /// The nodes that have reverted a local change and may hold its content. They are asked in addition to the
-    /// voters.
+    /// The nodes that have reverted a local change, and may still store the reverted version. These nodes are
+    /// asked in addition to the voters.
     private final Set<NodeId> undoers;
 
     private final PeerLink link;
@@ -76,8 +76,8 @@ public final class ContentSearch {
         this.receiving = usual.receiving;
     }
 
-    /// Returns a search for reverted versions. It also asks the given nodes, which have reverted those versions,
-    /// if they are still members.
+    /// Returns a search that can find reverted local changes. In addition to the voters, the search asks the
+    /// given nodes, which are the nodes that reverted the changes. Nodes that are no longer members are skipped.
     public ContentSearch including(Set<NodeId> nodes) {
         return nodes.isEmpty() ? this : new ContentSearch(this, nodes);
     }
@@ -93,9 +93,9 @@ public final class ContentSearch {
         record Nowhere(Holders holders) implements Found {}
     }
 
-    /// Asks all voters which of the contents they hold.
+    /// Asks all voters which of the contents they store.
     ///
-    /// @param contents any number; many are split over several calls
+    /// @param contents any number of digests; a long list is split over several requests
     public Holders holders(Collection<Digest> contents) {
         return holders(contents, true);
     }
@@ -145,8 +145,8 @@ public final class ContentSearch {
         });
     }
 
-    /// Removes the readers from the unreachable nodes. An unreachable reader matters only for the versions that
-    /// it has reverted itself.
+    /// Returns `holders` without the reader nodes that did not respond. An unreachable reader matters only in a
+    /// search for a local change that this reader has reverted.
     public Holders withoutSilentReaders(Holders holders) {
         SortedSet<NodeId> unreached = new TreeSet<>(holders.unreached());
         unreached.retainAll(voters.get());
@@ -225,7 +225,8 @@ public final class ContentSearch {
         }
     }
 
-    /// Copies a reverted version into this node's history, so that [Transfer] can send it to other nodes.
+    /// Copies the content of a reverted local change into this node's history, so that [Transfer] can send the
+    /// content to other nodes.
     public void adopt(Content.File content) throws IOException {
         if (!undoers.isEmpty() && !store.has(content.digest())) {
             boolean _ =
@@ -233,7 +234,7 @@ public final class ContentSearch {
         }
     }
 
-    /// Copies a content from one of its holders into this node's history.
+    /// Copies a file content from one of the given nodes into this node's history.
     ///
     /// @return whether the history now holds the content durably
     public boolean copyToHistory(Content.File content, Collection<NodeId> holders) {
@@ -244,7 +245,7 @@ public final class ContentSearch {
                 receiver.finish();
                 return true;
             } catch (IOException failed) {
-                // Try the next holder.
+                // Try the next node that has the content.
             }
         }
         return false;

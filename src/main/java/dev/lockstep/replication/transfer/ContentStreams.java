@@ -21,11 +21,11 @@ import org.slf4j.LoggerFactory;
 ///
 /// The receiver sends the digest of the content, and then an offset and a length for each range. The sender
 /// replies with the bytes, or closes the connection if it cannot read them. In that case the receiver fetches the
-/// remaining ranges by calls, which can report the reason for the failure.
+/// remaining ranges with individual requests, which can report the reason for the failure.
 final class ContentStreams {
     private static final int DIGEST_BYTES = 33;
     private static final int REQUEST_BYTES = Long.BYTES + Integer.BYTES;
-    /// After a stream to a peer could not be opened, only calls are used for that peer for this long.
+    /// If a stream to a peer cannot be opened, individual requests are used for that peer for this long.
     private static final long AVOIDED_NANOS = Duration.ofMinutes(1).toNanos();
     private static final Logger log = LoggerFactory.getLogger(ContentStreams.class);
 
@@ -45,7 +45,7 @@ final class ContentStreams {
 
     /// Opens a stream for fetching ranges of a content from a peer.
     ///
-    /// @param calls the fallback for the same peer and content, which is used if the stream cannot be opened or
+    /// @param calls fetches the same ranges with individual requests; used if the stream cannot be opened or
     ///     breaks
     RangeSource open(NodeId peer, Digest content, RangeSource calls) {
         Long avoidedSince = avoidedSinceNanos.get(peer);
@@ -64,7 +64,7 @@ final class ContentStreams {
         }
     }
 
-    /// Returns how often calls were used because a stream could not be opened or broke.
+    /// Returns how often individual requests were used because a stream could not be opened or broke.
     long fallbacks() {
         return fallbacks.get();
     }
@@ -151,7 +151,8 @@ final class ContentStreams {
                     return bytes;
                 }
 
-                // A read from a stream has no timeout of its own, so use the duration of the previous read.
+                // A read from a stream cannot be given a time limit, so the answer is estimated from the duration
+                // of the previous read.
                 @Override
                 public boolean arrivesWithin(Duration time) {
                     long lastNanos = tookNanos;

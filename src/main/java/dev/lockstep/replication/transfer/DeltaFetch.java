@@ -27,13 +27,14 @@ final class DeltaFetch implements Pulls.Chunks, AutoCloseable {
     private final long sizeBytes;
     private final Wanted wanted;
     private final Deque<Chunk> ahead = new ArrayDeque<>();
-    /// For the last chunk that was found, its offset in the local file minus its offset in the wanted content.
+    /// How far the last matching chunk has moved: its offset in the local file minus its offset in the wanted
+    /// content.
     private long shift;
     /// The offsets of the chunks that were found at an unchanged offset and have not been written yet.
     private final Set<Long> unmoved = new HashSet<>();
 
-    /// The receiver's copy of the local file. Unmoved chunks are read from this copy, so that the digest covers
-    /// exactly the bytes that are kept.
+    /// The copy of the local file from which the download is built. Chunks at unchanged offsets are read from
+    /// this copy, so that the digest covers exactly the bytes that end up in the result.
     private @Nullable OpenContent copy;
 
     private boolean isLost;

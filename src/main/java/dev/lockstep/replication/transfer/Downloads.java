@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// Fetches contents from peers, trying one source after another. Concurrent requests for the same content share
 /// one download. Thread-safe.
 ///
-/// Only the bytes that this node lacks are fetched. A download resumes a partial download, appends to a file that
-/// has grown, or uses a [DeltaFetch].
+/// Only the bytes that this node lacks are fetched. To that end, this class resumes partial downloads, appends to
+/// files that have only grown, and reuses chunks through [DeltaFetch].
 final class Downloads {
     private final PeerLink link;
     private final NetworkLinks lines;
@@ -66,7 +66,8 @@ final class Downloads {
         this.underWay = underWay;
     }
 
-    /// Fetches a content, and returns a future that completes once the content is staged durably.
+    /// Fetches a file content, and returns a future that completes once the content is stored durably in the
+    /// staging directory.
     CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> holders) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<Void> before = underWay.putIfAbsent(content.digest(), done);
@@ -123,7 +124,7 @@ final class Downloads {
             } catch (WriteRefused own) {
                 throw own;
             } catch (IOException nowhere) {
-                // No voter could send the content, but a reader may have the last copy.
+                // No voter could send the content, but a reader node may have the last copy.
                 NodeId reader = sources.readerWith(content).orElseThrow(() -> nowhere);
                 pullFromFirst(content, path, new ArrayDeque<>(List.of(reader)));
             }
@@ -164,8 +165,8 @@ final class Downloads {
                 order.addFirst(source);
                 order.addFirst(slow.by);
             } catch (IOException failure) {
-                // Try the next source even if the disk seems too full, because that source may know that the
-                // content is sparse.
+                // Try the next source even if the disk seems too full. That source may report that the file is
+                // sparse and needs less space.
                 last = last instanceof WriteRefused ? last : failure;
             }
         }
@@ -189,7 +190,8 @@ final class Downloads {
     /// Stages a file that has grown by fetching only its appended bytes, and returns whether that succeeded.
     private boolean stageGrown(Content.File content, RelativePath path, List<NodeId> peers) throws IOException {
         if (store.growing().has(content, path)) {
-            // The appended bytes are already staged, so appending has failed, and the whole content is needed.
+            // The new bytes of this file are already staged. A second request means that appending them has
+            // failed, so the whole content is needed.
             return false;
         }
         return store.stageGrown(content, path)
@@ -230,8 +232,8 @@ final class Downloads {
         stageFrom(pull, chunksOf(content));
     }
 
-    /// Asks a peer how much disk space a content needs, which is less than its size if the file is sparse. If the
-    /// peer does not answer or runs an older version, the full size is assumed.
+    /// Asks a peer how much disk space a file content needs. A sparse file needs less than its size. If the peer
+    /// does not answer or runs an older version, the full size is assumed.
     Reservations.DataSize dataSize(Content.File content, NodeId source) {
         return () -> {
             try {
@@ -300,8 +302,8 @@ final class Downloads {
         return chunks;
     }
 
-    /// Stages a content by copying it locally, if this node already has it, for example as an older revision or
-    /// as the original of a copied file.
+    /// Stages a file content from a local copy, if this node has one. The local copy can be an older revision, or
+    /// the original of a copied file.
     private boolean stageOwn(Content.File content) throws WriteRefused {
         try {
             if (!store.has(content.digest())) {
@@ -316,8 +318,8 @@ final class Downloads {
         }
     }
 
-    /// Fetches a content from a peer into the receiver. The caller finishes the receiver, which verifies the
-    /// content.
+    /// Fetches a file content from a peer into `receiver`. The caller must then finish the receiver, which is
+    /// when the digest is verified.
     void pull(Content.File content, NodeId source, Receiver receiver) throws IOException {
         pulls.pull(
                 new Pulls.Range(source, content, 0, content.sizeBytes()),

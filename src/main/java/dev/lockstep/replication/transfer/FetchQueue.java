@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Schedules the calls that fetch bytes from one peer over a high-latency link. A call starts when the congestion
-/// window allows it. Calls for smaller contents start first, so that a document does not wait for a video.
-/// Thread-safe.
+/// Schedules the requests that fetch bytes from one peer over a high-latency link. A request starts when the
+/// congestion window has enough space. Requests for smaller files start first, so that a document does not wait
+/// for a video. Thread-safe.
 final class FetchQueue {
-    /// The maximum number of contents that are fetched at the same time. This limits the open files, and the
-    /// congestion window limits the memory.
+    /// The maximum number of files that are fetched at the same time. This limit bounds the number of open files.
+    /// Memory use is bounded separately, by the congestion window.
     private static final int CONTENTS_MAX = 64;
 
     private final CongestionWindow window;
@@ -39,8 +39,8 @@ final class FetchQueue {
         return places;
     }
 
-    /// The priority of all calls for one content. If two contents have the same size, the first is finished
-    /// before the second begins.
+    /// The priority of all requests for one file. If two files have the same size, the file that was queued first
+    /// is fetched first.
     record Rank(long bytes, long number) {}
 
     /// Returns the priority for a new download.

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// The nodes that hold certain contents, in their folder, history or staging area.
+/// The nodes that store certain file contents in their folder, history or staging directory.
 ///
-/// @param byContent the holders of each content; contents without a holder are left out
+/// @param byContent for each content, the nodes that store it; contents that no node stores are left out
 /// @param unreached nodes that did not answer
 public record Holders(Map<Digest, SortedSet<NodeId>> byContent, SortedSet<NodeId> unreached) {
     public Holders {

@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 
 /// The estimated lower and upper bound of the throughput of a network link.
 public record LinkSpeed(long leastBytesPerSecond, long mostBytesPerSecond) {
-    /// The assumed throughput of a low-latency link, which is not measured. It ranges from Fast Ethernet up to
-    /// the rate at which a node can read, hash and store a file.
+    /// The assumed throughput of a low-latency link. Such links are not measured. The estimate ranges from Fast
+    /// Ethernet up to the rate at which a node can read, hash and store a file.
     public static final LinkSpeed NEAR = new LinkSpeed(10_000_000, 150_000_000);
 
     private static final LinkSpeed FAR = new LinkSpeed(NetworkLink.BYTES_PER_SECOND_MIN, 12_500_000);

@@ -14,10 +14,11 @@ public interface PeerContents {
     int TOGETHER_MAX = 256;
     int TOGETHER_BYTES_MAX = 1 << 20;
 
-    /// Makes a content from this node durable on a majority of the voters.
+    /// Stores a file content from this node durably on a majority of the voters.
     ///
-    /// The file in this node's folder does not count as a copy, because a program can change it. This node counts
-    /// only if it makes a private copy, which it does if the other reachable voters are not a majority.
+    /// The file in this node's folder does not count towards the majority, because a program can change the file.
+    /// This node counts only if it stores an extra (private) copy. It makes that copy if the other reachable
+    /// voters are not a majority.
     ///
     /// @return a future that completes once a majority holds the content, and fails if no majority can be reached
     ///     now
@@ -25,8 +26,8 @@ public interface PeerContents {
 
     /// Fetches a content from any peer that holds it.
     ///
-    /// @param path the path at which the content will be placed, if known. Chunks that the file at this path
-    ///     already contains are not fetched.
+    /// @param path the path at which the content will be written, if known. Chunks that are already in the
+    ///     existing file at this path are not fetched.
     /// @return a future that completes once the whole content is staged, verified and durable
     CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path);
 
@@ -36,7 +37,7 @@ public interface PeerContents {
     /// @return a future that completes with the verified contents that the peers were able to send
     CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents);
 
-    /// Returns the throughput of the link that [#makeDurable] needs to reach a majority.
+    /// Returns the throughput of the network link over which [#makeDurable] reaches a majority of the voters.
     default LinkSpeed sendingSpeed() {
         return LinkSpeed.NEAR;
     }

@@ -58,8 +58,7 @@ final class Pulls {
         this.streams = streams;
     }
 
-    /// Splits a content into the chunks in which it is received. A chunk is fetched unless its bytes are
-    /// available locally.
+    /// Splits a download into chunks. A chunk is fetched unless its bytes are available locally.
     @FunctionalInterface
     interface Chunks {
         DeltaFetch.Found next(long from);
@@ -162,7 +161,8 @@ final class Pulls {
         return asked.bytes();
     }
 
-    /// Calls the [Hedge] of one download, with an exponential backoff between the calls.
+    /// Asks the [Hedge] of one download repeatedly whether to switch to another source, with an exponential
+    /// backoff.
     private static final class Reviews {
         private final Hedge hedge;
         private long lastNanos = System.nanoTime();
@@ -184,7 +184,8 @@ final class Pulls {
         }
     }
 
-    /// Yields, because a fast transfer may never block, and would then keep other virtual threads from running.
+    /// Yields the carrier thread. A fast transfer may never block, and would otherwise keep other virtual threads
+    /// from running.
     @SuppressWarnings("ThreadPriorityCheck")
     private static void letOthersRun() {
         Thread.yield();
@@ -216,7 +217,7 @@ final class Pulls {
         return link.call(range.source(), Transfer.FETCH, request, Transfer.SILENCE_MAX);
     }
 
-    /// The answer to a range request that was sent as a call.
+    /// The answer to a range request that was sent individually instead of over a stream.
     ///
     /// @param taken is called when the caller has taken the bytes
     private record Called(CompletableFuture<Bytes> call, Runnable taken) implements RangeSource.Answer {

@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
 /// Implements the write quorum for file contents: chooses the voters that receive a content, and decides when the
 /// content is durable. Thread-safe.
 ///
-/// The nearby (low-latency) servers are asked first. If too few of them exist, or if they fail or are slow,
-/// fallbacks are used in this order: a private copy on this node, the remote servers (best link first), and the
-/// witness. A content therefore crosses a high-latency link before its commit only if the majority requires it.
-/// The remaining servers fetch the content after the commit.
+/// The nearby (low-latency) servers are asked first. If there are too few nearby servers, or if they fail or are
+/// slow, fallbacks are used in this order: an extra (private) copy on this node, the remote servers (best link
+/// first), and the witness. A content therefore crosses a high-latency link before its commit only if the
+/// majority requires it. The remaining servers fetch the content after the commit.
 final class QuorumWrites {
     /// A nearby server counts as slow if it needs more than this many seconds, plus one second for each MiB.
     private static final int SLOW_SECONDS = 10;
@@ -48,8 +48,8 @@ final class QuorumWrites {
     private final Semaphore copying = new Semaphore(PRIVATE_COPIES_MAX, true);
     /// The peers that failed to store the last content that was sent to them.
     private final Set<NodeId> failing = ConcurrentHashMap.newKeySet();
-    /// The nearby peers that were too slow for the last content. For the next content, they count as slow after
-    /// one second.
+    /// The nearby peers that stored the previous file too slowly. For the next file, these peers already count as
+    /// slow after one second.
     private final Set<NodeId> overdue = ConcurrentHashMap.newKeySet();
     /// For each content, the number of attempts to reach a quorum that are in progress.
     private final Map<Digest, Integer> underWay = new ConcurrentHashMap<>();
@@ -71,7 +71,7 @@ final class QuorumWrites {
         this.threads = threads;
     }
 
-    /// Returns whether this node still depends on the copies of the content that its peers have staged.
+    /// Returns whether this node still needs its peers to keep their staged copies of the content.
     boolean claims(Digest content) {
         return underWay.containsKey(content)
                 || store.inFolder().isProposed(content)
@@ -93,7 +93,8 @@ final class QuorumWrites {
         Round round = new Round(content, path, all, near, spare);
         WriteQuorum quorum = round.start();
         CompletableFuture<Void> ownFile = CompletableFuture.runAsync(() -> syncOwnFile(content), threads.workers());
-        // Delay a failure by a second, because callers retry immediately, possibly for weeks.
+        // Report a failure only after a second. Callers retry immediately and may keep retrying for weeks, so
+        // this delay prevents a busy loop.
         return quorum.reached()
                 .thenCompose(_ -> ownFile)
                 .exceptionallyComposeAsync(CompletableFuture::failedFuture, threads.afterPause())
@@ -101,8 +102,9 @@ final class QuorumWrites {
                         underWay.computeIfPresent(content.digest(), (_, count) -> count == 1 ? null : count - 1));
     }
 
-    /// Syncs the original file in this node's folder to disk. That file does not count towards the quorum, but it
-    /// is one more copy that survives a power loss, and programs may overwrite the copies in the other folders.
+    /// Syncs the original file in this node's folder to disk, although that file does not count towards the
+    /// quorum. The file is one more copy that survives a power loss, which helps if programs overwrite the copies
+    /// on the other nodes.
     private void syncOwnFile(Content.File content) {
         try {
             store.inFolder().syncProposed(content.digest());
@@ -111,7 +113,8 @@ final class QuorumWrites {
         }
     }
 
-    /// Returns the throughput of the link that is needed to reach a majority. See [PeerContents#sendingSpeed].
+    /// Returns the throughput of the network link over which this node reaches a majority of the voters. See
+    /// [PeerContents#sendingSpeed].
     LinkSpeed sendingSpeed() {
         return 2 * far().size() < voters.get().size()
                 ? LinkSpeed.NEAR
@@ -133,7 +136,7 @@ final class QuorumWrites {
                 .toList();
     }
 
-    /// One attempt to store one content on a majority.
+    /// One attempt to store one file content on a majority of the voters.
     private final class Round {
         private final Content.File content;
         private final Optional<RelativePath> path;
@@ -156,7 +159,8 @@ final class QuorumWrites {
             this.path = path;
             this.all = all;
             this.near = near;
-            // Expect one extra answer until all fallbacks are registered, so that the quorum does not fail early.
+            // Expect one dummy answer, which is given after all fallbacks are registered. Otherwise the quorum
+            // could fail before the fallbacks are known.
             this.quorum = new WriteQuorum(all.size(), near.size() + 1);
             this.ownCopy = () -> ask(self, () -> stagePrivately(content, path, all));
             this.spare = spare.stream().<Runnable>map(peer -> () -> send(peer)).toList();
@@ -175,7 +179,8 @@ final class QuorumWrites {
             return quorum;
         }
 
-        /// Checks the nearby peers once a second, and asks one fallback peer for each nearby peer that is slow.
+        /// Checks the nearby peers once a second. For each slow peer, also sends the content to one fallback
+        /// peer.
         private void watch(long seconds) {
             boolean isOverdue = seconds > SLOW_SECONDS + (content.sizeBytes() >> 20);
             List<NodeId> slow = near.stream()
@@ -205,9 +210,10 @@ final class QuorumWrites {
             }
         }
 
-        /// Handles the result of sending the content in a batch.
+        /// Counts the peer towards the quorum if the batch has stored the content, and falls back to an
+        /// individual request otherwise.
         ///
-        /// @param call the fallback, which sends the content by a call
+        /// @param call sends the content with an individual request
         private void count(NodeId peer, BatchSender.Arrival arrival, Runnable call) {
             switch (arrival) {
                 case DURABLE -> onStored(peer);
@@ -217,8 +223,8 @@ final class QuorumWrites {
                     quorum.markLate(call);
                 }
                 case REFUSED -> {
-                    // If the quorum is already reached, the peer may have placed the file by now, and a call
-                    // would leave a redundant copy there.
+                    // If the quorum is already reached, the peer may have written the file to its folder by now.
+                    // Sending the content again would leave a redundant copy on the peer.
                     if (!quorum.reached().isDone()) {
                         call.run();
                     }
@@ -248,7 +254,7 @@ final class QuorumWrites {
         }
 
         /// Counts a voter that has stored the content. The other peers get one more second to complete the
-        /// quorum. After that, making a private copy on this node is cheaper than waiting.
+        /// quorum. After that, storing an extra copy on this node is cheaper than waiting.
         private void onStored(NodeId voter) {
             failing.remove(voter);
             answered.add(voter);
@@ -279,8 +285,8 @@ final class QuorumWrites {
         }
     }
 
-    /// Fails if no majority responds. Without a majority, a private copy of every version of a busy file would
-    /// only fill the disk.
+    /// Fails if too few voters respond to form a majority. Nothing can be committed then, so storing an extra
+    /// copy of each version of a frequently changed file would only fill the disk.
     private void requireMajority(List<NodeId> all) throws IOException {
         List<NodeId> doubtful = all.stream()
                 .filter(one -> !one.equals(self) && failing.contains(one))

@@ -17,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Lets reader nodes pass a large content on to each other, so that no server has to send it to all readers. A
-/// node that has the content grants a permit to one reader at a time. The other readers keep asking all nodes
-/// that have the content. Thread-safe.
+/// Lets reader nodes download a large file from each other, so that no server has to send the file to all
+/// readers. Each node that has the file grants a download permit to one reader at a time. The other readers keep
+/// asking all nodes that have the file for a permit. Thread-safe.
 final class SendPermits {
     static final String TURN = Transfer.PREFIX + "turn";
 
@@ -27,12 +27,12 @@ final class SendPermits {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofMillis(250);
 
-    /// After waiting this long, a reader fetches without a permit, because the readers that hold the permits may
-    /// be slow.
+    /// After waiting this long for a download permit, a reader node downloads without one, because the readers
+    /// that hold the permits may be slow.
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
 
-    /// An unused permit expires after this time. Once a stream is sending the content, the permit lasts until the
-    /// stream ends.
+    /// An unused download permit expires after this time. Once the download has started over a stream, the permit
+    /// is valid until the stream ends.
     private static final long GRANTED_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final PeerLink link;
@@ -100,7 +100,7 @@ final class SendPermits {
 
     // --- at the sender ---
 
-    /// Answers a request for a permit (the call [#TURN]).
+    /// Answers a peer's request for a download permit. The method name of that request is [#TURN].
     synchronized Bytes grant(Digest content) {
         long nowNanos = clock.getAsLong();
         grantedNanos.values().removeIf(since -> nowNanos - since > GRANTED_NANOS);

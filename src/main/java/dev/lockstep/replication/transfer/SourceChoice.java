@@ -47,7 +47,7 @@ record SourceChoice(
         boolean hasFellows = readers.get().contains(self) && readers.get().size() > 1;
         List<NodeId> order = new ArrayList<>(candidates);
         if (hasFellows) {
-            // Shuffling spreads the fetches of the readers over all nodes that have the content.
+            // Shuffling spreads the downloads of the reader nodes over all nodes that have the content.
             Collections.shuffle(order);
         }
         order = new ArrayList<>(ranked(order));
@@ -73,7 +73,8 @@ record SourceChoice(
         return lines.to(peer).isFar();
     }
 
-    /// Returns a nearby peer that has the content, or that has just fetched it at this node's request.
+    /// Returns a nearby peer that has the content. If no nearby peer has it, first asks a nearby peer to fetch
+    /// the content from `farSource`.
     ///
     /// All nodes at a site ask the same peer to fetch: the first server by name, or the first reader if there is
     /// no server. That peer asks no other node, so the requests cannot form a cycle.
@@ -120,7 +121,7 @@ record SourceChoice(
                         .toList());
     }
 
-    /// Returns another reader that has the content, or empty if there is none.
+    /// Returns another reader node that has the content, or empty if there is none.
     Optional<NodeId> readerWith(Content.File content) {
         return holderAmong(content, ranked(readers.get()));
     }

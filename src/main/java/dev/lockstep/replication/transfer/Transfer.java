@@ -90,11 +90,12 @@ public final class Transfer implements PeerContents, AutoCloseable {
     /// The members of the cluster, and the connections to them.
     ///
     /// @param voters all voting nodes, including this one
-    /// @param witness the voter that receives a content only if a server cannot store it
+    /// @param witness the cluster's witness, if there is one. The witness is a voter that receives a file content
+    ///     only if a server cannot store that content.
     public record Reach(
             Supplier<List<NodeId>> voters, Supplier<Optional<NodeId>> witness, PeerLink link, NetworkLinks lines) {}
 
-    /// @param streamLink opens streams to peers; if it is empty, all bytes are transferred by calls
+    /// @param streamLink opens streams to peers; if it is empty, all bytes are transferred by individual requests
     public Transfer(
             NodeId self, Reach reach, Optional<PeerStreamLink> streamLink, ContentStore store, Threads threads) {
         PeerStreamLink opener = streamLink.orElse(_ -> {
@@ -129,7 +130,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
 
     /// Like [#makeDurable(Content.File)], but with an explicit path.
     ///
-    /// @param path is sent to the peers, so that they can show it with the progress of the transfer
+    /// @param path is sent to the peers, which display the path together with the progress of the transfer
     public CompletableFuture<Void> makeDurable(Content.File content, Optional<RelativePath> path) {
         return quorumWrites.makeDurable(content, path);
     }
@@ -144,7 +145,8 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return quorumWrites.fetchingSpeed();
     }
 
-    /// Returns how often contents were transferred by calls because a stream could not be opened or broke.
+    /// Returns how often contents were transferred by individual requests because a stream could not be opened or
+    /// broke.
     public long streamFallbacks() {
         return streams.fallbacks() + batchSender.fallbacks();
     }
@@ -185,7 +187,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return downloads.fetch(content, path, voters.get());
     }
 
-    /// Enables fetching from readers. From now on, a reader fetches large contents from other readers if
+    /// Enables fetching from reader nodes. From now on, a reader fetches large contents from other readers if
     /// possible, and any node fetches from a reader if no voter has the content.
     public void shareWith(Supplier<List<NodeId>> allReaders) {
         readers = allReaders;
@@ -238,13 +240,13 @@ public final class Transfer implements PeerContents, AutoCloseable {
 
     // --- serving peers ---
 
-    /// Answers a call whose method begins with [#PREFIX].
+    /// Answers a peer's request whose method name begins with [#PREFIX].
     public Bytes serve(String method, Bytes request) throws IOException {
         return calls.serve(method, request, false);
     }
 
-    /// Like [#serve(String, Bytes)], but for a high-latency peer, whose fetches are subject to the send rate
-    /// limit.
+    /// Like [#serve(String, Bytes)], but for a high-latency peer. Data that is sent to such a peer is subject to
+    /// the send rate limit.
     public Bytes serveFar(String method, Bytes request) throws IOException {
         return calls.serve(method, request, true);
     }

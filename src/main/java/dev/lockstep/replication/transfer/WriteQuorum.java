@@ -12,8 +12,8 @@ final class WriteQuorum {
     private final int voters;
     private final int needed;
     private final CompletableFuture<Void> reached = new CompletableFuture<>();
-    /// The fallback requests. The next one is made only if the answers that are still expected cannot form a
-    /// majority.
+    /// The requests to further voters, which serve as fallbacks. The next request is sent only if the outstanding
+    /// answers can no longer complete a majority.
     private final Deque<Runnable> reserve = new ArrayDeque<>();
     private final List<String> reasons = new ArrayList<>();
     private int holders;
@@ -48,8 +48,8 @@ final class WriteQuorum {
         decide();
     }
 
-    /// Stops expecting the answer of a voter that does not respond, and makes that voter the last fallback. Call
-    /// this instead of [#answered].
+    /// Stops waiting for a voter that does not respond. The voter is asked again only after all other fallbacks.
+    /// Call this instead of [#answered].
     ///
     /// @param request asks the voter again; must lead to a call of [#answered]
     void markLate(Runnable request) {

@@ -12,8 +12,8 @@ final class BurstDetector {
     /// The pause between two reads during a burst. The kernel queues 16,384 events by default, and no program
     /// causes that many in this time.
     static final long PAUSE_NANOS = 2_000_000;
-    /// The pause during a burst of deletions. It is longer because a slow disk needs milliseconds for each
-    /// deletion, and each batch becomes a separate commit.
+    /// The pause during a burst of deletions. It is longer than `PAUSE_NANOS`, because a slow disk needs
+    /// milliseconds for each deletion, and each batch becomes a separate commit.
     static final long DELETING_PAUSE_NANOS = 40_000_000;
 
     private int events;

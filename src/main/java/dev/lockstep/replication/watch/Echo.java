@@ -7,9 +7,9 @@ import java.util.OptionalInt;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Recognizes the inotify events that the node causes itself (echoes), so that they do not trigger a scan. These
-/// are the rename of a new file from the staging directory into the folder, the close that follows it, and the
-/// rename of a deleted file into the staging directory.
+/// Recognizes the inotify events that the node causes itself (echoes), so that they do not trigger a scan. There
+/// are three such events. The node renames a new file from the staging directory into the folder, then closes
+/// that file, and renames a deleted file into the staging directory.
 ///
 /// Dropping these events is safe, because every write by another program causes an event of its own. Not
 /// thread-safe.
@@ -20,8 +20,8 @@ public final class Echo {
     private OptionalInt cookie = OptionalInt.empty();
     private @Nullable RelativePath placed;
 
-    /// @param isNewFile tells whether a name in the staging directory belongs to a new file, which the node
-    ///     records in the index first and then renames to a free name
+    /// @param isNewFile tells whether a name in the staging directory belongs to a new file. The node records
+    ///     such a file in the folder index before renaming it into the folder.
     /// @param isRemovedFile tells whether a name in the staging directory belongs to a file that the node has
     ///     removed from the folder and from the index
     public Echo(Path staged, Predicate<Name> isNewFile, Predicate<Name> isRemovedFile) {
@@ -43,13 +43,13 @@ public final class Echo {
         }
     }
 
-    /// Returns whether a rename to this name in the staging directory is the node's own removal of a file. The
-    /// old path of the file then needs no hint.
+    /// Returns whether a file with this name in the staging directory was removed from the folder by this node
+    /// itself. If so, the old path of the file does not have to be scanned.
     public boolean isRemoval(Name name) {
         return isRemovedFile.test(name);
     }
 
-    /// Returns whether an event is an echo. Must be called for every event in the folder, in order.
+    /// Returns whether this node caused the event itself. Must be called for every event in the folder, in order.
     ///
     /// @param rename the inotify cookie if a file was renamed to the path; otherwise empty
     public boolean recognize(RelativePath path, OptionalInt rename, boolean isClose) {

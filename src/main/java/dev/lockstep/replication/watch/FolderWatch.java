@@ -44,7 +44,7 @@ public interface FolderWatch extends AutoCloseable {
 
     /// Flushes the events that the kernel has queued before this call.
     ///
-    /// @return a future that completes when the sink has received the hints for all those events
+    /// @return a future that completes when all those events have been reported as hints
     CompletableFuture<Void> drain();
 
     /// Records that a scan has listed a directory. If the directory is not being watched, [#state] reports a

@@ -42,8 +42,8 @@ public sealed interface Hint {
         MOVED_IN,
         MOVED_OUT;
 
-        /// Returns whether an event with the cause `next` at the same path makes an event with this cause
-        /// redundant.
+        /// Returns whether an event with this cause is redundant if the next event for the same path has the
+        /// cause `next`.
         private boolean isFollowedBy(Cause next) {
             return this == next
                     || ((this == CREATED || this == MODIFIED) && (next == MODIFIED || next == CLOSED))

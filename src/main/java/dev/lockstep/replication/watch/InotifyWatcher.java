@@ -36,12 +36,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Watches a whole folder with inotify(7). One thread reads and decodes the events. That thread never hashes
-/// files and never waits for the sink.
+/// files and never waits for the consumer of the hints.
 ///
-/// An event about a directory contains only its name. By the time the event is read, that name may belong to
-/// another directory or no longer exist. The watcher therefore always watches whichever directory currently has
-/// the name, with everything below it. It adds a watch before it lists a directory, so that it misses no new
-/// entry.
+/// An event about a directory contains only the directory's name. By the time the event is read, that name may
+/// belong to another directory or no longer exist. The watcher therefore always watches whichever directory
+/// currently has the name, with everything below it. A directory is watched before it is listed, so that no new
+/// entry is missed.
 ///
 /// The two events of a rename are paired by their cookie. If the second event does not arrive within a few
 /// milliseconds, the entry was moved into or out of the folder. After a read error, the watcher restarts and
@@ -70,14 +70,15 @@ public final class InotifyWatcher implements FolderWatch {
     private volatile @Nullable String degraded;
     private volatile int directories;
     private volatile Attached at;
-    /// Whether the reader thread has read events that it has not yet passed to the sink.
+    /// Whether the reader thread has read events but has not yet reported them to `sink`.
     private volatile boolean hasEvents;
 
     /// The path of the last event if that event moved a file into the folder; otherwise null.
     private @Nullable RelativePath movedIn;
 
     private final BurstDetector bursts = new BurstDetector();
-    /// The subtrees for which watches were added while the event of a rename may still have been queued.
+    /// The subtrees that got their watches recently. Adding those watches may have raced with a rename whose
+    /// event was still queued.
     private final RecentPaths recent = new RecentPaths();
     /// The last time at which the kernel's event queue was found empty.
     private long emptyNanos = System.nanoTime();
@@ -111,8 +112,8 @@ public final class InotifyWatcher implements FolderWatch {
         }
     }
 
-    /// Watches the staging directory for [Echo]. If that fails, files that this node places or removes are
-    /// scanned once, which is harmless.
+    /// Watches the staging directory for [Echo]. If that fails, files that this node writes or removes cause one
+    /// unnecessary scan each, which is harmless.
     private static int watchStaged(Inotify inotify, Echo echo) {
         try {
             return inotify.watchRenames(echo.staged());
@@ -136,8 +137,8 @@ public final class InotifyWatcher implements FolderWatch {
         return new WatchState(directories, isOnlyMissing ? "directories that are not watched: " + missing : degraded);
     }
 
-    /// Remembers a directory that is not being watched. The next [#drain] adds its watch, unless the event for
-    /// the creation of the directory has added it by then.
+    /// Remembers a listed directory if it is not being watched. The next [#drain] adds the missing watch, unless
+    /// the directory's creation event has added the watch by then.
     @Override
     public synchronized void listed(RelativePath directory) {
         if (!isClosed() && !isWatched(directory)) {
@@ -151,8 +152,8 @@ public final class InotifyWatcher implements FolderWatch {
             return false;
         }
         try (DirectoryHandle handle = root.openDirectory(directory)) {
-            // The reader thread links this watch to its path when it handles the creation event of the directory.
-            // That event precedes all events inside the directory.
+            // The reader thread assigns this watch to the directory's path when it processes the creation event
+            // of the directory. That event arrives before all events from inside the directory.
             int _ = at.inotify().addWatch(handle);
             return handle.list().isEmpty();
         } catch (FolderException refused) {
@@ -169,7 +170,7 @@ public final class InotifyWatcher implements FolderWatch {
     }
 
     /// Flushes the events that the kernel has queued before this call. To do so, creates and deletes a file in
-    /// the barrier directory, and waits for the event of that deletion.
+    /// the private `barrier` directory, and waits for the event of that deletion.
     ///
     /// @return a future that completes when the sink has received the hints for all earlier events
     @Override
@@ -181,7 +182,7 @@ public final class InotifyWatcher implements FolderWatch {
         CompletableFuture<Void> drained = new CompletableFuture<>();
         drains.put(name, drained);
         try {
-            // The file may already exist if an earlier run was killed between these two statements.
+            // The file may already exist if an earlier run was killed between creating and deleting the file.
             Path cookie = Files.write(barrier.resolve(name), new byte[0]);
             Files.delete(cookie);
         } catch (IOException failure) {
@@ -192,7 +193,7 @@ public final class InotifyWatcher implements FolderWatch {
     }
 
     /// Returns whether no event is waiting. The kernel's queue has to be checked before `hasEvents`, because the
-    /// reader sets that flag before it takes an event out of the queue.
+    /// reader thread sets that flag before taking an event out of the queue.
     private synchronized boolean isIdle() {
         return !isClosed() && unwatched.isEmpty() && at.inotify().isEmpty() && !hasEvents;
     }
@@ -268,8 +269,8 @@ public final class InotifyWatcher implements FolderWatch {
         reportAll(new Hint.Unwatched());
     }
 
-    /// Reports a hint for the whole folder, and completes all pending [#drain] calls, because that hint covers
-    /// their events.
+    /// Reports a hint that requests a scan of the whole folder. Also completes all pending [#drain] calls,
+    /// because the full scan makes their events redundant.
     private void reportAll(Hint everything) {
         List<String> waiting = List.copyOf(drains.keySet());
         sink.accept(everything);
@@ -395,13 +396,13 @@ public final class InotifyWatcher implements FolderWatch {
         } else if (event.is(Inotify.DELETE)) {
             add(hints, path, Cause.DELETED);
         } else if (event.is(Inotify.CLOSE_WRITE)) {
-            // This node causes a close event after each file that it places. Such a close is not a write, so the
-            // scan may trust the stat data.
+            // This node closes each file right after renaming it into the folder. That close event does not
+            // indicate a write, so the scan may trust the stat data.
             add(hints, path, isJustMovedIn ? Cause.MOVED_IN : Cause.CLOSED);
         } else if (event.is(Inotify.MODIFY) && !isDirectory) {
             add(hints, path, Cause.MODIFIED);
         } else if (event.is(Inotify.MODIFY | Inotify.ATTRIB)) {
-            // The kernel reports a change of only the mtime as a write, even for a directory.
+            // If only the mtime is set, the kernel reports a write event, even for a directory.
             add(hints, path, Cause.ATTRIBUTES);
         }
     }
@@ -415,7 +416,7 @@ public final class InotifyWatcher implements FolderWatch {
         hints.add(next);
     }
 
-    /// Treats all unpaired renames as moves out of the folder.
+    /// Treats each rename whose second event has not arrived as a move out of the folder.
     private void flushUnpairedRenames(List<Hint> hints) {
         at.tree().removeAdrift().forEach(at.inotify()::removeWatch);
         unpairedRenames.values().forEach(from -> add(hints, from, Cause.MOVED_OUT));
@@ -424,9 +425,9 @@ public final class InotifyWatcher implements FolderWatch {
 
     // --- watching ---
 
-    /// Handles the rename of a directory, which keeps its watches. Only the subdirectories whose watches were
-    /// being added at the time of the rename are listed and reported again, because they may have been unwatched
-    /// for a while.
+    /// Updates the paths of the watches after a directory was renamed. The watches themselves remain valid. A
+    /// subdirectory is listed and reported again only if its watch was being added during the rename, because it
+    /// may have been unwatched for a while.
     private void followRename(RelativePath from, RelativePath to, List<Hint> hints) {
         List<RelativePath> overtaken = recent.afterRename(from, to)
                 .filter(_ -> degraded == null && reattach(to))
@@ -446,8 +447,8 @@ public final class InotifyWatcher implements FolderWatch {
         }
     }
 
-    /// Handles a name that a directory was moved away from. If the name no longer exists, it is not added to
-    /// `recent`, because any directory that takes the name later causes an event of its own.
+    /// Watches whatever now exists at a path from which a directory was moved away. If nothing exists there, the
+    /// path is not added to `recent`, because a directory that gets the path later causes an event of its own.
     private void watchIfThere(RelativePath path) {
         try {
             if (root.stat(path) == null) {
@@ -455,7 +456,7 @@ public final class InotifyWatcher implements FolderWatch {
                 return;
             }
         } catch (FolderException unknown) {
-            // The following attempt to watch the path reports the error.
+            // The error can be ignored here, because the following attempt to watch the path will report it.
         }
         watchBelow(path);
     }

@@ -10,7 +10,7 @@ import java.util.SequencedMap;
 
 /// Remembers the paths that were recently scanned or listed, to detect races with the rename of a directory.
 ///
-/// If a directory was renamed just before a path below it was accessed, the access (a [Look]) found nothing and
+/// An access (a [Look]) to a path finds nothing if an ancestor directory has just been renamed. Such an access
 /// has to be repeated under the new name. Nothing else below a renamed directory has to be scanned, so the cost
 /// of a rename does not depend on the size of the directory. Not thread-safe.
 public final class RecentPaths {

@@ -64,7 +64,8 @@ final class ReconcilerTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                // A file is saved by renaming another file over it. Other nodes must never find its name missing.
+                // A file is saved by renaming another file over it. On other nodes, the saved file must never be
+                // missing.
                 "a=1       | a=2             | edit a",
                 "a=1 n=2   | a=2             | delete n, edit a",
                 "a=1 n=2   | a=2 a~=1        | move a>a~ n>a",
@@ -182,7 +183,7 @@ final class ReconcilerTest {
 
     // --- the node ---
 
-    /// Computes and runs one plan, and returns whether the plan had any steps.
+    /// Computes and runs one reconciliation plan, and returns whether the plan had any steps.
     private boolean plan() {
         DirtySet part = new DirtySet(new TreeSet<>(dirty.entries()), new TreeSet<>(dirty.files()));
         Reconciler.Folder folder = new Reconciler.Folder(

@@ -35,8 +35,9 @@ final class DirtyPathsTest {
         assertOldest();
     }
 
-    /// A barrier is waiting for the older hint. While the file was being read for that hint, later writes made it
-    /// look like an unfinished upload, which normally waits much longer.
+    /// A `sync` barrier is waiting for the event with the older sequence number, and reading the file for that
+    /// event has failed. Later writes make the file look like an unfinished upload, which is normally scanned
+    /// much later.
     @Test
     void unfinishedUploadDoesNotDelayRetryingAFailedRead() {
         dirty.whenFinished(new DirtyPaths.DirtyPath(PATH, NEW, 0, 0, Use.OPEN), 0);
@@ -48,7 +49,7 @@ final class DirtyPathsTest {
                 .containsExactly(new DirtyPaths.DirtyPath(PATH, OLD, 0, DirtyPaths.SETTLE_NANOS, Use.OPEN));
     }
 
-    /// Asserts that the path is still due, has the older sequence number, and is returned only once.
+    /// Asserts that the path is still due for a scan, has the older sequence number, and is returned only once.
     private void assertOldest() {
         assertThat(dirty.oldestSequence(Subtree.WHOLE)).isEqualTo(OLD);
         assertThat(dirty.untilDue(0)).isZero();

@@ -196,7 +196,8 @@ final class BatchSenderTest {
         dead.add(node(2));
         dead.add(node(3));
         Content.File content = save(1).getFirst();
-        // The count can be 0, because this node makes no private copy if both peers have already failed.
+        // The count can be 0, because this node stores no extra copy of its own if both peers have already
+        // failed.
         assertThatThrownBy(() -> spread(List.of(content))).hasMessageMatching(".* on only [01] of 3 nodes");
     }
 
@@ -228,7 +229,7 @@ final class BatchSenderTest {
         assertThat(streamedBytes.get()).isLessThan(BYTES / 10);
     }
 
-    /// Calls are better than a batch here, because they fetch only the chunks that have changed.
+    /// Individual requests are better than a batch here, because they fetch only the chunks that have changed.
     @Test
     void editedLargeFileIsNotSentInABatch() throws IOException {
         start(3);

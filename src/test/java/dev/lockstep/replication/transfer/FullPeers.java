@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Fake peers that have no free space for any content. They report that when the test calls [#answer].
+/// Fake peers whose disks are full. They refuse the offered contents when the test calls [#answer].
 public final class FullPeers implements PeerContents {
     private CompletableFuture<Void> asked = new CompletableFuture<>();
 

@@ -102,7 +102,8 @@ final class TransferTest {
         assertThat(home.resolve("here/state/staged")).isDirectoryNotContaining("glob:**.begun");
     }
 
-    /// A kill leaves a partial download behind, and after a power loss that file can contain wrong bytes.
+    /// A node that is killed leaves a partial download behind. After a power loss, the partial download can
+    /// contain wrong bytes.
     @Test
     void corruptPartialDownloadIsDiscarded() throws IOException {
         byte[] other = random(BYTES + 5);
@@ -135,7 +136,8 @@ final class TransferTest {
         assertThat(fetch(changed)).isLessThan(Chunk.LENGTH_MAX);
     }
 
-    /// A node with an older version rejects the call that asks whether it supports streams.
+    /// A node that runs an older version does not know the request that asks about stream support, and rejects
+    /// that request.
     @Test
     void downloadUsesIndividualRequestsIfThePeerCannotStream() throws IOException {
         streamBytesMax = Long.MAX_VALUE;
@@ -190,7 +192,8 @@ final class TransferTest {
         }
     }
 
-    /// Fetches the content, and returns the total number of bytes that have arrived in answers to calls.
+    /// Fetches the content, and returns the total number of bytes that have arrived in answers to individual
+    /// requests rather than over a stream.
     private long fetch(byte[] wanted) throws IOException {
         Bytes bytes = Bytes.wrap(wanted);
         Content.File content = new Content.File(Digest.of(bytes), bytes.size());

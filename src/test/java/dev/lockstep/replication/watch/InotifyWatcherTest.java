@@ -90,7 +90,8 @@ class InotifyWatcherTest {
     @Test
     void drainingEventsSucceedsDespiteALeftoverTemporaryFile() throws Exception {
         Path left = Files.createFile(home.resolve("barrier/drain-1"));
-        // A drain creates its barrier file only if events are pending, so repeat until that has happened.
+        // `drain()` creates and deletes its temporary file only if events are pending, so repeat until that has
+        // happened.
         for (int i = 0; i < 10_000 && Files.exists(left); i++) {
             Files.writeString(folder.resolve("f"), "x");
             drain();
@@ -159,7 +160,7 @@ class InotifyWatcherTest {
         assertThat(watcher.watchEmpty(at("made"))).isFalse();
     }
 
-    /// `tar -x` sets the mtime of a directory without its atime, which the kernel reports as a write.
+    /// `tar -x` sets the mtime of a directory but not the atime. The kernel reports such a change as a write.
     @Test
     void newMtimeOfADirectoryIsReportedAsAnAttributeChange() throws Exception {
         new ProcessBuilder(
@@ -170,7 +171,8 @@ class InotifyWatcherTest {
         assertThat(hints).containsOnly(new Hint.Dirty(at("d/e"), Hint.Cause.ATTRIBUTES));
     }
 
-    /// When the queue overflows, the event that would complete the drain is lost together with the other events.
+    /// When the kernel's queue overflows, the event that `drain()` is waiting for is lost together with the other
+    /// events.
     @Test
     void drainingEventsCompletesEvenIfTheKernelQueueOverflows() throws Exception {
         watcher.close();
@@ -242,7 +244,7 @@ class InotifyWatcherTest {
         assertThat(watcher.state().directories()).isEqualTo(3);
     }
 
-    /// A drain must not wait indefinitely for the events of an inotify instance that has failed.
+    /// `drain()` must not wait indefinitely for the events of an inotify instance that has failed.
     @Test
     void drainingEventsAfterAReadErrorRequestsAFullRescan() throws Exception {
         replaceWithDevNull(instances.iterator().next());
@@ -251,7 +253,8 @@ class InotifyWatcherTest {
         assertThat(hints).contains(new Hint.Unwatched());
     }
 
-    /// The test removes a watch. This simulates mounting a disk on the directory, which causes no inotify event.
+    /// The test removes the watch of a directory. This simulates a disk being mounted on that directory, because
+    /// a mount causes no inotify event.
     @Test
     void missingWatchIsAddedWhenAScanListsTheDirectory() throws Exception {
         int lastWatch = 5;
@@ -284,7 +287,7 @@ class InotifyWatcherTest {
         }
     }
 
-    /// Replaces the file descriptor with /dev/null, so that its reader gets an end of file.
+    /// Replaces the file descriptor with /dev/null, so that the thread that reads it gets an end of file.
     @SuppressWarnings("restricted") // only a native call can replace a descriptor that another thread uses
     private static void replaceWithDevNull(int descriptor) {
         Linker linker = Linker.nativeLinker();

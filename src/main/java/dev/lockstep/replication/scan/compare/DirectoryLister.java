@@ -46,11 +46,12 @@ public record DirectoryLister(
         }
     }
 
-    /// Lists a directory, omitting the files whose stat data proves that they match their index records. Files
-    /// that an earlier scan found missing are always included. Can be called on any thread.
+    /// Lists a directory, but omits each file whose stat data proves that the file is unchanged. Files that an
+    /// earlier scan found missing are always included. Can be called on any thread.
     ///
     /// @param isInLoop whether to throw [TooLarge] instead of spending a long time on a large directory
-    /// @throws IOException if the directory cannot be listed. The caller must not treat its files as missing.
+    /// @throws IOException if the directory cannot be listed. The caller must not treat the directory's files as
+    ///     missing.
     public ListedNames list(RelativePath path, Inode directory, boolean isInLoop) throws IOException {
         OneListing listing = new OneListing(this, path, directory, isInLoop);
         try {
@@ -74,8 +75,8 @@ public record DirectoryLister(
         private final Map<Name, IndexRecord> unseen = new HashMap<>();
 
         private boolean isLarge;
-        /// For a large directory, the sum of the hashes of the recorded names that have not been found on disk
-        /// yet. A sum of 0 means that all names were found.
+        /// For a large directory, the sum of the hashes of all names that are in the folder index but have not
+        /// been found on disk yet. A sum of 0 means that all names were found.
         private long unseenSum;
 
         private long items;
@@ -95,7 +96,7 @@ public record DirectoryLister(
             try {
                 lister.root.look(path, this::take);
             } catch (FolderException refused) {
-                // If the directory no longer exists, all its recorded names are reported as missing below.
+                // If the directory no longer exists, the code below reports all its indexed files as missing.
                 if (!isGone(refused)) {
                     throw refused;
                 }
@@ -109,7 +110,7 @@ public record DirectoryLister(
 
         private void readRecords() {
             lister.index.below(directory, record -> {
-                // If two records have the same name, one file has replaced the other, so the name has to be
+                // If two index records have the same name, one file has replaced the other, so the name has to be
                 // compared.
                 if (unseen.put(record.diskName().name(), record) != null) {
                     names.addOther(record.diskName().name());
@@ -217,8 +218,8 @@ public record DirectoryLister(
         return isSame;
     }
 
-    /// Adds the names that already differed from the index to the result of a listing. Removes new files that
-    /// were already read and have not changed since.
+    /// Adjusts the result of a directory listing. Adds the names that earlier scans found to differ from the
+    /// folder index. Removes the new files that were already read and have not changed since.
     public PendingNames toCompare(PendingNames names, Inode directory) {
         for (Inode inode : observation.differingIn(directory)) {
             Item item = observation.item(inode);

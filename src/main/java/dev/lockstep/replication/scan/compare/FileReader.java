@@ -35,7 +35,7 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
     /// The content of a file that did not change while it was being read.
     ///
     /// @param bytes the bytes of a small file; empty for a large file
-    /// @param prefixes the earlier contents of the file that this content starts with
+    /// @param prefixes those earlier versions of the file that are a prefix of this content
     record StableRead(Content.File content, Optional<Bytes> bytes, Stamp stamp, Set<Content> prefixes) {
         /// Returns whether this is a large file that has only grown. Further appends during the read do not
         /// invalidate such a result.
@@ -51,11 +51,11 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
     /// A regular file that the caller has just found at the path.
     record Found(RelativePath path, Stamp stamp, EditedBytes passed) {}
 
-    /// Reads a file, and returns null if the file has changed since it was found.
+    /// Reads a file. Returns null if the file no longer matches the stat data in `found`.
     ///
     /// @param isUnhinted whether no event has reported a change. A program may then be writing through a memory
     ///     mapping, so this method ensures that later writes change the stat data.
-    /// @param earlier the earlier contents of the file, which the current content may start with
+    /// @param earlier earlier versions of the file; each is checked for being a prefix of the current content
     @Nullable
     StableRead read(Found found, boolean isUnhinted, Set<Content> earlier) throws IOException {
         Stamp before = found.stamp();

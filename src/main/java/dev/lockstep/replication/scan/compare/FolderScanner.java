@@ -38,7 +38,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Compares paths on disk with the folder index, and enters the differences into the [Observation]. Only the
+/// Compares paths on disk with the folder index, and records the differences in the [Observation]. Only the
 /// control loop uses this class, except for [#readLarge].
 public final class FolderScanner {
     /// The maximum size of a file that [#compare] reads itself. Larger files need [#readLarge].
@@ -88,15 +88,17 @@ public final class FolderScanner {
     /// The reason why a path is compared.
     public enum Cause {
         EVENT,
-        /// A file was renamed to the path. If the file matches its index record, this node made the rename.
+        /// A file was renamed to the path. If the file matches its index record, the rename was made by this node
+        /// itself.
         MOVED,
-        /// A program wrote to the file. The recorded stat data of a revision that this node has just placed may
-        /// already include that write, so unchanged stat data is trusted only if the file has been read since.
+        /// A program wrote to the file. If this node has just written the file to the folder, the stat data in
+        /// the index may already reflect the program's write. Unchanged stat data is therefore trusted only if
+        /// the file has been read since.
         WRITTEN,
         /// The path had no event of its own, but was found by listing a directory that had an event.
         LISTED,
-        /// The path was found by a scan that no event has caused. A program may still be writing to a changed
-        /// file.
+        /// The path was found by a rescan rather than through an inotify event. A program may still be writing to
+        /// a changed file.
         SCAN
     }
 
@@ -113,7 +115,7 @@ public final class FolderScanner {
         directories.clear();
     }
 
-    /// Compares one path with the folder index, and updates the observation.
+    /// Compares one path with the folder index, and records any difference in the [Observation].
     ///
     /// @param path must not be the root
     public ScanResult compare(RelativePath path, Cause cause) {
@@ -125,7 +127,7 @@ public final class FolderScanner {
         });
     }
 
-    /// Adds a file to the observation without reading it, because a program is writing to it.
+    /// Records that a file exists, but does not read the file, because a program is writing to it.
     ///
     /// @param isWritten false if the file was only created. Such a file counts as incomplete only if it is empty
     ///     and open.
@@ -141,7 +143,7 @@ public final class FolderScanner {
             Inode inode = Inode.of(stamp, diskName);
             IndexRecord record = index.record(inode);
             boolean isEdited = record == null || !stamp.isUnchangedSince(record.stamp());
-            // Do not overwrite the observation of an earlier edit, because that edit may already be proposed.
+            // Do not overwrite the scan result of an earlier edit, because that edit may already be proposed.
             if (isEdited && !observation.isDiffering(inode)) {
                 seeUnread(inode, diskName, stamp);
             }
@@ -183,7 +185,7 @@ public final class FolderScanner {
         }
     }
 
-    /// Returns the disk name of the path, or null if its parent directory is missing.
+    /// Returns the [DiskName] (parent inode and name) of the path, or null if the parent directory is missing.
     private @Nullable DiskName diskName(RelativePath path) throws IOException {
         Inode directory = directory(path.parent());
         return directory == null ? null : new DiskName(directory, path.name());
@@ -267,8 +269,9 @@ public final class FolderScanner {
         };
     }
 
-    /// Returns whether the path is a new file that is ignored, or a new directory that contains only ignored
-    /// files. An entry that is already replicated stays replicated, unless it is renamed to an ignored name.
+    /// Returns whether the path is excluded from replication. That applies to a new ignored file, and to a new
+    /// directory that contains only ignored files. An entry that is already replicated stays replicated, unless
+    /// it is renamed to an ignored name.
     private boolean isLeftOut(RelativePath path, DiskName diskName, Stamp stamp) throws IOException {
         if (!rules.isAny() || index.at(diskName) != null) {
             return false;
@@ -277,7 +280,7 @@ public final class FolderScanner {
         return rules.isIgnored(path, isDirectory) || (isDirectory && holdsOnlyIgnored(path));
     }
 
-    /// Returns whether an ignored file exists at the path, which prevents an entry from being placed there.
+    /// Returns whether an ignored file exists at the path. No replicated entry can be written to such a path.
     public boolean isLeftOut(RelativePath path) {
         try {
             Stamp stamp = rules.isAny() && !path.isRoot() ? root.stat(path) : null;
@@ -302,8 +305,8 @@ public final class FolderScanner {
         return isOnlyIgnored.get();
     }
 
-    /// Compares a directory with its index record. Its timestamps are ignored, because they change with its
-    /// children.
+    /// Compares a directory with its index record. The directory's timestamps are ignored, because adding or
+    /// removing a child changes them.
     private ScanResult compareDirectory(RelativePath path, Inode inode, DiskName diskName, Stamp found)
             throws IOException {
         IndexRecord record = index.record(inode);
@@ -387,19 +390,19 @@ public final class FolderScanner {
                 : new ScanResult.Compared();
     }
 
-    /// Returns whether an earlier read has found a content that differs from the record. The stat data can still
-    /// match the record if a program wrote to the file while this node was changing it.
+    /// Returns whether an earlier read has shown that the file's content differs from its index record. The stat
+    /// data can match the record nevertheless, if a program and this node changed the file at the same time.
     private boolean isKnownToDiffer(IndexRecord record) {
         Item known = observation.isDiffering(record.inode()) ? observation.item(record.inode()) : null;
         return known != null && known.isRead() && !known.content().equals(record.content());
     }
 
-    /// Adds a file to the observation whose content is known to match its index record.
+    /// Records the scan result for a file whose content is known to match its index record.
     private void seeUnchanged(RelativePath path, IndexRecord record, DiskName diskName, Stamp stamp, Cause cause)
             throws IOException {
         Inode inode = record.inode();
-        // If a program changed the access control lists while this node placed the file, only the event reveals
-        // that. In that case, read the lists again.
+        // A program may have changed the access control lists while this node was writing the file. Only an
+        // inotify event reveals such a change, so read the lists again after an event.
         Stamp known = cause == Cause.EVENT && !record.isSettled() ? stamp : record.stamp();
         Stamp listed = withLists(path, known);
         boolean isOpen = record.writer().isOpen() && open.isOpen(path, stamp, true);
@@ -415,7 +418,7 @@ public final class FolderScanner {
                 Set.of()));
     }
 
-    /// Returns the contents that may be the base of the file's next edit.
+    /// Returns the earlier versions of the file on which a new edit may be based.
     private Set<Content> earlier(Inode inode, DiskName diskName) {
         Set<Content> earlier = new HashSet<>();
         Optional<IndexRecord> base = Optional.ofNullable(base(inode, diskName));
@@ -425,15 +428,16 @@ public final class FolderScanner {
         return earlier;
     }
 
-    /// Returns the index record of the file, or else the record of the file that it has replaced under this name.
+    /// Returns the index record of the file. If the file has no record, returns the record of the file that
+    /// previously had the same name.
     private @Nullable IndexRecord base(Inode inode, DiskName diskName) {
         IndexRecord record = index.record(inode);
         return record != null ? record : index.at(diskName);
     }
 
-    /// Returns how long a file without an event of its own must be unchanged before it is read, because a program
-    /// may still be writing to it. A small file in a new directory is read immediately, because it is usually
-    /// complete.
+    /// Returns how long a file must be unchanged before it is read. The delay applies only to files that were
+    /// found without an event of their own, because a program may still be writing to them. A small file in a new
+    /// directory is read immediately, because such a file is usually complete.
     private static long settleNanos(Cause cause, boolean isNew, long sizeBytes) {
         return switch (cause) {
             case EVENT, MOVED, WRITTEN -> -1;
@@ -444,8 +448,8 @@ public final class FolderScanner {
         };
     }
 
-    /// Schedules a scan of the other hard links of a file. They get no event when the file is written through one
-    /// link, or when a link is added or removed.
+    /// Schedules a scan of the other hard links of a file. When a program writes to a file, or adds or removes a
+    /// link, the other links get no inotify event.
     private void compareOtherNames(Inode inode, Stamp stamp) {
         for (IndexRecord other : index.names(inode)) {
             Item item = other.inode().equals(inode) ? null : observation.item(other.inode());
@@ -461,7 +465,7 @@ public final class FolderScanner {
                 inode, diskName, UNREAD, attributes(inode, diskName, stamp), stamp, false, false, false, Set.of()));
     }
 
-    /// Adds a directory or symlink to the observation.
+    /// Records the scan result for a directory or symlink.
     private void see(Inode inode, DiskName diskName, Content content, Stamp stamp) {
         see(new Item(inode, diskName, content, attributes(inode, diskName, stamp), stamp, true, true, false, Set.of()));
     }
@@ -503,7 +507,8 @@ public final class FolderScanner {
         readFiles.put(path, read);
     }
 
-    /// Returns true if the path has no observed change that still has to be proposed or decided.
+    /// Returns true if the path has neither an unproposed change nor a pending proposal, according to the scans
+    /// so far.
     public boolean isAsRecorded(RelativePath path) {
         try {
             DiskName diskName = diskName(path);
@@ -516,7 +521,8 @@ public final class FolderScanner {
         }
     }
 
-    /// Returns the observed file at a path that was compared since [#begin], or null if the path does not exist.
+    /// Returns the scan result for a path, or null if the path does not exist. The path must have been compared
+    /// since the last call of [#begin].
     public @Nullable Item observed(RelativePath path) {
         Inode directory = directoryAt(path.parent());
         return directory == null ? null : observation.at(new DiskName(directory, path.name()));

@@ -20,9 +20,9 @@ public final class LargeReads {
     private final Background background;
     private final LongSupplier clock;
     private final LongFunction<EditedBytes> edited;
-    /// The files that are being read, each with the sequence number of its hint.
+    /// The files that are being read, each with the sequence number of the change hint that caused the read.
     private final Map<RelativePath, Long> reading = new HashMap<>();
-    /// The reads that have finished, until their paths are compared again.
+    /// The finished reads. Each is kept until its path is compared with the folder index again.
     private final Map<RelativePath, Finished> finished = new HashMap<>();
 
     /// A completed read.
@@ -30,8 +30,8 @@ public final class LargeReads {
     /// @param nextSequence the sequence number to use for changes that were made after the read began
     public record Finished(long nextSequence, long tookNanos) {}
 
-    /// @param edited is called with the size of a rewritten file, and returns the receiver for the bytes of that
-    ///     file
+    /// @param edited is called with the size of a rewritten file, and returns the callbacks that receive the
+    ///     file's bytes
     public LargeReads(
             FolderScanner scanner, Background background, LongSupplier clock, LongFunction<EditedBytes> edited) {
         this.edited = edited;

@@ -11,9 +11,9 @@ import dev.lockstep.replication.watch.Hint;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
-/// Determines whether a program has a file open for writing. The events identify the candidates, and only those
-/// are checked with a lease, because a lease makes a non-blocking `open` fail in other programs. Only the control
-/// loop uses this class.
+/// Determines whether a program has a file open for writing. Inotify events identify the candidates. Only the
+/// candidates are checked with a file lease (F_SETLEASE), because a lease makes a non-blocking `open` fail in
+/// other programs. Only the control loop uses this class.
 public final class OpenFiles {
     /// The maximum number of tracked paths. If there are more, the oldest path is dropped, and its file counts as
     /// closed.
@@ -59,8 +59,8 @@ public final class OpenFiles {
         }
     }
 
-    /// Returns whether a new file at the path is the successor of a rotated log, which its program will not close
-    /// soon.
+    /// Returns whether the path was freed by a log rotation. A new file at such a path is a log file, which will
+    /// not be closed soon.
     boolean isRotated(RelativePath path) {
         return rotated.contains(path);
     }

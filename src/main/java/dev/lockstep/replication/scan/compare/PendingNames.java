@@ -47,7 +47,8 @@ public final class PendingNames {
 
     /// The next name to visit.
     ///
-    /// @param closing the position of a regular file that can be queued for its scan; null for other names
+    /// @param closing for a regular file that can be queued for scanning, its position in the change order; null
+    ///     for other names
     public record Next(Name name, @Nullable Completion closing) {}
 
     public PendingNames(HeapBounds bounds) {
@@ -82,7 +83,7 @@ public final class PendingNames {
         directories.add(name);
     }
 
-    /// Returns the position of a file, or null if the name was not added as a regular file.
+    /// Returns the position of a file in the change order, or null if the name was not added as a regular file.
     @Nullable
     Completion closing(Name name) {
         return closings.get(name);

@@ -6,10 +6,11 @@ import java.util.Set;
 
 /// The result of comparing a path with the folder index.
 public sealed interface ScanResult {
-    /// The observation of the path is up to date.
+    /// The comparison is complete, and any difference has been recorded.
     record Compared() implements ScanResult {}
 
-    /// A file that is too large to be sent in the log was read, and programs have only appended to it.
+    /// The file was read and has only grown. This result is used only for files that are too large to be sent in
+    /// the Raft log.
     ///
     /// @param isBehind whether programs have appended more bytes since the read began
     record Grown(Inode inode, boolean isBehind) implements ScanResult {}
@@ -23,7 +24,7 @@ public sealed interface ScanResult {
     /// The file is large. The caller should read it with [FolderScanner#readLarge], and then compare the path
     /// again.
     ///
-    /// @param earlier the earlier contents of the file, which its current content may start with
+    /// @param earlier earlier versions of the file, which may be prefixes of the current content
     /// @param isRewritten whether the file has replaced another file, or has changed without growing
     record Large(Set<Content> earlier, boolean isRewritten) implements ScanResult {}
 

@@ -64,8 +64,8 @@ public final class SmallContents {
         bytes = 0;
     }
 
-    /// Returns whether the cache is more than half full, so that further files would soon evict unproposed
-    /// contents.
+    /// Returns whether the cache is more than half full, which means that files may soon be evicted before they
+    /// are proposed.
     public boolean isFilling() {
         return bytes > BYTES_MAX / 2;
     }

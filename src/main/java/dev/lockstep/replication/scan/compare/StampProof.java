@@ -34,9 +34,9 @@ public final class StampProof {
         doubtedToNanos = toNanos;
     }
 
-    /// Forces the files that this node has placed since the given time to be read once. The node recorded their
-    /// stat data after its own rename, so only an event would have revealed a write at that moment, and the
-    /// events were lost.
+    /// Forces one read of each file that this node has written to the folder since the given time. Call this if
+    /// the inotify events of that period are lost. The node records a file's stat data after renaming the file
+    /// into the folder. If a program wrote to the file in between, only an event would reveal that write.
     public void doubtPlacedSince(long fromNanos) {
         unwatchedFromNanos = fromNanos;
         unwatchedToNanos = nowNanos() + tickNanos;
@@ -45,8 +45,9 @@ public final class StampProof {
     /// Returns whether unchanged stat data proves that the content is unchanged.
     ///
     /// That is certain if the stat data was recorded at least one clock tick after the last change. Otherwise a
-    /// program may have written to the file in the same tick, after the file was read or placed. Such a write is
-    /// recognized by its event, or by equal ctime and mtime, unless the program has restored the mtime.
+    /// program may have written to the file within the same tick, just after this node read or wrote the file.
+    /// Such a write is recognized by its inotify event, or by ctime and mtime being equal. The second check fails
+    /// if the program has restored the mtime.
     boolean isProof(IndexRecord record, Stamp stamp, Cause cause) {
         if ((doubtedFromNanos <= stamp.ctimeNanos() && stamp.ctimeNanos() <= doubtedToNanos)
                 || record.revision().logIndex() > doubtedAfterIndex) {

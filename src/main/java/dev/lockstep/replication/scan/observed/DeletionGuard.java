@@ -15,12 +15,15 @@ import org.jspecify.annotations.Nullable;
 /// A circuit breaker for deletions: decides whether missing files count as deleted. `ProposalGate` asks this
 /// class before it proposes a deletion. There are four kinds of halt:
 ///
-/// - All deletions are halted while the folder is moved, unmounted or replaced, or lacks its marker.
-/// - All deletions are halted if a scan finds more than 100 entries missing, and those are more than half of all
-///   entries. `MissingFiles` counts only entries that disappeared without an event, so `rm -r` in a watched
+/// - All deletions are halted while the folder is moved, unmounted or replaced, or lacks the marker that
+///   identifies it.
+/// - All deletions are halted if a scan finds that more than 100 entries and more than half of all entries are
+///   missing. `MissingFiles` counts only entries that disappeared without an event, so `rm -r` in a watched
 ///   folder does not cause a halt.
-/// - All changes, not only deletions, are halted while the folder or a disk in it is older than the folder index.
-/// - The deletions on one disk in the folder are halted while [MountedDisks] reports that disk as not mounted.
+/// - All changes, not only deletions, are halted while the folder, or a disk mounted inside the folder, is in an
+///   older state than the folder index.
+/// - The deletions on a single disk inside the folder are halted while [MountedDisks] reports that disk as not
+///   mounted.
 ///
 /// A halt ends when the folder, the disk or all missing files are back. Except for the first kind, an
 /// administrator can also end it with `lockstep resume`. Only the control loop uses this class, but any thread
@@ -34,10 +37,11 @@ public final class DeletionGuard {
     /// The reason why all deletions are halted, or null. Unlike [#haltReason()], it does not cover unmounted
     /// disks.
     private volatile @Nullable String haltReason;
-    /// The reason for a halt after too many entries were missing. It is reset by [#resume], or when all entries
-    /// are back.
+    /// The reason for a halt that was caused by too many missing entries, or null. It is cleared by [#resume], or
+    /// when all entries exist again.
     private @Nullable String massDeletion;
-    /// The reason for a halt because the folder or a disk in it is older than the folder index; otherwise null.
+    /// The reason for a halt that was caused by restoring the folder, or a disk inside it, to an older state;
+    /// otherwise null.
     private @Nullable String older;
     private long missing;
     private boolean isMassDeletionAllowed;
@@ -59,8 +63,8 @@ public final class DeletionGuard {
                 : away + "; to delete the missing files on all nodes, run: lockstep resume --deletions";
     }
 
-    /// Returns the number of entries that the last scan found missing if they have caused a halt, and 0
-    /// otherwise.
+    /// Returns the number of missing entries that have caused deletions to be halted, or 0 if there is no such
+    /// halt.
     public long missing() {
         return massDeletion == null ? 0 : missing;
     }
@@ -73,7 +77,7 @@ public final class DeletionGuard {
         massDeletion = null;
     }
 
-    /// Halts all changes, because the folder or a disk in it was restored to an older state.
+    /// Halts all changes, because the folder or a disk mounted inside the folder was restored to an older state.
     ///
     /// @param top the top directory of the restored disk, or the root if the whole folder was restored
     public void haltForAge(RelativePath top) {
@@ -113,8 +117,8 @@ public final class DeletionGuard {
         check();
     }
 
-    /// Checks the identity and the marker of the folder again. Call this before and after a file is found
-    /// missing.
+    /// Checks again that the folder is still at its path and has its identifying marker. Call this before and
+    /// after a scan finds a file missing.
     ///
     /// @return false if all deletions are halted. For halts that affect a single disk, see [#isOnItsDisk].
     public boolean checkForDeletion() {
@@ -139,16 +143,16 @@ public final class DeletionGuard {
         return isAway;
     }
 
-    /// Returns whether the name is still reserved for a missing file whose deletion is halted. If another file
-    /// were proposed under this name, it would become a conflict copy.
+    /// Returns whether the name is still reserved for a missing file whose deletion is halted. Another file that
+    /// is proposed under this name would become a conflict copy.
     public boolean isKept(DiskName name, Inode file) {
         IndexRecord there = haltReason == null ? null : index.at(name);
         return there != null && !there.inode().equals(file);
     }
 
-    /// Returns whether the disk that contained a missing file is still mounted, judging by the nearest directory
-    /// above the file that still exists. This method checks the file system again, because the disk may have been
-    /// unmounted since the file was found missing.
+    /// Returns whether the disk that contained a missing file is still mounted. This method looks at the nearest
+    /// ancestor directory that still exists. It uses no cached result, because the disk may have been unmounted
+    /// since the file was found missing.
     public boolean isOnItsDisk(IndexRecord gone) {
         IndexRecord top = gone.content().isDirectory() ? gone : above(gone);
         if (top == null) {
@@ -172,7 +176,7 @@ public final class DeletionGuard {
         return index.record(record.diskName().directory());
     }
 
-    /// Returns the device of the nearest directory above the file that still exists.
+    /// Returns the device number of the file's nearest ancestor directory that still exists.
     private long deviceAbove(IndexRecord gone) throws IOException {
         for (IndexRecord above = above(gone); above != null; above = above(above)) {
             RelativePath path = index.path(above);

@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
 /// replicated files in the root of the folder.
 ///
 /// `FolderScanner` skips a new file that matches the [IgnoreRules], and a new directory that contains only such
-/// files. An entry that is already replicated stays replicated under a new rule until `Forgetter` releases it,
-/// and every node then keeps its file. An entry is never placed over an ignored file.
+/// files. If a new rule matches an entry that is already replicated, the entry stays replicated until `Forgetter`
+/// releases it. Every node then keeps its own copy of the file. A replicated entry never overwrites an ignored
+/// file.
 ///
 /// A change of the ignore rules causes a scan of the whole folder. `ProposalGate` holds back new files until this
 /// folder has the cluster's current rules. Only the control loop reads the files, but any thread may match paths.
@@ -89,7 +90,8 @@ public final class FolderRules implements IgnoredPaths {
             generated = new GeneratedFiles(IgnoreRules.read(root, GeneratedFiles.FILE));
             ordered = OrderedDirectories.Listed.parse(IgnoreRules.read(root, OrderedDirectories.FILE));
         } catch (IOException unreadable) {
-            // The old lists remain in effect, and the scan reports the file as unreadable.
+            // The previous patterns for generated files and ordered directories remain in effect. The scan
+            // reports the rule file as unreadable.
         }
     }
 

@@ -5,7 +5,7 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.SpillingSet;
 import dev.lockstep.disk.index.Workspace;
 
-/// The memory limits for those collections of the control loop that can contain an element for every file.
+/// The memory limits for collections that can grow to one element per file in the folder.
 ///
 /// @param workspace stores the elements that exceed the limit on disk
 /// @param filesMax the maximum number of elements that one collection keeps on the heap

@@ -22,9 +22,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// The state of the folder as the scan has observed it, represented as the folder index plus the differences from
-/// it. Only the differences are in memory, and missing files beyond a limit are spilled to disk. Only the control
-/// loop uses this class.
+/// The state of the folder according to the latest scans. The state is represented as the folder index plus the
+/// differences from that index. Only the differences are in memory. If very many files are missing, the list of
+/// missing files is spilled to disk. Only the control loop uses this class.
 public final class Observation implements Disk {
     private static final int DEPTH_MAX = 4096;
     private static final int PRESENT_MAX = 1024;
@@ -37,9 +37,10 @@ public final class Observation implements Disk {
     private final Map<Inode, Set<Inode>> byDirectory = new HashMap<>();
     /// The files that have an index record but were not found at their last known name.
     private final SpillingSet<Inode> missing;
-    /// A cache of directories that are known to exist, together with all directories above them.
+    /// Caches the directories that are known to exist. The ancestors of each cached directory exist too.
     private final Set<Inode> present = new HashSet<>();
-    /// The files that were kept although their entries were deleted, until they are committed as new entries.
+    /// The files that are kept on disk although a commit has deleted their catalog entries. A file stays in this
+    /// set until it is committed as a new entry.
     private final Set<Inode> survivors = new HashSet<>();
 
     private long presentAtChange;
@@ -49,7 +50,7 @@ public final class Observation implements Disk {
     private boolean isOverfull;
     private long changes;
 
-    /// @param dirty the set to which every file is added that may differ from the folder index or the catalog
+    /// @param dirty receives every file that may differ from the folder index or the catalog
     public Observation(FolderIndex index, Set<Inode> dirty, HeapBounds bounds) {
         this.index = index;
         this.dirty = dirty;
@@ -76,8 +77,9 @@ public final class Observation implements Disk {
         return record == null ? seen : Item.of(record);
     }
 
-    /// Returns whether the directory or a directory above it is missing. Until all events are handled,
-    /// directories may seem to contain each other. The directories in such a cycle count as missing.
+    /// Returns whether the directory or one of its ancestors is missing. While rename events are still
+    /// unprocessed, two directories may seem to contain each other. The directories in such a cycle count as
+    /// missing.
     private boolean isGone(Inode directory) {
         if (presentAtChange != index.directoryChanges() || present.size() > PRESENT_MAX) {
             presentAtChange = index.directoryChanges();
@@ -179,8 +181,8 @@ public final class Observation implements Disk {
         return record != null && record.content().isDirectory();
     }
 
-    /// Returns whether another replicated directory has taken the name of this directory, and contains new files
-    /// that are not committed yet.
+    /// Returns whether this directory was replaced by another replicated directory that still contains
+    /// uncommitted new files.
     public boolean hasIncompleteSuccessor(Inode directory) {
         IndexRecord record = index.record(directory);
         Item next = record == null ? null : at(record.diskName());
@@ -217,7 +219,7 @@ public final class Observation implements Disk {
         return !differing.isEmpty() || !missing.isEmpty();
     }
 
-    /// Returns a counter that increases whenever a difference is observed.
+    /// Returns a counter that increases whenever a scan finds a difference from the folder index.
     public long changes() {
         return changes;
     }
@@ -226,7 +228,7 @@ public final class Observation implements Disk {
         return missing.size() <= bounds.filesMax();
     }
 
-    /// Returns whether the item is still the current observation of a changed file.
+    /// Returns whether the item is still the latest scan result for a changed file.
     @SuppressWarnings("ReferenceEquality") // an equal item may come from a later scan
     public boolean isLatest(Item item) {
         return differing.get(item.inode()) == item && !isGone(item.diskName().directory());
@@ -259,15 +261,16 @@ public final class Observation implements Disk {
         return record != null ? record.inode() : path.isRoot() ? Inode.ROOT : null;
     }
 
-    /// Returns whether a file with an index record is missing, or is below a missing directory.
+    /// Returns whether a file that is in the folder index is missing on disk, by itself or together with an
+    /// ancestor directory.
     public boolean isLost(Inode inode) {
         return index.record(inode) != null && item(inode) == null;
     }
 
     // --- changing ---
 
-    /// Records that a file was found under its name. If another file had that name before, the other file counts
-    /// as missing until it is found elsewhere.
+    /// Records that a scan has found a file. If another file had the same name before, the other file counts as
+    /// missing until it is found elsewhere.
     public void see(Item item) {
         Item before = at(item.diskName());
         if (before != null && !before.inode().equals(item.inode())) {
@@ -294,7 +297,7 @@ public final class Observation implements Disk {
 
     /// Records that a file was not found under its last known name.
     public void miss(Inode inode) {
-        // An observed file without an index record is marked too, because it may get a record soon.
+        // A scanned file is marked as missing even if it has no index record, because it may get a record soon.
         if (forget(inode) || index.record(inode) != null) {
             changes++;
             hasMissed |= missing.add(inode);
@@ -302,7 +305,8 @@ public final class Observation implements Disk {
         }
     }
 
-    /// Updates the observation of a file after its index record was written, because the two may match now.
+    /// Compares the scan result of a file with the folder index again. Call this after the file's index record
+    /// was written, because the record may now match the scan result.
     public void refresh(Inode inode) {
         Item seen = differing.get(inode);
         IndexRecord record = index.record(inode);
@@ -328,8 +332,8 @@ public final class Observation implements Disk {
         }
     }
 
-    /// Records that a file is kept although a commit has deleted its entry, because a user changed or moved the
-    /// file on this node.
+    /// Records that a file stays on disk although a commit has deleted its catalog entry. That happens if a user
+    /// has changed or moved the file on this node.
     public void addSurvivor(Inode file) {
         survivors.add(file);
     }
@@ -344,15 +348,15 @@ public final class Observation implements Disk {
         survivors.removeIf(file -> !isDiffering(file));
     }
 
-    /// Discards the observed differences of a file, after this node has removed the file or has recorded its
-    /// current state in the index.
+    /// Forgets that a file differs from the folder index. Call this after this node has removed the file, or has
+    /// recorded the file's current state in the index.
     public void settle(Inode inode) {
         forget(inode);
         missing.remove(inode);
     }
 
-    /// Removes the observed item of a file, and returns whether there was one. Every change of an observation
-    /// calls this method, so it also invalidates the cache of existing directories.
+    /// Removes the scan result of a file, and returns whether a result existed. Also invalidates the cache of
+    /// existing directories, because every update of a scan result passes through this method.
     private boolean forget(Inode inode) {
         if (present.contains(inode)) {
             present.clear();

@@ -8,7 +8,7 @@ import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
 
 /// The folder as the control loop sees it, together with the rules that a scan applies to its files.
 ///
-/// @param rules the ignore rules; new files that match them are not added to the observation
+/// @param rules the ignore rules; the scan skips new files that match them
 /// @param undecided the files that have a pending proposal
 public record ObservedFolder(
         FolderRoot root,
@@ -19,7 +19,7 @@ public record ObservedFolder(
         DeletionGuard guard,
         ProposedFiles undecided) {
 
-    /// @param dirty the set to which each file is added whose observed state changes
+    /// @param dirty receives each file whose scanned state changes
     public static ObservedFolder of(
             FolderRoot root, FolderIndex index, Owners owners, DirtySet dirty, HeapBounds bounds) {
         return new ObservedFolder(

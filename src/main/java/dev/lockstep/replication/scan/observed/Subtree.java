@@ -2,7 +2,7 @@ package dev.lockstep.replication.scan.observed;
 
 import dev.lockstep.base.model.RelativePath;
 
-/// The part of the folder that a barrier waits for: a path, everything below it, and the directories above it.
+/// The part of the folder that a `sync` barrier waits for: a path, its descendants and its ancestor directories.
 public record Subtree(RelativePath top) {
     public static final Subtree WHOLE = new Subtree(RelativePath.ROOT);
 
