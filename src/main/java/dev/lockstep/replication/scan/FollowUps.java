@@ -36,7 +36,8 @@ final class FollowUps {
         return changing;
     }
 
-    /// Handles the result of scanning one path.
+    /// Acts on the result of scanning one path: schedules another scan if necessary, and updates the reported
+    /// problems.
     ///
     /// @param large the background read that preceded the scan; null if there was none
     void take(Walk.Visit visit, ScanResult result, LargeReads.@Nullable Finished large, long nowNanos) {
@@ -74,7 +75,8 @@ final class FollowUps {
                     case SCAN -> dirty.later(path, sequence, nowNanos, DirtyPaths.SETTLE_LONGEST_NANOS, Use.NONE);
                 }
             }
-            case ScanResult.Large _ -> throw new IllegalArgumentException("the file is not read yet: " + path);
+            case ScanResult.Large _ ->
+                throw new IllegalArgumentException("the large file has not been read yet: " + path);
             case ScanResult.Unsupported(String reason) -> listings.unsupported().put(path, reason);
             case ScanResult.Unreadable(String _) when root.disks().reason(path) != null -> {
                 // The disk is not mounted. The whole folder is scanned when it is mounted again.

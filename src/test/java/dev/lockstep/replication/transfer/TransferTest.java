@@ -67,7 +67,7 @@ final class TransferTest {
     }
 
     @Test
-    void deltaTransferHandlesZeroedRangesAndTruncation() throws IOException {
+    void deltaTransferReproducesATruncatedAndPartlyZeroedFile() throws IOException {
         byte[] changed = Arrays.copyOf(before, BYTES - 100_000);
         Arrays.fill(changed, BYTES / 2, BYTES / 2 + 300_000, (byte) 0);
 
@@ -92,7 +92,7 @@ final class TransferTest {
     }
 
     @Test
-    void interruptedTransferResumesWhereItStopped() throws IOException {
+    void interruptedTransferResumesInsteadOfStartingOver() throws IOException {
         byte[] other = random(BYTES + 5);
         breaksAfter = BYTES / 2;
         assertThatThrownBy(() -> fetch(other)).hasMessageContaining("the link is down");
@@ -102,7 +102,8 @@ final class TransferTest {
         assertThat(home.resolve("here/state/staged")).isDirectoryNotContaining("glob:**.begun");
     }
 
-    /// A kill leaves a partial download behind, and after a power loss that file can contain wrong bytes.
+    /// A node that is killed leaves a partial download behind. After a power loss, the partial download can
+    /// contain wrong bytes.
     @Test
     void corruptPartialDownloadIsDiscarded() throws IOException {
         byte[] other = random(BYTES + 5);
@@ -121,7 +122,7 @@ final class TransferTest {
     }
 
     @Test
-    void transferContinuesByCallsAfterTheStreamBreaks() throws IOException {
+    void transferFallsBackToIndividualRequestsIfTheStreamBreaks() throws IOException {
         streamBytesMax = BYTES / 2;
         assertThat(fetch(random(BYTES + 5))).isBetween((long) BYTES / 3, BYTES * 2L / 3);
         assertThat(fallbacks).isOne();
@@ -135,9 +136,10 @@ final class TransferTest {
         assertThat(fetch(changed)).isLessThan(Chunk.LENGTH_MAX);
     }
 
-    /// A node with an older version rejects the call that asks whether it supports streams.
+    /// A node that runs an older version does not know the request that asks about stream support, and rejects
+    /// that request.
     @Test
-    void contentIsFetchedByCallsFromAPeerWithoutStreamSupport() throws IOException {
+    void downloadUsesIndividualRequestsIfThePeerCannotStream() throws IOException {
         streamBytesMax = Long.MAX_VALUE;
         unknown = "content.streams";
         assertThat(fetch(random(BYTES + 5))).isGreaterThan(BYTES);
@@ -190,7 +192,8 @@ final class TransferTest {
         }
     }
 
-    /// Fetches the content, and returns the total number of bytes that have arrived in answers to calls.
+    /// Fetches the content, and returns the total number of bytes that have arrived in answers to individual
+    /// requests rather than over a stream.
     private long fetch(byte[] wanted) throws IOException {
         Bytes bytes = Bytes.wrap(wanted);
         Content.File content = new Content.File(Digest.of(bytes), bytes.size());

@@ -88,9 +88,10 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void leftoverBarrierFileFromAKillDoesNotBreakLaterDrains() throws Exception {
+    void drainingEventsSucceedsDespiteALeftoverTemporaryFile() throws Exception {
         Path left = Files.createFile(home.resolve("barrier/drain-1"));
-        // A drain creates its barrier file only if events are pending, so repeat until that has happened.
+        // `drain()` creates and deletes its temporary file only if events are pending, so repeat until that has
+        // happened.
         for (int i = 0; i < 10_000 && Files.exists(left); i++) {
             Files.writeString(folder.resolve("f"), "x");
             drain();
@@ -103,7 +104,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void drainCompletesAfterAllEarlierEventsAreReported() throws Exception {
+    void drainingTheWatcherDeliversAllEarlierEvents() throws Exception {
         Files.writeString(folder.resolve("d/e/f"), "x");
         Files.writeString(folder.resolve(".lockstep"), "the marker is not reported");
         Files.move(folder.resolve("d/e"), folder.resolve("moved"));
@@ -119,7 +120,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void filePlacedByTheNodeCausesNoHintUntilAProgramEditsIt() throws Exception {
+    void watcherIgnoresAFileWrittenByLockstepButReportsLaterEdits() throws Exception {
         for (String name : List.of("new", "other")) {
             try (OutputStream _ = Files.newOutputStream(home.resolve("staged").resolve(name))) {
                 Files.move(home.resolve("staged").resolve(name), folder.resolve(name));
@@ -134,7 +135,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void fileRemovedByTheNodeCausesNoHintUnlessItIsMovedBack() throws Exception {
+    void watcherIgnoresAFileRemovedByLockstepUnlessTheFileReturns() throws Exception {
         for (String name : List.of("gone", "other")) {
             Files.createFile(folder.resolve(name));
             drain();
@@ -149,7 +150,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void watchEmptyReturnsTrueOnlyForAnEmptyDirectory() throws Exception {
+    void watcherReportsWhetherANewlyWatchedDirectoryIsEmpty() throws Exception {
         Files.createDirectory(folder.resolve("made"));
         assertThat(watcher.watchEmpty(at("made"))).isTrue();
         Files.writeString(folder.resolve("made/f"), "x");
@@ -159,7 +160,7 @@ class InotifyWatcherTest {
         assertThat(watcher.watchEmpty(at("made"))).isFalse();
     }
 
-    /// `tar -x` sets the mtime of a directory without its atime, which the kernel reports as a write.
+    /// `tar -x` sets the mtime of a directory but not the atime. The kernel reports such a change as a write.
     @Test
     void newMtimeOfADirectoryIsReportedAsAnAttributeChange() throws Exception {
         new ProcessBuilder(
@@ -170,9 +171,10 @@ class InotifyWatcherTest {
         assertThat(hints).containsOnly(new Hint.Dirty(at("d/e"), Hint.Cause.ATTRIBUTES));
     }
 
-    /// When the queue overflows, the event that would complete the drain is lost together with the other events.
+    /// When the kernel's queue overflows, the event that `drain()` is waiting for is lost together with the other
+    /// events.
     @Test
-    void drainCompletesWhenTheEventQueueOverflows() throws Exception {
+    void drainingEventsCompletesEvenIfTheKernelQueueOverflows() throws Exception {
         watcher.close();
         CountDownLatch isFull = new CountDownLatch(1);
         watcher = new InotifyWatcher(root, home.resolve("barrier"), echo(), hint -> {
@@ -217,7 +219,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void newDirectoryIsWatchedBeforeItIsReported() throws Exception {
+    void newDirectoryIsWatchedBeforeBeingReported() throws Exception {
         Files.createDirectories(folder.resolve("a/b/c"));
         drain();
         assertThat(hints).contains(new Hint.DirtySubtree(at("a")));
@@ -242,18 +244,19 @@ class InotifyWatcherTest {
         assertThat(watcher.state().directories()).isEqualTo(3);
     }
 
-    /// A drain must not wait indefinitely for the events of an inotify instance that has failed.
+    /// `drain()` must not wait indefinitely for the events of an inotify instance that has failed.
     @Test
-    void drainCompletesWithAFullRescanAfterAReadError() throws Exception {
+    void drainingEventsAfterAReadErrorRequestsAFullRescan() throws Exception {
         replaceWithDevNull(instances.iterator().next());
         Files.writeString(folder.resolve("d/unseen"), "x");
         drain();
         assertThat(hints).contains(new Hint.Unwatched());
     }
 
-    /// The test removes a watch. This simulates mounting a disk on the directory, which causes no inotify event.
+    /// The test removes the watch of a directory. This simulates a disk being mounted on that directory, because
+    /// a mount causes no inotify event.
     @Test
-    void unwatchedDirectoryGetsAWatchAfterAScanListsIt() throws Exception {
+    void missingWatchIsAddedWhenAScanListsTheDirectory() throws Exception {
         int lastWatch = 5;
         removeWatch(instances.iterator().next(), lastWatch);
         Files.writeString(folder.resolve("d/e/f"), "x");
@@ -284,7 +287,7 @@ class InotifyWatcherTest {
         }
     }
 
-    /// Replaces the file descriptor with /dev/null, so that its reader gets an end of file.
+    /// Replaces the file descriptor with /dev/null, so that the thread that reads it gets an end of file.
     @SuppressWarnings("restricted") // only a native call can replace a descriptor that another thread uses
     private static void replaceWithDevNull(int descriptor) {
         Linker linker = Linker.nativeLinker();
