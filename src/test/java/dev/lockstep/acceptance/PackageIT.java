@@ -21,7 +21,7 @@ final class PackageIT {
 
     @Test
     @Order(1)
-    void firstStartRunsTheDemoEvenIfAotTrainingFails() throws Exception {
+    void demoStartsEvenIfBuildingTheAotCacheFails() throws Exception {
         Shell.in(Scripts.ROOT, "rm -rf target/packaged");
         Scripts.run("first_start.sh", CHECKOUT);
     }

@@ -163,7 +163,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void everyTypeNamedInTheArchitectureExists() throws IOException {
+    void everyTypeNamedInTheArchitectureDocumentExists() throws IOException {
         Set<String> types =
                 CLASSES.stream().map(JavaClass::getSimpleName).collect(Collectors.toCollection(TreeSet::new));
         types.addAll(List.of("ArchitectureTest", "WayOfAnEditIT"));
@@ -185,7 +185,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void packagesMatchTheDiagramAndUseOnlyTheirOwnAndLowerLayers() throws IOException {
+    void packagesRespectTheLayersOfTheArchitectureDiagram() throws IOException {
         List<String> layers = new ArrayList<>();
         Set<String> drawn = new TreeSet<>();
         for (String line : Files.readAllLines(Path.of("ARCHITECTURE.md"))) {
@@ -287,7 +287,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void folderReplicaHasNoStateOfItsOwn() {
+    void folderReplicaClassHasNoMutableFields() {
         assertThat(CLASSES.get(ROOT + "replication.replica.FolderReplica").getFields())
                 .allMatch(field -> field.getModifiers().contains(JavaModifier.FINAL)
                         && (field.getModifiers().contains(JavaModifier.STATIC)
@@ -295,7 +295,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void topLevelTypeSharesItsNameWithNoOtherType() {
+    void namesOfTopLevelTypesAreUnique() {
         Map<String, List<JavaClass>> named = written().collect(Collectors.groupingBy(JavaClass::getSimpleName));
         assertThat(named.values().stream()
                         .filter(same -> same.size() > 1 && same.stream().anyMatch(JavaClass::isTopLevelClass))

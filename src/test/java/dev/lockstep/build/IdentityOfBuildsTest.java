@@ -44,7 +44,7 @@ final class IdentityOfBuildsTest {
     }
 
     @Test
-    void buildRecordsItsCommitAndMarksUncommittedChangesAsDirty() throws Exception {
+    void buildRecordsTheGitCommitAndADirtyFlag() throws Exception {
         assertThat(identify("1.0")).containsEntry("version", "1.0").containsEntry("commit", "");
         String commit = commit("one");
         assertThat(identify("1.0")).containsEntry("commit", commit);
@@ -53,7 +53,7 @@ final class IdentityOfBuildsTest {
     }
 
     @Test
-    void chartAndManifestHaveTheVersionOfThePom() throws Exception {
+    void helmChartAndKubernetesManifestMatchThePomVersion() throws Exception {
         String files =
                 "pom.xml pom-program.xml generated/pom.xml deploy/helm/lockstep/Chart.yaml deploy/kubernetes.yaml";
         Path root = Path.of("").toAbsolutePath();

@@ -44,13 +44,13 @@ final class OutdatedClassesTest {
     }
 
     @Test
-    void nothingIsDeletedWithoutAChange() throws Exception {
+    void noClassFileIsDeletedIfNoSourceChanged() throws Exception {
         assertThat(classesAfter("true")).hasSize(6);
         assertThat(home.resolve("target/maven-status/compile/inputFiles.lst")).hasContent("the sources");
     }
 
     @Test
-    void editedClassAndItsUsersAreDeleted() throws Exception {
+    void classFilesOfAnEditedSourceAndOfDependentsAreDeleted() throws Exception {
         assertThat(classesAfter("touch src/main/java/dev/Edited.java"))
                 .containsExactlyInAnyOrder("Other.class", "Wire.class");
         assertThat(home.resolve("target/maven-status/compile/inputFiles.lst")).hasContent("outdated");
@@ -59,7 +59,7 @@ final class OutdatedClassesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"rm src/main/java/dev/Other.java", "touch src/main/protobuf/lockstep.proto", "touch pom.xml"})
-    void allClassesAreDeletedAfterAChangeThatMayAffectAnyClass(String change) throws Exception {
+    void allClassFilesAreDeletedAfterAProjectWideChange(String change) throws Exception {
         assertThat(classesAfter(change)).isEmpty();
     }
 }

@@ -14,7 +14,7 @@ final class BenchIT {
     private Path home;
 
     @Test
-    void benchComparesWithThePlainDiskAndLeavesNoFilesBehind() throws Exception {
+    void benchAlsoMeasuresTheLocalDiskAndLeavesNoFiles() throws Exception {
         Shell.Ended bench = Launch.command(home, "bench", "--edits", "5", "--files", "150", "--large", "9");
         assertThat(bench.output())
                 .containsPattern("150 files of 4 KiB +[0-9.]+ s +[0-9.]+ s\n")

@@ -44,7 +44,7 @@ final class BudgetIT {
     private final SoftAssertions budgets = new SoftAssertions();
 
     @Test
-    void workPerFileStaysWithinItsBudget() throws Exception {
+    void systemCallsAndAllocationsPerFileStayWithinBudget() throws Exception {
         // With delayed JIT compilation, nodes would be slower in the first burst and form different batches. The
         // flight recorder is enabled because it does the counting.
         List<String> flags = List.of("-XX:CompileThresholdScaling=1", "-XX:+FlightRecorder");

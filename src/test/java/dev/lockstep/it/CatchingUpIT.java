@@ -19,7 +19,7 @@ final class CatchingUpIT {
     /// The new server would need minutes to receive the large file over the slow link, so the test deletes the
     /// file after the checks.
     @Test
-    void newServerIsReportedAsCatchingUpUntilItHasAllFiles() throws Exception {
+    void statusReportsThatANewServerIsStillCatchingUp() throws Exception {
         Assumptions.assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
         try (Servers servers = Servers.forLargeFiles(2)) {
             Server one = servers.server(1);

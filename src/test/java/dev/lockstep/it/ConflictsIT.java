@@ -35,7 +35,7 @@ final class ConflictsIT {
     /// Three nodes write the same file simultaneously. A version that arrived on a node before that node wrote
     /// may end up in the history. A version that the node had not seen ends up in a conflict copy.
     @Test
-    void simultaneousEditsLeaveOneWinnerAndTheSameConflictCopiesOnAllNodes() throws Exception {
+    void simultaneousEditsGiveTheSameResultOnAllNodes() throws Exception {
         Area area = SHARED.area();
         int rounds = Integer.getInteger("lockstep.rounds", Effort.of(26, 800));
         for (int round = 0; round < rounds; round++) {
@@ -99,7 +99,7 @@ final class ConflictsIT {
     }
 
     @Test
-    void editOfStaleRevisionAndTheNewerEditAreBothKept() throws Exception {
+    void editOfAnOutdatedFileDoesNotOverwriteTheNewerVersion() throws Exception {
         Area area = SHARED.area();
         area.write(first, "f.txt", "base");
         area.awaitSameAndKept(SOON);
@@ -114,7 +114,7 @@ final class ConflictsIT {
     }
 
     @Test
-    void conflictCopyIsRemovedOnceTheFileHasItsContentAndCanBeRestored() throws Exception {
+    void conflictCopyIsRemovedOnceTheOriginalHasTheSameContent() throws Exception {
         Area area = SHARED.area();
         area.write(first, "f.txt", "base");
         area.awaitSameAndKept(SOON);
@@ -201,7 +201,7 @@ final class ConflictsIT {
     }
 
     @Test
-    void newFileSurvivesConcurrentDeletionOfItsDirectory() throws Exception {
+    void newFileSurvivesConcurrentDeletionOfTheParentDirectory() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(first), "mkdir d && printf old > d/old");
         cluster.awaitSame(SOON);
@@ -218,7 +218,7 @@ final class ConflictsIT {
     }
 
     @Test
-    void directoryWinsNameConflictWithFileAndTheFileIsKept() throws Exception {
+    void fileAndDirectoryWithTheSameNameAreBothKept() throws Exception {
         Area area = SHARED.area();
         third.stop();
         Shell.in(area.on(first), "mkdir x && printf in > x/f");

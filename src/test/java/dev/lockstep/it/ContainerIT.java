@@ -124,7 +124,7 @@ final class ContainerIT {
     }
 
     @Test
-    void containerWaitsAfterAnErrorThatNeedsAnAdministrator() throws Exception {
+    void containerKeepsRunningAfterAnErrorThatNeedsAnAdministrator() throws Exception {
         Process container = start("node", "--folder", "/", "--listen", "127.0.0.1:1");
         Await.until("it waits or has ended", SOON, () -> output().contains("waits") || !container.isAlive());
         assertThat(container.isAlive()).as(output()).isTrue();
@@ -142,7 +142,7 @@ final class ContainerIT {
 
     /// The node's address is the container's host name, as in `compose.yaml`.
     @Test
-    void newContainerWaitsForSetupAndCanInviteOnceHealthy() throws Exception {
+    void newContainerBecomesHealthyOnlyAfterLockstepInit() throws Exception {
         Process container = container("node1", VOLUME, "node");
         awaitOutput("waits until its node is set up");
         assertThat(health(container)).isEqualTo(1);
@@ -155,7 +155,7 @@ final class ContainerIT {
     }
 
     @Test
-    void podCreatesItsClusterOnceTheVolumeDriverHasWrittenItsFiles() throws Exception {
+    void podWaitsForTheVolumeDriverBeforeCreatingTheCluster() throws Exception {
         Process container = container("node1", VOLUME, "pod");
         awaitOutput("waiting for the container \"volumes\"");
         Path handed = Files.createDirectories(home.resolve("volume/.lockstep/kubernetes"));
@@ -171,7 +171,7 @@ final class ContainerIT {
     /// Lockstep is replaced by a stub that prints its arguments. The stub's first `up` exits with the status for
     /// a timeout.
     @Test
-    void nonFoundingPodOnlyJoinsAndRereadsThePeerAddresses() throws Exception {
+    void joiningPodRereadsThePeerAddressesBeforeEachAttempt() throws Exception {
         Files.writeString(home.resolve("lockstep-program"), """
                 #!/bin/sh
                 echo "ran $*"
@@ -195,7 +195,7 @@ final class ContainerIT {
     /// Libraries look up the local host. This must not change the result when the node later resolves its own
     /// host name, to listen and to write invitations.
     @Test
-    void hostNameResolvesToItsAddressAfterALocalHostLookup() throws Exception {
+    void containerHostNameResolvesToTheContainerAddress() throws Exception {
         Process container = container("node1", VOLUME, "node");
         awaitOutput("waits until its node is set up");
         List<String> java = new ArrayList<>(Launch.main(OwnName.class));

@@ -78,7 +78,7 @@ final class CorruptionIT {
     // --- one flipped bit ---
 
     @Test
-    void flippedBitInAnyStateFileIsRepairedOrPreventsTheStart() throws Exception {
+    void nodeRepairsACorruptStateFileOrRefusesToStart() throws Exception {
         tryEach(Stream.of(0.1, 0.5, 0.95)
                 .<Harm>map(where -> file -> flip(file, where))
                 .toList());
@@ -87,7 +87,7 @@ final class CorruptionIT {
     // --- each kind of file deleted in turn ---
 
     @Test
-    void missingStateFileOfAnyKindIsRepairedOrPreventsTheStart() throws Exception {
+    void nodeRecreatesAMissingStateFileOrRefusesToStart() throws Exception {
         tryEach(List.of(Files::delete));
     }
 
@@ -182,7 +182,7 @@ final class CorruptionIT {
 
     /// A crash can leave the beginning of a log record that the node has never acknowledged.
     @Test
-    void partiallyWrittenLastLogRecordIsRepaired() throws Exception {
+    void nodeRecoversFromAPartlyWrittenRaftLogRecord() throws Exception {
         for (double part : new double[] {0.1, 0.5, 0.99}) {
             victim.kill9();
             tear(segments().getLast(), part);
@@ -195,7 +195,7 @@ final class CorruptionIT {
 
     /// The node has lost log entries that it had acknowledged, and must not vote without them.
     @Test
-    void lostEndOrMiddleOfTheLogIsRefused() throws Exception {
+    void nodeRefusesToStartIfRaftLogEntriesAreMissing() throws Exception {
         long applied = killBehindSnapshot();
         Shell.in(cluster.home(), "cp -a '" + victim.state() + "' whole");
         Path last = segments().getLast();

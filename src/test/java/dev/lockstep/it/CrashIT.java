@@ -123,7 +123,7 @@ final class CrashIT {
     /// of `lockstep erase`.
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "ERASING_.*")
-    void killAtFailPointLosesNothing(FailPoint point) throws Exception {
+    void crashAtAnyFailPointLosesNoData(FailPoint point) throws Exception {
         Node victim = cluster.node(2);
         prepare();
         Path triggers = Files.createDirectories(cluster.home().resolve("triggers"));
@@ -262,7 +262,7 @@ final class CrashIT {
     /// The old version remains intact while the new one is received, and no partial file is left after the
     /// restart.
     @Test
-    void killWhileLargeFileIsReceivedLeavesTheOldVersionIntact() throws Exception {
+    void crashDuringALargeTransferLeavesTheOldVersionIntact() throws Exception {
         int length = Effort.of(10_000_000, 40_000_000);
         byte[] old = new SelfDescribing("n1", 1, length).bytes();
         area.write(cluster.node(1), "large", old);
@@ -286,7 +286,7 @@ final class CrashIT {
 
     /// A node that runs out of heap must exit, instead of continuing in a partly working state.
     @Test
-    void nodeExitsWhenItRunsOutOfMemory() throws Exception {
+    void outOfMemoryErrorStopsTheNode() throws Exception {
         Node victim = cluster.node(3);
         victim.kill9();
         victim.startWith(List.of("-Xms14m", "-Xmx14m", "-XX:MaxNewSize=4m"));
@@ -306,7 +306,7 @@ final class CrashIT {
     }
 
     @Test
-    void bugInABackgroundLoopStopsTheNodeWithAOneLineMessage() throws Exception {
+    void backgroundThreadBugStopsTheNodeWithAOneLineMessage() throws Exception {
         Node victim = cluster.node(3);
         victim.kill9();
         victim.startWith(List.of("-Dlockstep.failpoints=" + FailPoint.PERIODIC_ROUND + "=defect"));

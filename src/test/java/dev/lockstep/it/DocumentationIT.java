@@ -49,7 +49,7 @@ final class DocumentationIT {
     }
 
     @Test
-    void commandsOfReadmeTutorialAndMonitoringPageWork() throws Exception {
+    void commandsShownInTheDocumentationWorkOnTheDemo() throws Exception {
         Terminal terminal = new Terminal(home, Map.of(), Map.of());
         for (String page : List.of("README.md", "docs/tutorial.md", "docs/monitor.md")) {
             for (String commands : blocks(page)) {

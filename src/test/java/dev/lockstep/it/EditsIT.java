@@ -28,7 +28,7 @@ final class EditsIT {
     private final LocalCluster cluster = SHARED.cluster();
 
     @Test
-    void editOfAFileThatJustArrivedIsNeverReverted() throws Exception {
+    void editOfAJustReceivedFileIsNeverReverted() throws Exception {
         Area area = SHARED.area();
         for (int round = 0; round < 50; round++) {
             String name = "f" + round;
@@ -97,7 +97,7 @@ final class EditsIT {
     }
 
     @Test
-    void readersNeverSeeMixOfTwoVersions() throws Exception {
+    void programsNeverReadAMixOfTwoVersions() throws Exception {
         Area area = SHARED.area();
         Path outside = cluster.home().resolve("outgoing");
         Path file = area.on(1).resolve("f");
@@ -139,7 +139,7 @@ final class EditsIT {
     }
 
     @Test
-    void oddSizesZeroFilledFilesAndDuplicatesArriveIntact() throws Exception {
+    void filesWithUnusualSizesOrContentsArriveIntact() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         for (int power = 15; power <= 23; power++) {
@@ -158,7 +158,7 @@ final class EditsIT {
     }
 
     @Test
-    void smallEditsOfLargeFileArriveExactly() throws Exception {
+    void smallEditsOfALargeFileAreReplicatedCorrectly() throws Exception {
         Area area = SHARED.area();
         byte[] content = noise(30_000_000, 5);
         area.write(cluster.node(1), "f", content);
@@ -195,7 +195,7 @@ final class EditsIT {
 
     /// The writer keeps the file open for eight seconds while it writes.
     @Test
-    void fileIsNotReplacedWhileASlowWriterHasItOpen() throws Exception {
+    void fileHeldOpenByASlowWriterIsNotReplaced() throws Exception {
         Area area = SHARED.area();
         Path file = area.on(1).resolve("f");
         byte[] piece = noise(4096, 3);

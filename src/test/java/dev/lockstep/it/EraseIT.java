@@ -103,7 +103,7 @@ final class EraseIT {
     }
 
     @Test
-    void offlineServerIsReportedAndErasesWhenItReturns() throws Exception {
+    void offlineServerCompletesTheErasureAfterRestarting() throws Exception {
         save("db.env", "still in the folder of the third server: " + password);
         long before = cluster.node(1).commitIndex();
         cluster.node(3).term();

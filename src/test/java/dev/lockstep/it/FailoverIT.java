@@ -48,7 +48,7 @@ final class FailoverIT {
     }
 
     @Test
-    void changesMadeWithoutAMajorityAreReplicatedOnceItReturns() throws Exception {
+    void changesMadeWithoutQuorumAreReplicatedWhenQuorumReturns() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "modified", "old");
         area.write(cluster.node(1), "deleted", "old");
@@ -129,7 +129,7 @@ final class FailoverIT {
     }
 
     @Test
-    void pausedLeaderAcceptsTheChangesCommittedInItsAbsence() throws Exception {
+    void pausedLeaderCatchesUpAfterBeingResumed() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f", "old");
         area.awaitSameAndKept(SOON);

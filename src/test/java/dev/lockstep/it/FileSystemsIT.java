@@ -106,7 +106,7 @@ final class FileSystemsIT {
 
     @ParameterizedTest
     @EnumSource
-    void foldersConvergeOnEachFileSystem(FileSystem kind) throws Exception {
+    void replicationWorksOnEachTypeOfFileSystem(FileSystem kind) throws Exception {
         Assumptions.assumeTrue(Disk.isPossible(), "no loop mounts for this user on this system");
         Shell.Ended found = Shell.run(HERE, List.of("sh", "-c", "command -v " + kind.program), SOON);
         Assumptions.assumeTrue(found.code() == 0, kind.program + " is not installed; .ci/install installs it");

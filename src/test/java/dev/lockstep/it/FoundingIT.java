@@ -84,7 +84,7 @@ final class FoundingIT {
     }
 
     @Test
-    void nodeWithoutItsStateIsRefusedUntilItIsReplaced() throws Exception {
+    void nodeWithALostStateDirectoryRejoinsOnlyAfterMembersReplace() throws Exception {
         LocalCluster cluster = SHARED.cluster();
         Node first = cluster.node(1);
         Files.writeString(first.folder().resolve("f"), "from before");
@@ -136,7 +136,7 @@ final class FoundingIT {
     }
 
     @Test
-    void invalidStartsAreRefusedAndDoNotAffectTheCluster() throws Exception {
+    void nodeWithInvalidArgumentsExitsWithoutAffectingTheCluster() throws Exception {
         LocalCluster cluster = SHARED.cluster();
         Node first = cluster.node(1);
         List<String> again = new ArrayList<>(first.arguments());
@@ -184,7 +184,7 @@ final class FoundingIT {
     }
 
     @Test
-    void portInUseIsReportedAndItsOwnerIsNotDisturbed() throws Exception {
+    void nodeExitsWithAnErrorIfAPortIsInUse() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(1);
                 ServerSocket owner = new ServerSocket()) {
             int taken = FreePorts.next();

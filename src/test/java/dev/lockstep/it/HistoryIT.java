@@ -61,7 +61,7 @@ final class HistoryIT {
     }
 
     @Test
-    void everyNodeListsTheSameRevisionsAndServesTheirContent() throws Exception {
+    void everyNodeListsAndServesTheSameRevisions() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";
         for (int edit = 1; edit <= 5; edit++) {
@@ -94,7 +94,7 @@ final class HistoryIT {
     }
 
     @Test
-    void nodeFetchesRevisionsThatItNeverHadFromOtherNodes() throws Exception {
+    void nodeFetchesMissingOldRevisionsFromOtherNodes() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/large";
         Node away = cluster.followers().get(0);
@@ -178,7 +178,7 @@ final class HistoryIT {
     }
 
     @Test
-    void restoreWithAStaleIfMatchChangesNothing() throws Exception {
+    void restoreWithAStaleIfMatchHeaderChangesNothing() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";
         write(area, 1, "file", "first");
@@ -340,7 +340,7 @@ final class HistoryIT {
                 "%zz",
                 "%4"
             })
-    void malformedOrEscapingPathIsRefusedWithStatus400(String path) throws Exception {
+    void malformedPathsAndPathTraversalAreRefusedWithStatus400(String path) throws Exception {
         HttpApiClient httpApi = cluster.node(1).httpApi();
         for (String resource : List.of("files", "history", "list")) {
             assertThat(httpApi.raw("GET", "/v1/" + resource + "/" + path))
@@ -353,13 +353,13 @@ final class HistoryIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"%c0%ae%c0%ae/x", "..%5cx", "x.", "%ff", "a;b", "a+b", "never"})
-    void unusualButValidNamesAreReportedAsNotFound(String path) throws Exception {
+    void missingFilesWithUnusualNamesAreReportedAsNotFound(String path) throws Exception {
         assertThat(cluster.node(1).httpApi().raw("GET", "/v1/files/" + path)).startsWith("HTTP/1.1 404");
         assertThat(cluster.node(1).httpApi().raw("POST", "/v1/restore/" + path)).startsWith("HTTP/1.1 404");
     }
 
     @Test
-    void commandsHandleNamesThatAreNotValidUtf8() throws Exception {
+    void lsAndCatSupportNamesThatAreNotValidUtf8() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), "printf one > \"$(printf 'a\\377 %%+;#?\\303\\244')\"");
         sync(cluster.node(1));

@@ -110,7 +110,7 @@ final class IdleClusterIT {
     }
 
     @Test
-    void openingAFileForWritingWithoutWritingCommitsNothing() throws Exception {
+    void openingAndClosingAFileWithoutWritingCommitsNothing() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f", "content");
         area.awaitSameAndKept(SOON);

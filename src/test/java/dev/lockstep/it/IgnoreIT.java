@@ -86,7 +86,7 @@ final class IgnoreIT {
     }
 
     @Test
-    void newRulesApplyToFilesCreatedImmediatelyAfterThem() throws Exception {
+    void newIgnoreRulesTakeEffectImmediately() throws Exception {
         Area area = SHARED.area();
         for (int round = 0; round < 20; round++) {
             String name = "late" + round;
@@ -145,7 +145,7 @@ final class IgnoreIT {
 
     /// The file has Windows line endings, and a `./` prefix that gitignore syntax does not support.
     @Test
-    void patternInLockstepOrderedThatMatchesNothingIsReported() throws Exception {
+    void orderedDirectoryPatternWithoutMatchesIsReported() throws Exception {
         Path list = cluster.node(1).folder().resolve(".lockstepordered");
         Files.writeString(list, "!/\r\n./packages/\r\n");
         try {
@@ -169,7 +169,7 @@ final class IgnoreIT {
     }
 
     @Test
-    void rulesInUtf16ApplyAndPatternsThatMatchNothingAreReported() throws Exception {
+    void ignoreFileEncodedInUtf16IsUnderstood() throws Exception {
         Area area = SHARED.area();
         Files.write(
                 cluster.node(2).folder().resolve(".lockstepignore"),
@@ -198,7 +198,7 @@ final class IgnoreIT {
     }
 
     @Test
-    void deletedDirectoryRemainsOnNodesWhereItContainsIgnoredEntries() throws Exception {
+    void ignoredFilesSurviveRemoteDeletionOfTheirDirectory() throws Exception {
         Area area = SHARED.area();
         rules(cluster.node(1), "*.own\n");
         Shell.in(area.on(1), "mkdir -p d/e && printf shared > d/e/f");
@@ -254,7 +254,7 @@ final class IgnoreIT {
     /// A node that was down receives the new rules together with the changes that other nodes made under those
     /// rules.
     @Test
-    void returningNodeKeepsFilesThatBecameIgnoredWhileItWasDown() throws Exception {
+    void restartedNodeKeepsFilesThatBecameIgnoredDuringTheDowntime() throws Exception {
         Area area = SHARED.area();
         rules(cluster.node(1), "");
         area.write(cluster.node(1), "kept.data", "shared");

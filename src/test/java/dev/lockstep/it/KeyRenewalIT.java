@@ -44,7 +44,7 @@ final class KeyRenewalIT {
     }
 
     @Test
-    void nodesContinueWithNewKeysAndOldKeysAreRefused() throws Exception {
+    void renewedKeysWorkAndOldKeysAreRefused() throws Exception {
         Server one = servers.server(1);
         Server two = servers.server(2);
         Server reader = servers.server(3);

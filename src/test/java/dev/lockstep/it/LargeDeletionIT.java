@@ -27,7 +27,7 @@ final class LargeDeletionIT {
     private final LocalCluster cluster = SHARED.cluster();
 
     @Test
-    void rewindRestoresEveryByteAfterPruningAndRestarts() throws Exception {
+    void rewindRestoresALargeDeletedDirectoryDespitePruning() throws Exception {
         Area area = SHARED.area();
         Node first = cluster.node(1);
         Map<String, byte[]> files = new TreeMap<>();

@@ -26,7 +26,7 @@ final class LargeFolderIT {
     private static final Duration PATIENCE = Duration.ofMinutes(Effort.of(10, 60));
 
     @Test
-    void newServerIsReadyOnceItHasAllFiles() throws Exception {
+    void newServerBecomesReadyAfterReceivingAllFiles() throws Exception {
         Assumptions.assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
         try (Servers servers = Servers.forLargeFiles(2)) {
             Server one = servers.server(1);

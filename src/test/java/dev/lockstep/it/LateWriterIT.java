@@ -66,7 +66,7 @@ final class LateWriterIT {
     }
 
     @Test
-    void writeAfterRemoteReplacementIsKeptAsAConflictCopy() throws Exception {
+    void writeToARemotelyReplacedFileBecomesAConflictCopy() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base\n");
         area.awaitSameAndKept(SOON);
@@ -86,7 +86,7 @@ final class LateWriterIT {
     }
 
     @Test
-    void mmapWriteAfterRemoteReplacementIsKeptAsAConflictCopy() throws Exception {
+    void mmapWriteToARemotelyReplacedFileBecomesAConflictCopy() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.db", "base");
         area.awaitSameAndKept(SOON);
@@ -109,7 +109,7 @@ final class LateWriterIT {
     }
 
     @Test
-    void writeAfterRemoteDeletionRestoresTheFile() throws Exception {
+    void writingToARemotelyDeletedFileRestoresTheFile() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base\n");
         area.awaitSameAndKept(SOON);
@@ -129,7 +129,7 @@ final class LateWriterIT {
     }
 
     @Test
-    void writesToAnOpenFileWhileTheNodeIsDownAreKept() throws Exception {
+    void writesToAnOpenFileDuringNodeDowntimeAreKept() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base\n");
         area.awaitSameAndKept(SOON);
@@ -152,7 +152,7 @@ final class LateWriterIT {
     /// The node can neither take leases on other users' files nor inspect their processes, which is the default
     /// in a container.
     @Test
-    void writeAfterRemoteReplacementIsKeptWithoutLeases() throws Exception {
+    void writeToARemotelyReplacedFileIsKeptWithoutFileLeases() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can give files away");
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base\n");
@@ -180,7 +180,7 @@ final class LateWriterIT {
 
     /// The old revision must remain readable, although a program on node2 modifies the file that held it.
     @Test
-    void replacedRevisionRemainsReadableAfterALateWriteToItsFile() throws Exception {
+    void writingToAReplacedFileDoesNotCorruptTheHistory() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base of history\n");
         area.awaitSameAndKept(SOON);

@@ -27,7 +27,7 @@ final class LimitsIT {
     private final Node second = cluster.node(2);
 
     @Test
-    void deepTreesArrive() throws Exception {
+    void deeplyNestedDirectoriesAreReplicated() throws Exception {
         Area area = SHARED.area();
         int depth = Effort.of(100, 200);
         Shell.in(area.on(first), "for i in $(seq " + depth + "); do mkdir d && cd d; done; printf deep > f");
@@ -113,7 +113,7 @@ final class LimitsIT {
     }
 
     @Test
-    void immutableFileBlocksNoOtherFileAndIsUpdatedOnceWritable() throws Exception {
+    void immutableFileDoesNotBlockOtherFiles() throws Exception {
         Area area = SHARED.area();
         area.write(first, "f", "old");
         area.write(first, "g", "old");

@@ -65,7 +65,7 @@ final class LoadsIT {
     }
 
     @Test
-    void binaryEmptyHardLinkedAndSparseFilesArrive() throws Exception {
+    void binaryFilesEmptyFilesSparseFilesAndHardLinksAreReplicated() throws Exception {
         byte[] all = new byte[256];
         for (int i = 0; i < all.length; i++) {
             all[i] = (byte) i;
@@ -88,7 +88,7 @@ final class LoadsIT {
     }
 
     @Test
-    void threeWritersOfOneFileConvergeOnCompleteVersions() throws Exception {
+    void concurrentWritesToOneFileLeaveOnlyCompleteVersions() throws Exception {
         int writes = Effort.of(100, 1_500);
         List<Rhythm> writers = new ArrayList<>();
         for (Node node : cluster.nodes()) {
@@ -118,7 +118,7 @@ final class LoadsIT {
     /// All nodes are killed simultaneously. The rounds alternate between a kill during a burst of changes and a
     /// kill right after a sync barrier.
     @Test
-    void killingAllNodesLosesNoFileThatAMajorityHad() throws Exception {
+    void filesOnAMajorityOfNodesSurviveKillingAllNodes() throws Exception {
         Area many = SHARED.area();
         List<String> paths = writeManyFiles(many);
         many.awaitSameAndKept(PATIENCE);

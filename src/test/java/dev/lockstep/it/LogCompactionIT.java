@@ -53,7 +53,7 @@ final class LogCompactionIT {
     }
 
     @Test
-    void nodeCatchesUpFromASnapshotAfterLongDowntimeAndLosesNothing() throws Exception {
+    void nodeCatchesUpFromASnapshotAfterLongDowntime() throws Exception {
         start(1, 2);
         Node away = cluster.node(3);
         writeBefore(away);
@@ -207,7 +207,7 @@ final class LogCompactionIT {
     }
 
     @Test
-    void logDoesNotGrowWhileIdleAndKeepsFewSegments() throws Exception {
+    void compactedRaftLogStaysSmallWhileTheClusterIsIdle() throws Exception {
         start(1, 2, 3);
         writeUntilCut(300);
         area.awaitSameAndKept(SOON);

@@ -16,7 +16,7 @@ final class LostMajorityIT {
     private static final Duration SOON = Duration.ofSeconds(30);
 
     @Test
-    void survivingNodeRecoversAloneAndKeepsAllItsFiles() throws Exception {
+    void lastSurvivingNodeIsRecoveredWithoutLosingFiles() throws Exception {
         try (LocalCluster cluster = LocalCluster.founded()) {
             Node left = cluster.node(3);
             Node lost = cluster.node(1);

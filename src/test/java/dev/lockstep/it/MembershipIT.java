@@ -165,7 +165,7 @@ final class MembershipIT {
 
     /// The server is removed while it is partitioned from the cluster, and its user continues to work.
     @Test
-    void removedServerIsRefusedAndItsFolderIsLeftUnchanged() throws Exception {
+    void removedServerCannotReconnectButKeepsTheLocalFiles() throws Exception {
         write(one, "common", "before");
         Servers.awaitSame(SOON, one, two, three);
         Server removed = leader();
@@ -285,7 +285,7 @@ final class MembershipIT {
 
     /// The last server to join reads a log that begins with founding members that were removed long ago.
     @Test
-    void clusterGrowsToFiveAndShrinksToItsNewestMember() throws Exception {
+    void clusterGrowsToFiveMembersAndShrinksToOne() throws Exception {
         Server four = servers.add();
         Server five = servers.add();
         four.join(two.invite());

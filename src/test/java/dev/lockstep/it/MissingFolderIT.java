@@ -79,7 +79,7 @@ final class MissingFolderIT {
 
     /// Simulates a file system that is not mounted when the node starts.
     @Test
-    void nodeRefusesToStartWithAnEmptyFolderWithoutMarker() throws Exception {
+    void nodeRefusesToStartIfTheFolderLooksUnmounted() throws Exception {
         Node first = cluster.node(1);
         first.term();
         Path aside = cluster.home().resolve("aside");
@@ -97,7 +97,7 @@ final class MissingFolderIT {
     }
 
     @Test
-    void deletionsAreNoLongerHaltedWhenTheRestoreRequestReturns() throws Exception {
+    void restoringTheMissingFilesImmediatelyEndsTheDeletionHalt() throws Exception {
         Node first = cluster.node(1);
         first.term();
         Shell.in(first.folder(), "rm -r d");
@@ -116,7 +116,7 @@ final class MissingFolderIT {
     /// Almost all files are deleted while the node is down. The node waits for confirmation, and afterwards the
     /// files can be restored from the history.
     @Test
-    void massDeletionFoundAtStartWaitsForTheAdministrator() throws Exception {
+    void massDeletionDetectedAtStartupRequiresConfirmation() throws Exception {
         Node first = cluster.node(1);
         first.term();
         Shell.in(first.folder(), "rm -r d");
@@ -145,7 +145,7 @@ final class MissingFolderIT {
 
     /// Deletions that the node observes while it is running need no confirmation.
     @Test
-    void massDeletionWhileTheNodeRunsIsReplicatedAndCanBeUndone() throws Exception {
+    void massDeletionOnARunningNodeNeedsNoConfirmation() throws Exception {
         Shell.in(cluster.node(2).folder(), "cd d && for i in $(seq 0 199); do rm f$i; done");
         Await.until(
                 "the deletion is everywhere",

@@ -93,7 +93,7 @@ final class MountsIT {
     /// The node is killed while files are being moved to or from the separate disk. All files must exist
     /// afterwards.
     @Test
-    void killsDuringMovesBetweenFileSystemsLoseNothing() throws Exception {
+    void crashDuringAMoveBetweenFileSystemsLosesNoFile() throws Exception {
         photosOnADisk();
         Node first = cluster.node(1);
         Node second = cluster.node(2);
@@ -163,7 +163,7 @@ final class MountsIT {
 
     /// The node runs as a user who cannot write to the parent directory of the folder.
     @Test
-    void stateIsStoredInXdgStateHomeIfTheFolderParentIsReadOnly() throws Exception {
+    void stateDirectoryFallsBackToXdgStateHome() throws Exception {
         cluster = LocalCluster.onHomes(List.of(Files.createDirectory(home.resolve("parent"))));
         Node node = cluster.node(1);
         Path states = Files.createDirectory(home.resolve("states"));
@@ -191,7 +191,7 @@ final class MountsIT {
     /// After the folder has moved to a separate disk, the node refuses to start and prints a command for the
     /// administrator. The test runs that command.
     @Test
-    void folderKeepsItsHistoryAfterMovingToAnotherFileSystem() throws Exception {
+    void historySurvivesMovingTheFolderToAnotherFileSystem() throws Exception {
         cluster = LocalCluster.onHomes(List.of(Files.createDirectory(home.resolve("home1"))));
         Node node = cluster.node(1);
         cluster.startAll();

@@ -25,7 +25,7 @@ final class NamesIT {
 
     /// A replication tool could mistake these names for its own internal files.
     @Test
-    void namesThatLookInternalAreReplicatedNormally() throws Exception {
+    void filesNamedLikeInternalFilesAreReplicatedNormally() throws Exception {
         Area area = SHARED.area();
         List<String> files = List.of(
                 "raft-notes.txt",
@@ -161,7 +161,7 @@ final class NamesIT {
 
     /// A symlink must never cause a node to write outside its folder.
     @Test
-    void nothingIsWrittenThroughSymlinkThatPointsOutside() throws Exception {
+    void nodeNeverWritesOutsideTheFolderThroughASymlink() throws Exception {
         Area area = SHARED.area();
         Path outside = Files.createDirectory(cluster.home().resolve("outside-" + area.name()));
         Node third = cluster.node(3);

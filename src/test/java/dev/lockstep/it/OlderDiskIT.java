@@ -44,7 +44,7 @@ final class OlderDiskIT {
 
     /// Restoring the image of a virtual machine rolls back both the folder and the state directory.
     @Test
-    void nodeCatchesUpAfterFolderAndStateAreRolledBack() throws Exception {
+    void nodeCatchesUpAfterTheWholeDiskIsRolledBack() throws Exception {
         for (Path part : List.of(older.folder(), older.state())) {
             // The node continues on a copy. The original is restored later, so that its inodes match the old
             // state.
@@ -61,7 +61,7 @@ final class OlderDiskIT {
 
     /// Restoring a backup of the state directory rolls back the state, but not the folder.
     @Test
-    void nodeCatchesUpAfterOnlyItsStateIsRolledBack() throws Exception {
+    void nodeCatchesUpAfterTheStateDirectoryIsRolledBack() throws Exception {
         run("cp", "-a", older.state(), aside.resolve(name(older.state())));
         today();
         run("rm", "-r", older.state());

@@ -25,7 +25,7 @@ final class OrderIT {
     private static final int RELEASE_FILES = 60;
 
     @Test
-    void markerFileWrittenAfterACopyArrivesLast() throws Exception {
+    void fileWrittenAfterABulkCopyArrivesLast() throws Exception {
         Area area = SHARED.area();
         Path source = SHARED.cluster().home().resolve("source");
         for (int i = 0; i < FILES; i++) {
@@ -44,7 +44,7 @@ final class OrderIT {
     /// The video segment is large and needs a separate transfer, while the small playlist is included in the Raft
     /// log.
     @Test
-    void newPlaylistArrivesAfterItsVideoSegment() throws Exception {
+    void playlistArrivesAfterTheVideoSegmentWrittenEarlier() throws Exception {
         Area area = SHARED.area();
         for (int i = 0; i < 10; i++) {
             area.write(SHARED.cluster().node(1), i + ".ts", new SelfDescribing("n1", i, 2_000_000).bytes());
@@ -95,7 +95,7 @@ final class OrderIT {
 
     /// Git creates its object files with link(2), and large objects are transferred outside the Raft log.
     @Test
-    void gitBranchArrivesAfterItsObjectsAndDeletionsAfterThePack() throws Exception {
+    void replicatedGitRepositoryNeverLacksReferencedObjects() throws Exception {
         Area area = SHARED.area();
         Path work = Files.createDirectory(SHARED.cluster().home().resolve("work"));
         String git = "git -c user.name=test -c user.email=test@example.org ";
@@ -125,7 +125,7 @@ final class OrderIT {
     }
 
     @Test
-    void blockedFileDelaysOnlyItsOwnOrderedDirectory() throws Exception {
+    void blockedFileDelaysOnlyFilesInTheSameOrderedDirectory() throws Exception {
         Area area = SHARED.area();
         LocalCluster cluster = SHARED.cluster();
         Files.createDirectories(area.on(1).resolve("app/.git"));
@@ -154,7 +154,7 @@ final class OrderIT {
     }
 
     @Test
-    void statusOfAPathNamesTheProgramThatIsStillWritingIt() throws Exception {
+    void statusNamesTheProgramThatIsStillWritingAFile() throws Exception {
         Area area = SHARED.area();
         try (AutoCloseable _ = keepOpen(area.on(3).resolve("upload"), "a part")) {
             assertThat(status(area, "upload"))

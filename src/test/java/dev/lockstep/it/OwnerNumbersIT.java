@@ -44,7 +44,7 @@ final class OwnerNumbersIT {
 
     /// The files exist before the cluster is created.
     @Test
-    void numericOwnersSettingOnAllNodesAppliesToExistingFiles() throws Exception {
+    void numericOwnersSettingAppliesToPreexistingFiles() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3)) {
             Shell.in(Files.createDirectories(cluster.node(1).folder()), FILES);
             for (Node node : cluster.nodes()) {
@@ -63,7 +63,7 @@ final class OwnerNumbersIT {
     }
 
     @Test
-    void joiningServersKeepNumericOwnersWithOrWithoutTheSetting() throws Exception {
+    void joiningServersAdoptNumericOwnersFromTheCluster() throws Exception {
         assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
         try (Servers servers = Servers.with(3)) {
             Server one = servers.server(1);
@@ -87,7 +87,7 @@ final class OwnerNumbersIT {
 
     /// Without CAP_FSETID, the kernel silently drops the setgid bit.
     @Test
-    void setgidBitThatOneNodeCannotSetIsKeptOnOtherNodes() throws Exception {
+    void setgidBitSurvivesEvenIfOneNodeCannotSetTheBit() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(2)) {
             Node weak = cluster.node(2);
             cluster.node(1).startUnder(WITH_SETTING);
@@ -104,7 +104,7 @@ final class OwnerNumbersIT {
 
     /// node3 is down during the switch, and learns of it from a snapshot.
     @Test
-    void runningClusterSwitchesToNumericOwnersAndConvertsOnRequest() throws Exception {
+    void runningClusterCanSwitchToNumericOwners() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3, SHORT_LOG).embedding(1, 2, 3)) {
             Node first = cluster.node(1);
             Node away = cluster.node(3);

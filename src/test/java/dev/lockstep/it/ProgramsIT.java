@@ -27,7 +27,7 @@ final class ProgramsIT {
 
     @ParameterizedTest
     @CsvSource({"0, 10", "20000, 10000", "900000, 100000", "2000000, 5000000"})
-    void readerOfAGrowingFileGetsEachByteOnceAndHistoryHasAllRevisions(int first, int more) throws Exception {
+    void programTailingAReplicatedFileReadsEachByteOnce(int first, int more) throws Exception {
         Area area = SHARED.area();
         List<String> revisions = new ArrayList<>(List.of("0".repeat(first)));
         area.append(cluster.node(1), "app.log", revisions.getLast());
@@ -50,7 +50,7 @@ final class ProgramsIT {
     }
 
     @Test
-    void fileThatGrowsAndChangesInTheMiddleIsReplacedAtomically() throws Exception {
+    void growingFileIsReplacedAtomicallyIfEarlierBytesChange() throws Exception {
         Area area = SHARED.area();
         String half = "0".repeat(1_000_000);
         area.write(cluster.node(1), "f", half + "a" + half);
@@ -65,7 +65,7 @@ final class ProgramsIT {
     }
 
     @Test
-    void hardLinkToAGrowingFileKeepsItsOldContent() throws Exception {
+    void replicatedAppendDoesNotModifyOtherHardLinks() throws Exception {
         Area area = SHARED.area();
         String text = "0".repeat(2_000_000);
         area.write(cluster.node(1), "f", text);
@@ -80,7 +80,7 @@ final class ProgramsIT {
     }
 
     @Test
-    void newHardLinkToAnEmptyFileIsReplicatedWithoutWaitingForAClose() throws Exception {
+    void newHardLinkToAnEmptyFileIsReplicatedPromptly() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "cached", "");
         area.awaitContent("cached", "");

@@ -64,7 +64,7 @@ final class RacesIT {
     /// Blocks are overwritten repeatedly, and the file is truncated and extended, while the node hashes and sends
     /// it.
     @Test
-    void fileRewrittenDuringTransferArrivesWithItsFinalContent() throws Exception {
+    void fileRewrittenDuringTransferArrivesWithTheFinalContent() throws Exception {
         Area area = SHARED.area();
         Path file = area.on(first).resolve("f");
         Random random = new Random(5);
@@ -164,7 +164,7 @@ final class RacesIT {
     }
 
     @Test
-    void readerWithAnOpenFileSeesOneVersionWhileFiftyNewerOnesArrive() throws Exception {
+    void openFileKeepsTheOldContentWhileNewVersionsArrive() throws Exception {
         Area area = SHARED.area();
         byte[] version = new SelfDescribing("node1", 0, 300_000).bytes();
         area.write(first, "f", version);

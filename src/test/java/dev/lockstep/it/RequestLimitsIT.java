@@ -114,7 +114,7 @@ final class RequestLimitsIT {
 
     @ParameterizedTest
     @CsvSource({"PUT /v1/files/upload, 1000000, 40000", "POST /v1/sync, 65000, 64000"})
-    void slowBodiesAreRefusedBeforeTheyFillTheHeap(String request, int length, int sent) throws Exception {
+    void slowRequestBodiesCannotExhaustTheHeap(String request, int length, int sent) throws Exception {
         Set<Integer> statuses = new TreeSet<>();
         for (int i = 0; i < CLIENTS; i++) {
             Socket client = stall(head(
@@ -136,7 +136,7 @@ final class RequestLimitsIT {
     }
 
     @Test
-    void slowDownloadsAreRefusedBeforeTheyFillTheHeap() throws Exception {
+    void slowDownloadsCannotExhaustTheHeap() throws Exception {
         Shell.in(node().folder(), "head -c 6000000 /dev/urandom > download");
         assertReplicates();
         Set<Integer> statuses = new TreeSet<>();
@@ -149,7 +149,7 @@ final class RequestLimitsIT {
     }
 
     @Test
-    void unreadListingsAndLargeSearchesDoNotExhaustTheHeap() throws Exception {
+    void unreadListAndSearchResponsesDoNotExhaustTheHeap() throws Exception {
         Path many = Files.createDirectories(node().folder().resolve("many"));
         for (int i = 0; i < 2_000; i++) {
             Files.createFile(many.resolve("x".repeat(240) + i));
@@ -209,7 +209,7 @@ final class RequestLimitsIT {
     }
 
     @Test
-    void pathsBeyondTheLimitsAreRefusedAndADeepValidPathWorks() throws Exception {
+    void overlyLongOrDeepPathsAreRefused() throws Exception {
         node().httpApi().put("moved", new byte[1]);
         Map<String, Integer> targets = new LinkedHashMap<>();
         targets.put("d/".repeat(30_000) + "x", 400);

@@ -97,7 +97,7 @@ final class RestartIT {
     }
 
     @Test
-    void changesMadeWhileTheNodeIsDownAreReplicatedAfterItsRestart() throws Exception {
+    void changesMadeWhileANodeIsDownAreReplicatedLater() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), """
                 mkdir d e
@@ -134,7 +134,7 @@ final class RestartIT {
 
     /// A node that was down must neither restore deleted files nor delete files that another node has edited.
     @Test
-    void returningNodeNeitherRevivesDeletedFilesNorDeletesEditedFiles() throws Exception {
+    void restartedNodeDoesNotUndoRemoteDeletionsOrEdits() throws Exception {
         Area area = SHARED.area();
         for (String name : List.of("gone", "edited", "stays")) {
             area.write(cluster.node(1), name, "old");
@@ -155,7 +155,7 @@ final class RestartIT {
     /// A file is moved into a new directory that takes the file's old name. Each of the two steps depends on the
     /// other, so the node can apply neither of them first.
     @Test
-    void returningNodeMovesFilesIntoDirectoriesThatTookTheirNames() throws Exception {
+    void restartedNodeMovesAFileIntoASameNamedDirectory() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), """
                 for f in same other deep twice into; do printf "content of $f" > $f; done

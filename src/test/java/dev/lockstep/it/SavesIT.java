@@ -29,7 +29,7 @@ final class SavesIT {
     /// Each style of saving is a script that leaves the text `new` in the file `f`. None of its temporary files
     /// may remain.
     @Test
-    void everyWayOfSavingLeavesOnlyTheFileWithItsNewContent() throws Exception {
+    void everyWayOfSavingIsReplicatedWithoutLeftoverFiles() throws Exception {
         Area area = SHARED.area();
         Map<String, String> styles = new LinkedHashMap<>();
         styles.put("truncate", "printf new > f");
@@ -68,7 +68,7 @@ final class SavesIT {
 
     /// Three files rotate their names, using a temporary name.
     @Test
-    void cycleOfThreeRenamesMovesEachContent() throws Exception {
+    void rotatingTheNamesOfThreeFilesIsReplicated() throws Exception {
         Area area = SHARED.area();
         for (String name : List.of("a", "b", "c")) {
             area.write(cluster.node(1), name, "content of " + name);
@@ -103,7 +103,7 @@ final class SavesIT {
 
     /// The file is unreadable only if the test runs as an ordinary user, because root can read every file.
     @Test
-    void unreadableFileArrivesOnceItCanBeRead() throws Exception {
+    void unreadableFileIsReplicatedAfterBecomingReadable() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), "umask 777 && printf secret > f 2>/dev/null || true");
         area.write(cluster.node(1), "other", "goes on");
@@ -175,7 +175,7 @@ final class SavesIT {
 
     /// Some programs rename a file with link(2) followed by unlink(2).
     @Test
-    void linkThenUnlinkArrivesAsTheNewName() throws Exception {
+    void fileRenamedByLinkAndUnlinkArrivesUnderTheNewName() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         for (int i = 0; i < 20; i++) {

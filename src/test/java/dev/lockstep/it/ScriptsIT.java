@@ -74,7 +74,7 @@ final class ScriptsIT {
     }
 
     @Test
-    void clusterManagerStartsShowsRestartsStopsAndCleansACluster() throws Exception {
+    void clusterManagerScriptControlsTheWholeClusterLifecycle() throws Exception {
         assertCode(manager("status"), 1);
         Shell.Ended started = start();
         assertCode(started, 0);

@@ -61,7 +61,7 @@ final class SetUpIT {
     }
 
     @Test
-    void onlyAddressOfTheServerIsUsedWithoutADefaultRoute() throws Exception {
+    void serverWithOneAddressNeedsNoDefaultRoute() throws Exception {
         one.start(init(one));
         assertThat(one.log()).contains("peers on " + one.address() + ":8001");
         two.join(one.invite());
@@ -69,7 +69,7 @@ final class SetUpIT {
     }
 
     @Test
-    void replacingAWritingReaderPrintsAJoinCommandWithTheSameRole() throws Exception {
+    void joinCommandForAReplacedReaderKeepsTheRoleOptions() throws Exception {
         one.start(init(one));
         two.start(two.joining(one.invite(), "--reader", "--writes"));
         Await.byCommand(
@@ -82,7 +82,7 @@ final class SetUpIT {
     }
 
     @Test
-    void reloadAppliesReloadableSettingsAndListsThoseThatNeedARestart() throws Exception {
+    void reloadAppliesChangedSettingsOrAsksForARestart() throws Exception {
         one.start(init(one, "--check-every", "0d"));
         assertThat(one.done("reload")).startsWith("lockstep: nothing changed");
         assertThat(one.done("status", "--json")).contains("\"isOn\":false");
@@ -253,7 +253,7 @@ final class SetUpIT {
 
     /// The files of a stopped demo still name its API port, which another node now uses.
     @Test
-    void nodeOnAReusedPortIsNotMistakenForAStoppedNode() throws Exception {
+    void statusDetectsAStoppedNodeDespiteAReusedPort() throws Exception {
         one.start(init(one));
         Path data = one.folder().resolveSibling("data");
         Path stopped = Files.createDirectories(data.resolve(".lockstep/node1"));
@@ -265,7 +265,7 @@ final class SetUpIT {
     }
 
     @Test
-    void recoveringARunningNodeSaysToStopItFirst() throws Exception {
+    void recoverCommandRefusesWhileTheNodeIsRunning() throws Exception {
         one.start(init(one));
         Shell.Ended ended = one.run("recover", "--yes");
         assertThat(ended.code()).isEqualTo(1);

@@ -128,7 +128,7 @@ final class SeveralFoldersIT {
     }
 
     @Test
-    void folderWithOtherMembersCanBeRemovedOnlyAfterItsNodeHasLeft() throws Exception {
+    void sharedFolderCanBeRemovedOnlyAfterLeavingTheCluster() throws Exception {
         startBoth();
         Path other = Files.createDirectory(home.resolve("other"));
         String config = " --config " + other.resolve("other.toml");
@@ -197,7 +197,7 @@ final class SeveralFoldersIT {
     }
 
     @Test
-    void credentialIsValidForAllFoldersOnlyOnRequest() throws Exception {
+    void credentialCoversAllFoldersOnlyWithTheAllFoldersOption() throws Exception {
         startBoth();
         String one = done("access add one --role read").strip();
         String all = done("access add all --role read --all-folders").strip();

@@ -66,7 +66,7 @@ final class StoppingIT {
     /// Without the final syncfs, the node would treat the next boot as a power loss, and would revert the
     /// deletions and renames of its last seconds.
     @Test
-    void stoppingNodeWaitsForItsFinalSyncOnASlowDisk() throws Exception {
+    void shutdownWaitsUntilASlowDiskIsFlushed() throws Exception {
         LocalCluster cluster = SHARED.cluster();
         Node slow = cluster.node(3);
         slow.kill9();
@@ -93,7 +93,7 @@ final class StoppingIT {
     // --- demo ---
 
     @Test
-    void demoPrintsSuggestionsAndStopsItsNodesOnCtrlC() throws Exception {
+    void ctrlCStopsAllNodesOfTheDemo() throws Exception {
         try (Demo demo = Demo.start(home)) {
             assertThat(demo.nodes()).hasSize(3).allMatch(ProcessHandle::isAlive);
             assertThat(demo.output()).contains("data/node1/hello.txt", "./lockstep status", "Ctrl-C", "leader");

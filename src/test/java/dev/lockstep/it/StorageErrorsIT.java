@@ -116,7 +116,7 @@ final class StorageErrorsIT {
     }
 
     @Test
-    void fullDiskIsReportedOnItsOwnNodeAndOnOtherNodes() throws Exception {
+    void fullDiskIsReportedLocallyAndOnOtherNodes() throws Exception {
         foundInThisJvm(Disk.ext4(home, "small", 256));
         long freeBytes = disk.root().toFile().getUsableSpace();
         Path filler = disk.root().resolve("filler");
@@ -144,7 +144,7 @@ final class StorageErrorsIT {
     }
 
     @Test
-    void writeErrorOtherThanAFullDiskIsListedAndRetried() throws Exception {
+    void failedWriteIsShownInStatusAndRetried() throws Exception {
         found(Disk.ext4(home, "small", 256));
         victim.limitFileSize("9000000");
         area.write(other, "large", new SelfDescribing("large", 1, 10_000_000).bytes());
@@ -161,7 +161,7 @@ final class StorageErrorsIT {
     }
 
     @Test
-    void diskWithoutInodesHarmsNoFileAndNoOtherNode() throws Exception {
+    void runningOutOfInodesHarmsNoFileAndNoOtherNode() throws Exception {
         found(Disk.madeBy(home, "few", 96, "mkfs.ext4 -q -F -N 700"));
         Path filler = Files.createDirectory(disk.root().resolve("filler"));
         Shell.run(filler, List.of("sh", "-c", "i=0; while : > f$i; do i=$((i+1)); done"), SOON);
@@ -172,7 +172,7 @@ final class StorageErrorsIT {
     }
 
     @Test
-    void tooFewDescriptorsHarmNoFileAndNoOtherNode() throws Exception {
+    void runningOutOfFileDescriptorsHarmsNoFileAndNoOtherNode() throws Exception {
         found(Disk.ext4(home, "plain", 256));
         victim.limitDescriptors(60);
         goesOnWithoutTheVictim(600, 400);
@@ -207,7 +207,7 @@ final class StorageErrorsIT {
 
     /// The node must not acknowledge anything that it could not write. It exits, and the other nodes continue.
     @Test
-    void nodeExitsWhenItCannotWriteItsLog() throws Exception {
+    void nodeExitsIfTheRaftLogCannotBeWritten() throws Exception {
         found(Disk.ext4(home, "failing", 256));
         victim.term();
         victim.writeTo(home);
@@ -299,7 +299,7 @@ final class StorageErrorsIT {
 
     /// The file is truncated repeatedly while the node is reading it.
     @Test
-    void truncatingAFileWhileTheNodeReadsItDoesNoHarm() throws Exception {
+    void truncatingAFileThatTheNodeIsReadingDoesNoHarm() throws Exception {
         foundInThisJvm(Disk.ext4(home, "plain", 256));
         byte[] large = new SelfDescribing("n", 1, 8_000_000).bytes();
         for (int round = 0; round < Effort.of(10, 30); round++) {

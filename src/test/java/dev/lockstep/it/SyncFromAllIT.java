@@ -20,7 +20,7 @@ final class SyncFromAllIT {
     private static final Duration SOON = Duration.ofMinutes(1);
 
     @Test
-    void filesJustSavedOnAnotherServerHaveArrivedWhenSyncReturns() throws Exception {
+    void syncWaitsForFilesJustSavedOnAnotherServer() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), """
                 mkdir job

@@ -44,7 +44,7 @@ final class TreesIT {
     }
 
     @Test
-    void renamesMoveTheContentAndLeaveNothingBehind() throws Exception {
+    void renamesAreReplicatedWithoutLeavingOldNames() throws Exception {
         Area area = SHARED.area();
         Files.createDirectory(area.on(1).resolve("d"));
         for (String name : List.of("plain", "mover", "x", "y", "over", "under")) {
@@ -111,7 +111,7 @@ final class TreesIT {
 
     /// A directory is moved on one node while files in it are edited on another node.
     @Test
-    void editsFollowAConcurrentlyMovedDirectory() throws Exception {
+    void editsAreKeptWhenAnotherNodeMovesTheDirectory() throws Exception {
         Area area = SHARED.area();
         Files.createDirectory(area.on(1).resolve("old"));
         List<String> paths = new ArrayList<>(List.of("new"));
@@ -138,7 +138,7 @@ final class TreesIT {
     /// Covers both orders. The changes of the paused node are committed last: a rename of one directory and a
     /// deletion of the other.
     @Test
-    void directoryRenamedOnOneNodeAndDeletedOnAnotherKeepsItsFiles() throws Exception {
+    void filesSurviveAConcurrentRenameAndDeletionOfTheirDirectory() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         for (String directory : List.of("renamed-last", "deleted-last")) {
@@ -198,7 +198,7 @@ final class TreesIT {
     }
 
     @Test
-    void editsBelowRenamedAndSwappedDirectoriesHaveTheRightPaths() throws Exception {
+    void editsInRenamedDirectoriesArriveAtTheRightPaths() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), "mkdir d p q && printf 1 > d/f && printf p > p/f && printf q > q/f");
         cluster.awaitSame(SOON);
@@ -277,7 +277,7 @@ final class TreesIT {
     }
 
     @Test
-    void repeatedlyRecreatedDirectoryContainsOnlyItsLastFile() throws Exception {
+    void repeatedlyRecreatedDirectoryContainsOnlyTheLatestFile() throws Exception {
         Area area = SHARED.area();
         int last = Effort.of(200, 1000) - 1;
         for (int i = 0; i <= last; i++) {

@@ -61,7 +61,7 @@ final class UpIT {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void fiveSimultaneousServersFormOneClusterDespitePartitionsAndKills(int seed) throws Exception {
+    void fiveServersStartedTogetherFormOneClusterDespiteFaults(int seed) throws Exception {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L);
         Server[] all = IntStream.rangeClosed(1, 5).mapToObj(servers::server).toArray(Server[]::new);
         for (Server server : all) {
@@ -89,7 +89,7 @@ final class UpIT {
     }
 
     @Test
-    void serversJoinAreReinstalledAndLeave() throws Exception {
+    void serversCanJoinRejoinAfterReinstallationAndLeave() throws Exception {
         Server one = servers.server(1);
         Server two = servers.server(2);
         Server three = servers.server(3);
@@ -129,7 +129,7 @@ final class UpIT {
     }
 
     @Test
-    void memberWhoseSecretFileHasOnlyCommentsRunsButAdmitsNobody() throws Exception {
+    void memberWithoutAUsableSecretRunsButAdmitsNoServers() throws Exception {
         Server member = servers.server(1);
         Server newcomer = servers.server(2);
         Path own = Files.copy(secret, servers.home().resolve("own"));

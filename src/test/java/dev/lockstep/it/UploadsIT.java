@@ -45,7 +45,7 @@ final class UploadsIT {
     }
 
     @Test
-    void exactlyOneOfManyConcurrentCreationsOfAPathSucceeds() throws Exception {
+    void onlyOneConcurrentRequestToCreateAFileSucceeds() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -85,7 +85,7 @@ final class WanLinkIT {
     }
 
     @Test
-    void rateLimitIsReloadedAndStatusShowsTheTransfer() throws Exception {
+    void changedRateLimitAppliesWithoutARestart() throws Exception {
         String unlimited = Files.readString(one.configuration());
         Files.writeString(one.configuration(), unlimited + "send-rate = \"1Mbit\"\n");
         byte[] video = new byte[30 << 20];
@@ -121,7 +121,7 @@ final class WanLinkIT {
     }
 
     @Test
-    void pinnedLeaderLeadsAgainAfterARestart() throws Exception {
+    void pinnedLeaderRegainsLeadershipAfterARestart() throws Exception {
         Server three = servers.add();
         three.join(one.invite());
         assertThat(two.done("transfer-leader", "--pin", "server2")).contains("server2 leads, and is pinned");

@@ -129,7 +129,7 @@ final class WatchIT {
     }
 
     @Test
-    void nodeReportsExhaustedInotifyWatchesAndStillConverges() throws Exception {
+    void replicationContinuesWhenInotifyWatchesRunOut() throws Exception {
         Area area = SHARED.area();
         makeDirectories(area.on(1), 200);
         cluster.awaitSame(SOON);
@@ -161,7 +161,7 @@ final class WatchIT {
     }
 
     @Test
-    void nodeFallsBackToScanningWithoutAnInotifyInstance() throws Exception {
+    void nodeFallsBackToScanningIfInotifyIsUnavailable() throws Exception {
         Area area = SHARED.area();
         Node first = cluster.node(1);
         restartLimited(first, "max_inotify_instances", 0);
@@ -230,7 +230,7 @@ final class WatchIT {
 
     /// New versions must arrive while the file is being written, not only when the writer pauses.
     @Test
-    void continuouslyWrittenFileIsReplicatedWhileItGrows() throws Exception {
+    void continuouslyWrittenFileIsReplicatedWhileStillGrowing() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "log", "");
         area.awaitContent("log", "");
@@ -274,7 +274,7 @@ final class WatchIT {
 
     /// A tree is moved into the folder, and more files are created in it immediately afterwards.
     @Test
-    void treeMovedIntoTheFolderWhileBeingFilledArrivesCompletely() throws Exception {
+    void filesCreatedInANewlyMovedTreeAreNotMissed() throws Exception {
         Area area = SHARED.area();
         Path outside = Files.createDirectory(cluster.home().resolve("outside-" + area.name()));
         for (int round = 0; round < 20; round++) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class WitnessIT {
     @Test
-    void returningServerCatchesUpFromTheWitnessAlone() throws Exception {
+    void restartedServerCatchesUpFromTheWitnessAlone() throws Exception {
         Assumptions.assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
         try (Servers servers = Servers.with(3)) {
             Server one = servers.server(1);

@@ -70,7 +70,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void clusterKeepsThreeVotersWhileServersRenewKeysLeaveAndDie() throws IOException, InterruptedException {
+    void clusterKeepsThreeVotersDespiteMembershipChanges() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 6, MemberRoutine::withVoterSlots)).isEmpty();
     }
 
@@ -102,7 +102,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void versionsRevertedOnAReaderRemainInTheHistory() throws IOException, InterruptedException {
+    void localEditsRevertedOnAReadOnlyNodeRemainInTheHistory() throws IOException, InterruptedException {
         assertThat(Soak.run(
                         1,
                         DRAWN,
@@ -121,7 +121,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void replicatedNumericOwnersAreNotProposedAsLocalEdits() throws IOException, InterruptedException {
+    void replicatedOwnerChangesAreNotMistakenForLocalEdits() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 5, seed -> SimulatedOwners.addedTo(ScriptWriter.ofOneWriter(seed))))
                 .isEmpty();
     }
@@ -153,7 +153,7 @@ final class ClusterSimulationTest {
 
     /// A machine's folder is restored from an image, either alone or together with the state directory.
     @Test
-    void restoredDiskChangesNothingInTheCluster() throws IOException, InterruptedException {
+    void restoredDiskImageRevertsNoFilesInTheCluster() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 2, VmFaults::restoreChangesNothing)).isEmpty();
     }
 
@@ -174,7 +174,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void newMembersAlsoCompleteAnErasure() throws IOException, InterruptedException {
+    void erasureAlsoCompletesOnNewMembers() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 5, seed -> ErasureOracle.addedTo(MemberRoutine.script(seed))))
                 .isEmpty();
     }
@@ -212,7 +212,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void shrinkingReducesAScriptToTheLineThatCausesTheViolation() {
+    void shrinkingReducesAFailingScriptToTheFaultyLine() {
         Script script = ScriptWriter.write(7, Soak.OPTIONS);
         Script.Line wanted = script.lines().get(script.lines().size() / 2);
         Script shortest = new Shrinking(tried -> tried.lines().contains(wanted)).shrink(script);

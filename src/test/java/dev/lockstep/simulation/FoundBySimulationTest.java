@@ -63,13 +63,13 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void largeFileKeepsItsCommitOrderIfScannedWhileBeingRead() {
+    void rescanDoesNotChangeTheCommitOrderOfALargeFile() {
         assertThat(Simulation.run(Routine.COPY.write(193), snapshots, null).violations())
                 .isEmpty();
     }
 
     @Test
-    void editWithUnchangedSizeAndMtimeIsDetectedDuringAPendingRename() {
+    void mtimePreservingEditIsDetectedDuringAnUncommittedRename() {
         acts(700, 1, new UserStep.Open(1, at("~a"), UserStep.Opening.TRUNCATE), 0);
         acts(700, 1, new UserStep.Write(1, 5, 1), 5);
         acts(700, 1, new UserStep.Close(1), 0);
@@ -79,7 +79,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void editWithUnchangedSizeAndMtimeIsDetectedBetweenWriteAndIndexUpdate() {
+    void mtimePreservingEditOfAJustReceivedFileIsDetected() {
         acts(2663.087, 1, new UserStep.Sneak(at("a"), 2), 7);
         acts(2664.092, 3, new UserStep.Open(2, at("~a"), UserStep.Opening.TRUNCATE), 22);
         acts(2664.092, 3, new UserStep.Write(2, 3, 2), 28);
@@ -107,7 +107,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryCanTakeTheNameOfADirectoryMovedIntoIt() {
+    void parentDirectoryCanTakeOverTheFormerNameOfASubdirectory() {
         happens(19.727, new Happening.Weather(true));
         acts(700, 2, new UserStep.MakeDirectories(at("c")), 16);
         acts(938.992, 1, new UserStep.MakeDirectories(at("c")), 0);
@@ -132,7 +132,7 @@ final class FoundBySimulationTest {
     /// The disk reports only once that it lost data. A node that trusted the next successful sync would later
     /// mistake the damaged file for a local edit.
     @Test
-    void fileDamagedByADiskFailureIsNotProposedAfterALaterSyncSucceeds() {
+    void fileDamagedByADiskFailureIsNotReplicated() {
         for (int i = 0; i < 9; i++) {
             acts(700 + i, 2, new UserStep.Open(1, at("f" + i), UserStep.Opening.TRUNCATE), 0);
             acts(700 + i, 2, new UserStep.Write(1, 1, 3), 0);
@@ -147,7 +147,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryIsNotDeletedWhenAPowerLossRestoresTheFileItReplaced() {
+    void directoryThatReplacedAFileSurvivesAPowerLoss() {
         acts(700, 2, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 12);
         acts(700, 2, new UserStep.Write(1, 1, 1), 17);
         acts(700, 2, new UserStep.Write(1, 2, 2), 3);
@@ -158,7 +158,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void tornFileIsNotMovedBeforeItsContentIsVerified() {
+    void damagedFileIsVerifiedBeforeARemoteRenameIsApplied() {
         acts(700, 2, new UserStep.Open(1, at("~c"), UserStep.Opening.TRUNCATE), 0);
         acts(700.826, 2, new UserStep.Write(1, 1, 2), 0);
         happens(1533.615, new Happening.PowerLost(1, 0));
@@ -169,7 +169,7 @@ final class FoundBySimulationTest {
     /// The second power loss damages the repaired file and also loses the index record of the repair. The record
     /// that remains describes the damage from the first power loss.
     @Test
-    void repairedFileDamagedByASecondPowerLossIsNotProposed() {
+    void fileDamagedByTwoPowerLossesIsNotReplicated() {
         acts(700, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
         acts(700, 1, new UserStep.Write(1, 1, 1), 0);
         acts(700, 1, new UserStep.Close(1), 0);
@@ -181,7 +181,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void tornFileIsNotProposedAfterAnotherNodeChangedItsMtime() {
+    void damagedFileIsNotReplicatedAfterARemoteMtimeChange() {
         happens(1527.656, new Happening.PowerLostEverywhere());
         happens(1577.656, new Happening.Started(1));
         happens(1577.656, new Happening.Started(3));
@@ -196,7 +196,7 @@ final class FoundBySimulationTest {
     /// needs the file's name, and the file needs the directory.
     @ParameterizedTest
     @ValueSource(strings = {"a/x", "a/b/x", "a/a"})
-    void fileCanMoveIntoANewDirectoryThatTakesItsName(String last) {
+    void fileCanMoveIntoANewDirectoryOfTheSameName(String last) {
         acts(700, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
         acts(700, 1, new UserStep.Write(1, 1, 1), 0);
         acts(700, 1, new UserStep.Close(1), 0);
@@ -211,7 +211,7 @@ final class FoundBySimulationTest {
     /// A file `a` is moved into a new directory `a`. Each run kills node 3 at another disk operation of that
     /// change.
     @Test
-    void killWhileAFileMovesIntoADirectoryOfTheSameNameLosesNothing() {
+    void crashWhileMovingAFileIntoASameNamedDirectoryLosesNothing() {
         for (int step = 1; step < 60; step++) {
             lines.clear();
             acts(700, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
@@ -232,7 +232,7 @@ final class FoundBySimulationTest {
     /// needs the directory's name, and the directory cannot be removed until the entry has left it.
     @ParameterizedTest
     @ValueSource(strings = {"a/x", "a/b/x", "a/a"})
-    void entryCanReplaceTheDirectoryThatContainedIt(String first) {
+    void fileOrDirectoryCanReplaceItsParentDirectory(String first) {
         for (boolean isDirectory : new boolean[] {false, true}) {
             lines.clear();
             aNodeIsAwayWhile(at(first), isDirectory);
@@ -245,7 +245,7 @@ final class FoundBySimulationTest {
     /// change.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void killWhileAnEntryReplacesItsParentDirectoryLosesNothing(boolean isDirectory) {
+    void crashWhileAChildReplacesItsParentDirectoryLosesNothing(boolean isDirectory) {
         for (int step = 1; step < 60; step++) {
             lines.clear();
             aNodeIsAwayWhile(at("a/b/x"), isDirectory);
@@ -259,7 +259,7 @@ final class FoundBySimulationTest {
     /// The directory `a` becomes `a/old` inside a new directory `a`. A program on node 2 saves a file in `a`
     /// while that node is carrying out the move.
     @Test
-    void fileSavedWhileItsDirectoryIsBeingMovedIsReplicated() {
+    void fileSavedDuringAMoveOfTheParentDirectoryIsReplicated() {
         for (int operation = 1; operation < 90; operation += Effort.of(4, 1, 1)) {
             lines.clear();
             acts(700, 1, new UserStep.MakeDirectories(at("a")), 0);
@@ -286,7 +286,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryMovedBelowItsOldPathIsNotRecordedInsideItself() {
+    void nestedDirectoryMovesCreateNoCycleInTheFolderIndex() {
         happens(798.662, new Happening.Deaf(2));
         acts(1555.788, 3, new UserStep.MakeDirectories(at("a/b")), 0);
         acts(3514.895, 2, new UserStep.Rename(at("a"), at("t"), RenameMode.REPLACE), 23);
@@ -327,7 +327,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void nodesConvergeWhenAFileAndADirectoryAreSwappedWhileTheirParentsMove() {
+    void nodesConvergeAfterNestedSwapsOfFilesAndDirectories() {
         acts(866.967, 1, new UserStep.MakeDirectories(at("b/b")), 2);
         acts(866.967, 3, new UserStep.MakeDirectories(at("a")), 25);
         acts(1166.201, 2, new UserStep.Open(2, at("a/a"), UserStep.Opening.EXCLUSIVE), 0);
@@ -339,7 +339,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void entryIsWrittenAgainIfAMoveOverwritesItsIndexRecord() {
+    void fileIsWrittenAgainAfterAMoveOverwritesItsIndexRecord() {
         acts(700, 2, new UserStep.MakeDirectories(at("a/c")), 7);
         happens(2654.566, new Happening.Weather(true));
         happens(3396.271, new Happening.LeaderChanges(1));
@@ -358,7 +358,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsWrittenEvenIfItsOutdatedLocalPathIsIgnored() {
+    void movedFileIsReplicatedEvenIfTheOldPathIsIgnored() {
         acts(700, 1, new UserStep.MakeDirectories(at("a")), 8);
         acts(835.491, 2, new UserStep.Open(2, at("a/b"), UserStep.Opening.TRUNCATE), 34);
         happens(1416.255, new Happening.Killed(2, 0));
@@ -478,7 +478,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryMovedBackBeforeItsMoveIsCommittedIsNotLost() {
+    void directoryRenamedAndQuicklyRenamedBackIsNotLost() {
         acts(700, 3, new UserStep.MakeDirectories(at("b")), 0);
         acts(1049.959, 3, new UserStep.MakeDirectories(at("c")), 0);
         acts(2917.846, 5, new UserStep.Rename(at("b"), at("c"), RenameMode.REPLACE), 0);
@@ -487,7 +487,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void movedDirectoryIsIdentifiedAfterAPowerLossDropsItsIndexUpdate() {
+    void movedDirectoryIsRecognizedAfterAPowerLoss() {
         acts(4190.574, 2, new UserStep.MakeDirectories(at("c")), 0);
         happens(4832.897, new Happening.PowerLost(1, 0));
         acts(5550.298, 3, new UserStep.Open(2, at("c/c"), UserStep.Opening.TRUNCATE), 29);
@@ -509,7 +509,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void tornFileIsNotProposedAfterItsEntryWasDeleted() {
+    void damagedFileIsNotReplicatedAfterARemoteDeletion() {
         acts(2142.987, 3, new UserStep.MakeDirectories(at("a/a")), 0);
         happens(2445.386, new Happening.PowerLost(1, 0));
         happens(2495.386, new Happening.Started(1));
@@ -527,7 +527,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void duplicateFileIsNotProposedAfterAPowerLossRevertsADirectoryRename() {
+    void directoryRenameUndoneByAPowerLossDuplicatesNoFile() {
         acts(700, 2, new UserStep.MakeDirectories(at("b")), 2);
         acts(700, 2, new UserStep.Open(1, at("b/a"), UserStep.Opening.TRUNCATE), 1);
         acts(723.368, 2, new UserStep.Write(1, 1, 1), 17);
@@ -540,7 +540,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void tornFileThatWasSwappedWithAnotherFileIsNotProposed() {
+    void damagedFileIsNotReplicatedAfterANameSwap() {
         acts(711.344, 1, new UserStep.Open(1, at("c"), UserStep.Opening.APPEND), 5);
         acts(711.344, 1, new UserStep.Write(1, 1, 2), 0);
         acts(876.523, 2, new UserStep.Open(2, at("b"), UserStep.Opening.TRUNCATE), 0);
@@ -552,7 +552,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryThatReappearsAfterAPowerLossIsNotMistakenForItsReplacement() {
+    void directoryRevivedByAPowerLossIsNotMistakenForTheNewDirectory() {
         acts(700, 3, new UserStep.MakeSymlink(at("a"), "b/a"), 0);
         acts(803.691, 4, new UserStep.RemoveTree(at("a")), 9);
         acts(819.749, 4, new UserStep.MakeDirectories(at("a/a")), 0);
@@ -566,7 +566,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void indexDoesNotAlternateBetweenTwoDirectoriesWithTheSameName() {
+    void twoDirectoriesWithTheSameNameCauseNoEndlessIndexUpdates() {
         acts(700, 3, new UserStep.MakeDirectories(at("b")), 0);
         acts(700, 2, new UserStep.MakeDirectories(at("a/b")), 0);
         happens(4820.977, new Happening.CutOff(3));
@@ -576,7 +576,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void conflictCopyOfAFileExemptFromIgnoreRulesIsNotIgnored() {
+    void conflictCopyIsNotIgnoredIfTheOriginalIsNotIgnored() {
         acts(700, 3, new UserStep.MakeDirectories(at("a")), 2);
         acts(1060.696, 3, new UserStep.Open(1, at("a/b"), UserStep.Opening.TRUNCATE), 0);
         acts(1061.068, 3, new UserStep.Write(1, 1, 2), 0);
@@ -587,7 +587,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void ignoreRulesAlsoUseTheCatalogPathOfADirectoryWhoseMoveIsBlocked() {
+    void ignoreRulesAlsoMatchTheDestinationOfABlockedMove() {
         acts(3975.618, 3, new UserStep.MakeDirectories(at("a/a/a/a")), 0);
         acts(6610.837, 3, new UserStep.Open(3, at("a/a/a/a/a"), UserStep.Opening.TRUNCATE), 0);
         acts(7399.835, 1, new UserStep.SaveRules("/a/*\n!/a/b\n"), 11);
@@ -619,7 +619,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void mtimeSetJustAfterTheNodeUpdatedTheFileIsProposed() {
+    void mtimeChangeOnAJustUpdatedFileIsReplicated() {
         acts(7984.636, 3, new UserStep.Open(9, at("b"), UserStep.Opening.TRUNCATE), 0);
         acts(17442.168, 1, new UserStep.Touch(at("b"), 2850678971L), 4);
         acts(17442.168, 5, new UserStep.ChangeMode(at("b"), 0755), 0);
@@ -627,7 +627,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void changeBlockedByAnIgnoredEntryIsRetriedLater() {
+    void changeBlockedByAnIgnoredFileIsRetriedLater() {
         acts(700.883, 4, new UserStep.MakeDirectories(at("a")), 8);
         acts(5165.299, 4, new UserStep.SaveRules("*~\nt\n"), 33);
         happens(7718.119, new Happening.Deaf(4));
@@ -638,7 +638,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void syncPointWaitsUntilDamagedFilesAreRepaired() {
+    void durabilityCheckpointWaitsUntilDamagedFilesAreRepaired() {
         acts(700, 5, new UserStep.Open(1, at("c"), UserStep.Opening.EXCLUSIVE), 0);
         acts(700, 3, new UserStep.MakeDirectories(at("c/b")), 0);
         acts(1165.157, 3, new UserStep.Open(2, at("c/b/~a"), UserStep.Opening.TRUNCATE), 0);
@@ -656,7 +656,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void damagedFileIsNotProposedAfterBeingTemporarilyIgnored() {
+    void damagedFileIsNotReplicatedAfterBeingTemporarilyIgnored() {
         acts(701.356, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(701.356, 2, new UserStep.Open(2, at("a/a"), UserStep.Opening.TRUNCATE), 15);
         acts(701.356, 2, new UserStep.Write(2, 3, 1), 0);
@@ -669,7 +669,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void cyclicDirectoryRecordsLeftByAPowerLossAreRemoved() {
+    void directoryCycleInTheFolderIndexIsRemovedAfterAPowerLoss() {
         acts(700, 2, new UserStep.MakeDirectories(at("a/a")), 2);
         acts(4241.908, 1, new UserStep.Rename(at("a"), at("t"), RenameMode.NO_REPLACE), 0);
         acts(4241.908, 1, new UserStep.MakeDirectories(at("a/a")), 0);
@@ -680,7 +680,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void oldContentThatReappearsAfterASecondPowerLossIsTreatedAsDamage() {
+    void contentRolledBackByASecondPowerLossIsTreatedAsDamage() {
         acts(827.012, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(827.012, 1, new UserStep.Rename(at("a"), at("c"), RenameMode.REPLACE), 6);
         acts(827.907, 2, new UserStep.Open(1, at("a/c"), UserStep.Opening.APPEND), 0);
@@ -699,7 +699,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileOlderThanItsIndexRecordAfterAPowerLossIsTreatedAsDamage() {
+    void fileRolledBackByAPowerLossIsTreatedAsDamaged() {
         acts(701.823, 2, new UserStep.MakeDirectories(at("a")), 4);
         acts(701.928, 2, new UserStep.Open(1, at("b"), UserStep.Opening.TRUNCATE), 2);
         acts(701.928, 2, new UserStep.Write(1, 1, 1), 0);
@@ -714,7 +714,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void tornContentIsNotMovedToTheNewPathOfItsFile() {
+    void remoteRenameDoesNotCarryDamagedContentToTheNewPath() {
         acts(700, 2, new UserStep.MakeDirectories(at("b")), 0);
         acts(5792.384, 3, new UserStep.Open(6, at("b/b"), UserStep.Opening.TRUNCATE), 0);
         acts(5792.384, 3, new UserStep.Write(6, 7, 1), 0);
@@ -727,7 +727,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsVerifiedAfterAPowerLossEvenIfItsDirectoryRecordIsLost() {
+    void fileIsVerifiedEvenIfAPowerLossDropsTheParentIndexRecord() {
         acts(3960.173, 3, new UserStep.MakeDirectories(at("a/d")), 0);
         acts(3960.186, 3, new UserStep.Open(1, at("a/d/d"), UserStep.Opening.TRUNCATE), 15);
         acts(3988.410, 3, new UserStep.Close(1), 0);
@@ -744,7 +744,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void entryAtTheOldPathOfARenamedFileIsDeletedWithItsDirectory() {
+    void deletingADirectoryAlsoDeletesAConflictingChild() {
         acts(700, 2, new UserStep.MakeDirectories(at("d/c")), 17);
         acts(700, 2, new UserStep.Open(1, at("d/c/c"), UserStep.Opening.EXISTING), 0);
         acts(700, 4, new UserStep.MakeDirectories(at("d")), 35);
@@ -759,7 +759,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void replacedDirectoryIsStillDeletedAfterAKill() {
+    void replacedDirectoryIsStillDeletedAfterACrash() {
         acts(700.1724, 1, new UserStep.MakeDirectories(at("a/a")), 0);
         acts(4022.2, 1, new UserStep.Rename(at("a/a"), at("t"), RenameMode.REPLACE), 15);
         acts(6441.9164, 1, new UserStep.Rename(at("t"), at("a"), RenameMode.REPLACE), 8);
@@ -813,7 +813,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void filesRenamedBackDuringPendingRenamesCauseNoConflictCopy() {
+    void quicklyRenamingFilesBackAndForthCausesNoConflictCopy() {
         acts(41923.410, 1, new UserStep.Open(16, at("0000"), UserStep.Opening.TRUNCATE), 0);
         acts(41924.031, 1, new UserStep.Close(16), 0);
         acts(41925.138, 1, new UserStep.Open(17, at("0001"), UserStep.Opening.TRUNCATE), 0);
@@ -826,7 +826,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void syncedFileWithTheMtimeOfARevisionIsNotMistakenForDamage() {
+    void fsyncedFileIsNotMistakenForDamageBecauseOfItsMtime() {
         happens(247.253, new Happening.PowerLostEverywhere());
         happens(485.580, new Happening.Started(2));
         happens(485.580, new Happening.Started(3));
@@ -843,7 +843,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void editWithUnchangedMtimeThatSurvivesAPowerLossIsKept() {
+    void mtimePreservingEditIsKeptAfterAPowerLoss() {
         happens(720.480, new Happening.CutOff(4));
         acts(850.366, 2, new UserStep.MakeDirectories(at("c")), 0);
         acts(851.140, 2, new UserStep.Open(1, at("c/b"), UserStep.Opening.EXCLUSIVE), 0);
@@ -860,7 +860,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void deletedDirectoryDoesNotReappearUnderAReservedName() {
+    void deletedDirectoryDoesNotReappearUnderAnInternalName() {
         acts(700.000, 1, new UserStep.MakeDirectories(at("c/b")), 0);
         acts(700.655, 1, new UserStep.Open(2, at("c/b/c"), UserStep.Opening.TRUNCATE), 0);
         acts(701.984, 3, new UserStep.MakeDirectories(at("a")), 0);
@@ -876,7 +876,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileEmptiedByAPowerLossIsNotMistakenForAnEmptyConflictingVersion() {
+    void fileEmptiedByAPowerLossIsNotMistakenForAnEmptyVersion() {
         happens(5066.903, new Happening.PowerLostEverywhere());
         acts(7438.046, 2, new UserStep.Open(9000014, at(".a.swp"), UserStep.Opening.APPEND), 0);
         acts(7438.046, 2, new UserStep.Write(9000014, 9000015, 1), 19);
@@ -889,7 +889,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileReplacesADirectoryWhileItsParentIsSwapped() {
+    void fileCanReplaceADirectoryDuringASwapOfTheParent() {
         acts(700.000, 3, new UserStep.MakeDirectories(at("b/a")), 0);
         acts(700.000, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(700.338, 2, new UserStep.Open(2, at("a/a"), UserStep.Opening.TRUNCATE), 0);
@@ -907,7 +907,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileReplacesANestedDirectoryWhileAnAncestorIsReplaced() {
+    void fileCanReplaceANestedDirectoryWhileAnAncestorIsReplaced() {
         happens(624.515, new Happening.Deaf(2));
         acts(700.000, 2, new UserStep.MakeDirectories(at(".~lock.a#/.~lock.a#/.~lock.a#/.~lock.a#")), 0);
         acts(1350.781, 1, new UserStep.Open(2, at(".~lock.a#"), UserStep.Opening.TRUNCATE), 0);
@@ -939,7 +939,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsWrittenAgainIfAPowerLossLeftItsDirectoryRecordOutdated() {
+    void fileIsWrittenAgainDespiteAStaleParentIndexRecord() {
         acts(700.000, 3, new UserStep.MakeDirectories(at("a")), 0);
         acts(700.000, 2, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 20);
         acts(700.000, 2, new UserStep.Write(2, 4, 2), 0);
@@ -981,7 +981,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void duplicateDirectoryIsEmptiedBeforeTheOriginalTakesItsName() {
+    void duplicateDirectoryIsEmptiedBeforeBeingReplacedByTheOriginal() {
         acts(1263.773, 2, new UserStep.MakeDirectories(at(".#b")), 6);
         acts(3791.308, 3, new UserStep.MakeDirectories(at(".~lock.a#")), 0);
         happens(3822.958, new Happening.CutOff(2));
@@ -994,7 +994,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryThatBlocksAnotherEntryIsRemovedAfterAPowerLoss() {
+    void directoryOccupyingANeededPathIsRemovedAfterAPowerLoss() {
         acts(6387.892, 1, new UserStep.MakeDirectories(at("b")), 5);
         acts(6387.892, 3, new UserStep.Open(6, at("c"), UserStep.Opening.TRUNCATE), 0);
         acts(6389.659, 3, new UserStep.Rename(at("c"), at("t"), RenameMode.REPLACE), 0);
@@ -1026,7 +1026,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryThatBlocksAnotherEntryIsRemovedOnAReader() {
+    void directoryOccupyingANeededPathIsRemovedOnAReadOnlyNode() {
         acts(1241.998, 3, new UserStep.Open(1, at("b"), UserStep.Opening.TRUNCATE), 0);
         acts(1241.998, 3, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 0);
         acts(1242.501, 3, new UserStep.Close(2), 17);
@@ -1059,7 +1059,7 @@ final class FoundBySimulationTest {
 
     /// The power loss truncates a file to zero bytes after another entry has taken over the file's name.
     @Test
-    void fileEmptiedByAPowerLossCausesNoConflictWithALostDirectory() {
+    void fileEmptiedByAPowerLossCausesNoSpuriousConflict() {
         acts(700.000, 2, new UserStep.MakeDirectories(at("c")), 14);
         acts(700.000, 2, new UserStep.Open(2, at("b"), UserStep.Opening.TRUNCATE), 0);
         acts(700.421, 3, new UserStep.Open(3, at("c"), UserStep.Opening.APPEND), 10);
@@ -1078,7 +1078,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void syncWaitsForEditsThatAreRenamedDuringPowerLossRecovery() {
+    void syncWaitsForFilesRenamedDuringPowerLossRecovery() {
         happens(417.730, new Happening.PowerLost(3, 18));
         happens(467.730, new Happening.Started(3));
         acts(700.000, 1, new UserStep.MakeDirectories(at("a/a")), 21);
@@ -1099,7 +1099,7 @@ final class FoundBySimulationTest {
     /// The damaged file contains zeros, but its size and times match its index record. The index therefore offers
     /// the damaged file itself as the intact copy to compare with.
     @Test
-    void tornFileWithUnchangedStatDataIsNotTreatedAsAnEdit() {
+    void damagedFileWithUnchangedStatDataIsNotMistakenForAnEdit() {
         acts(1508.858, 3, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 3);
         acts(1508.858, 3, new UserStep.Write(1, 1, 4500), 19);
         happens(3942.009, new Happening.DiskFails(3));
@@ -1107,7 +1107,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void tornFileIsNotTreatedAsAnEditIfItsRevisionHasAnotherPath() {
+    void damagedFileAtAnOutdatedPathIsNotMistakenForAnEdit() {
         acts(700.000, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
         acts(933.628, 3, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 2);
         acts(938.757, 3, new UserStep.Close(2), 0);
@@ -1126,7 +1126,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void syncWaitsForAnEditWhoseFormerPathHasBecomeADirectory() {
+    void syncWaitsForAnEditedFileAfterNestedDirectoryMoves() {
         acts(846.144, 1, new UserStep.MakeDirectories(at("a")), 0);
         acts(846.144, 1, new UserStep.Open(1, at("a/a"), UserStep.Opening.TRUNCATE), 0);
         acts(846.722, 1, new UserStep.Rename(at("a"), at("t"), RenameMode.NO_REPLACE), 12);
@@ -1171,7 +1171,7 @@ final class FoundBySimulationTest {
     /// After a power loss, programs overwrite the file on both other servers before the nodes on those servers
     /// restart.
     @Test
-    void proposingNodeFsyncsAFileBeforeItIsCommitted() {
+    void originNodeFsyncsAFileBeforeTheCommit() {
         happens(288.794, new Happening.PowerLost(1, 6));
         acts(325.087, 2, new UserStep.Open(9000004, at("a"), UserStep.Opening.APPEND), 0);
         acts(325.087, 2, new UserStep.Write(9000004, 9000005, 4500), 0);
@@ -1191,7 +1191,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void readerStopsUsingIgnoreRulesThatItHasReverted() {
+    void revertedIgnoreRulesStopApplyingOnAReadOnlyNode() {
         acts(408.704, 3, new UserStep.SaveRules("b/\n"), 38);
         acts(1158.308, 3, new UserStep.MakeDirectories(at("b")), 0);
         assertHolds(new Setting(7009628, 3, 1000000, false, Long.MAX_VALUE, 2000000, true, true, false, true, true));
@@ -1199,7 +1199,7 @@ final class FoundBySimulationTest {
 
     /// The power loss removes the index record of the file, and the entry has been renamed in the meantime.
     @Test
-    void tornFileIsNotTreatedAsAnEditAfterItsEntryWasMoved() {
+    void damagedFileIsNotMistakenForAnEditAfterARemoteRename() {
         acts(700.000, 3, new UserStep.Open(1, at("c"), UserStep.Opening.TRUNCATE), 10);
         acts(700.000, 3, new UserStep.Write(1, 1, 1), 0);
         acts(700.000, 3, new UserStep.Close(1), 0);
@@ -1217,7 +1217,7 @@ final class FoundBySimulationTest {
 
     /// Node 3 cannot write the version to its folder, and programs overwrite that version on the other two nodes.
     @Test
-    void receivedVersionIsKeptWhileAnOpenFileBlocksItsPath() {
+    void receivedVersionIsKeptWhileTheTargetFileIsOpen() {
         acts(8482.455, 2, new UserStep.MakeDirectories(at("a/a")), 0);
         happens(8482.455, new Happening.Syncs(3));
         happens(9538.512, new Happening.Syncs(2));
@@ -1233,7 +1233,7 @@ final class FoundBySimulationTest {
     /// A program writes to the file while the node sets its mtime, so the index records the stat data of the
     /// edited file. The inotify event for the node's own operation arrives afterwards.
     @Test
-    void editIsDetectedEvenIfItsStatDataMatchesTheIndex() {
+    void editIsDetectedEvenIfTheStatDataLooksUnchanged() {
         acts(591.770, 3, new UserStep.SaveRules("a/b\nd\n"), 26);
         acts(2294.353, 3, new UserStep.MakeDirectories(at(".#b/d")), 1);
         acts(2294.353, 3, new UserStep.Open(1, at(".#b/d/.~lock.a#"), UserStep.Opening.TRUNCATE), 36);
@@ -1256,7 +1256,7 @@ final class FoundBySimulationTest {
     /// A sync point has recorded the name of the new file. Another node then renames the file, and the power loss
     /// rolls that rename back on the local disk.
     @Test
-    void renameRolledBackByAPowerLossIsNotTreatedAsALocalRename() {
+    void renameUndoneByAPowerLossIsNotMistakenForAUserRename() {
         acts(721.003, 2, new UserStep.MakeDirectories(at(".#b")), 21);
         acts(721.003, 2, new UserStep.Open(2, at(".#b/.~lock.a#"), UserStep.Opening.TRUNCATE), 16);
         acts(2099.506, 4, new UserStep.Open(9000001, at(".a.swp"), UserStep.Opening.TRUNCATE), 4);
@@ -1270,7 +1270,7 @@ final class FoundBySimulationTest {
     /// Node 1 deletes a directory that node 3 has moved. The file in that directory remains on node 3, and is
     /// committed again.
     @Test
-    void syncFromAllWaitsForADeletedFileWhoseDirectoryWasMoved() {
+    void syncFromAllWaitsForAFileThatSurvivesADeletion() {
         acts(3218.676, 1, new UserStep.MakeDirectories(at("b")), 0);
         acts(3219.115, 1, new UserStep.Open(2, at("b/a"), UserStep.Opening.TRUNCATE), 29);
         acts(4958.480, 3, new UserStep.MakeDirectories(at("a")), 24);
@@ -1297,7 +1297,7 @@ final class FoundBySimulationTest {
     /// Node 2 cannot take file leases, and a program writes to a file that the node has hard-linked into its
     /// history.
     @Test
-    void oldVersionIsCopiedAgainAfterALateWriteHasDestroyedIt() {
+    void overwrittenHistoryCopyIsFetchedAgainFromAPeer() {
         acts(700.263, 3, new UserStep.MakeDirectories(at("a/a")), 10);
         acts(700.263, 3, new UserStep.MakeSymlink(at("a/a/a"), "b/a/2"), 14);
         acts(1347.117, 4, new UserStep.Rename(at("a/a"), at("a/a.1"), RenameMode.REPLACE), 0);
@@ -1316,7 +1316,7 @@ final class FoundBySimulationTest {
     /// One node creates a directory at a path to which another node has moved a directory. The new directory
     /// contains a symlink that points to the directory itself.
     @Test
-    void symlinkToItsOwnMergedDirectoryCausesNoDeadlock() {
+    void symlinkToTheParentDirectoryDoesNotDeadlockADirectoryMerge() {
         acts(710.084, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(710.084, 1, new UserStep.MakeDirectories(at("b")), 0);
         happens(1237.557, new Happening.CutOff(1));
@@ -1328,7 +1328,7 @@ final class FoundBySimulationTest {
 
     /// A program on a reader renames a directory while a file in that directory is still open for writing.
     @Test
-    void erasureRemovesCopiesFromADirectoryRenamedOnAReader() {
+    void erasureCoversADirectoryRenamedOnAReadOnlyNode() {
         acts(1558.756, 1, new UserStep.MakeDirectories(at("c/a")), 18);
         acts(2364.329, 1, new UserStep.MakeDirectories(at("d")), 0);
         acts(7824.986, 2, new UserStep.Open(9000005, at("x.pyc"), UserStep.Opening.APPEND), 0);

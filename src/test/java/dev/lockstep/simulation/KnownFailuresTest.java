@@ -62,7 +62,7 @@ final class KnownFailuresTest {
     }
 
     @Test
-    void deletedFilesOfARecreatedDirectoryReappearAfterAPowerLoss() {
+    void powerLossRevivesDeletedFilesInARecreatedDirectory() {
         acts(3525.651, 1, new UserStep.MakeDirectories(at("b/c")), 1);
         acts(3525.651, 1, new UserStep.Open(2, at("b/c/a"), Opening.TRUNCATE), 0);
         acts(3527.842, 1, new UserStep.MakeDirectories(at("b/b")), 0);
@@ -83,7 +83,7 @@ final class KnownFailuresTest {
     /// An editor renames the file to a backup name while another program has it open, so the file becomes a new
     /// entry.
     @Test
-    void overwrittenAppendedLineSurvivesOnlyInTheHistory() {
+    void appendedLineSurvivesOnlyInTheHistoryAfterAnOverwrite() {
         acts(3006.118, 2, new UserStep.Open(9000003, at("a"), Opening.APPEND), 6);
         acts(3086.849, 2, new UserStep.Close(9000003), 0);
         acts(3528.099, 3, new UserStep.Open(9000007, at("a"), Opening.EXISTING), 11);
@@ -100,7 +100,7 @@ final class KnownFailuresTest {
     /// An access control list is set on a file while another node replaces the file with a symlink. The next file
     /// at that path inherits the list on all nodes except one.
     @Test
-    void aclOfAFileReplacedByASymlinkPassesToTheNextFile() {
+    void newFileWronglyInheritsTheAclOfAReplacedFile() {
         acts(1018.816, 3, new UserStep.Open(5, at("a"), Opening.TRUNCATE), 0);
         acts(1034.358, 3, new UserStep.Close(5), 0);
         acts(5792.146, 2, new UserStep.ChangeMode(at("a"), 493), 0);
@@ -115,7 +115,7 @@ final class KnownFailuresTest {
 
     /// A directory takes over the name of another directory immediately after a file in it was closed.
     @Test
-    void justClosedFileArrivesLaterThanItsRenamedDirectory() {
+    void newFileIsBrieflyMissingAfterADirectorySwap() {
         acts(700.000, 1, new UserStep.MakeDirectories(at("e")), 0);
         acts(700.000, 1, new UserStep.Open(1, at("e/f0"), Opening.TRUNCATE), 0);
         acts(700.000, 1, new UserStep.Close(1), 0);

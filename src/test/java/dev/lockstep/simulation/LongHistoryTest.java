@@ -23,7 +23,7 @@ final class LongHistoryTest {
     /// seconds for that count, and each round also spends half a second on copying, so one round has to be
     /// enough.
     @Test
-    void countingCopiesBeforeRemovingAMemberTakesOneRound(@TempDir Path snapshots) {
+    void fileCopiesAreCountedInOneRoundBeforeAMemberIsRemoved(@TempDir Path snapshots) {
         acts(1, new UserStep.MakeDirectories(RelativePath.of("d")));
         for (int i = 1; i <= FILES; i++) {
             acts(1, new UserStep.Open(i, RelativePath.of("d/f" + i), UserStep.Opening.TRUNCATE));

@@ -83,7 +83,7 @@ final class PlacingExhaustiveTest {
     }
 
     @Test
-    void killBeforeAnyDiskOperationLosesOrDamagesNoFile() {
+    void crashAtAnyDiskOperationLeavesAllFilesIntact() {
         int letters = ALPHABET.size();
         int all = letters + letters * letters + letters * letters * letters;
         List<String> violations = IntStream.range(0, all)

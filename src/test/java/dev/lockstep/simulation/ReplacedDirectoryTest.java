@@ -34,7 +34,7 @@ class ReplacedDirectoryTest {
     }
 
     @Test
-    void deletedOldDirectoryIsNotCreatedAgain() {
+    void oldDirectoryIsNotRecreatedAfterBeingReplacedAndDeleted() {
         for (int seed = 0; seed < Effort.of(25, 150, 1500); seed++) {
             random = new Random(seed);
             lines.clear();
@@ -61,7 +61,7 @@ class ReplacedDirectoryTest {
 
     /// This is how WordPress updates a plug-in.
     @Test
-    void filesAreNeverMissingOnOtherNodesWhileTwoRenamesReplaceADirectory() {
+    void filesNeverDisappearOnOtherNodesDuringADirectoryReplacement() {
         for (int seed = 0; seed < Effort.of(10, 60, 600); seed++) {
             random = new Random(seed);
             lines.clear();

@@ -74,7 +74,7 @@ final class SimulatedLogTest extends ConsensusContractTest {
     }
 
     @Test
-    void proposalIsCommittedEvenIfItsResponseIsLost() throws IOException {
+    void proposalIsCommittedEvenIfTheResponseIsLost() throws IOException {
         SimulatedCluster cluster = started(1);
         cluster.simulated().setWeather(weather(0, 0, 1));
         Member member = cluster.founders().getFirst();
@@ -86,7 +86,7 @@ final class SimulatedLogTest extends ConsensusContractTest {
     }
 
     @Test
-    void delayedProposalIsCommittedAfterItsTimeout() throws IOException {
+    void delayedProposalCanBeCommittedAfterTheRequestTimesOut() throws IOException {
         SimulatedCluster cluster = started(1);
         cluster.simulated().setWeather(weather(0, 1, 0));
         Member member = cluster.founders().getFirst();

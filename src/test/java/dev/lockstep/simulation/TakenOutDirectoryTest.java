@@ -31,7 +31,7 @@ class TakenOutDirectoryTest {
     }
 
     @Test
-    void directoryMovedOutAndBackKeepsAllItsFiles() {
+    void directoryMovedOutOfTheFolderAndBackLosesNoFiles() {
         for (int seed = 0; seed < RUNS; seed++) {
             takeOutAndPutBack(seed);
             assertThat(paths(seed)).as("seed " + seed).hasSize(FILES + 2);
