@@ -14,7 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests commands and scripts that root runs, including on files and names that other users control.
+/// Tests commands and scripts that run as root. Some tests let them work on files and names that other users
+/// control.
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
 final class CommandsIT {
     @Test
@@ -30,8 +31,8 @@ final class CommandsIT {
         Scripts.run("places.py");
     }
 
-    /// The manual adds administrators to the group `lockstep`, so the group remains when its user is removed. The
-    /// test works on an overlay of `/etc`.
+    /// Removing the user `lockstep` can leave the group `lockstep` behind, because the manual tells
+    /// administrators to join that group. The test changes only an overlay of `/etc`.
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -43,15 +43,15 @@ final class Scripts {
                 "LOCKSTEP_JAVA_OPTS=" + System.getProperty("lockstep.it.flags", ""),
                 ROOT.resolve("scripts/tests").resolve(script).toString()));
         command.addAll(List.of(arguments));
-        // The script runs in `target`, because in the checkout's root its commands could find the folders of a
-        // demo.
+        // Run the script in `target`. In the root of the checkout, Lockstep commands could accidentally find the
+        // nodes of a demo.
         Shell.Ended ended = Shell.run(ROOT.resolve("target"), command, Duration.ofMinutes(MINUTES_MAX - 1));
         System.out.println(ended.output());
         assertThat(ended.code()).as(() -> failure(ended.output())).isZero();
     }
 
-    /// Builds the failure message. The failed check comes first, because summaries show only one line. The end of
-    /// the script's output follows.
+    /// Builds the failure message from the failed check, followed by the end of the script's output. The failed
+    /// check comes first, because test summaries show only the first line.
     private static String failure(String output) {
         List<String> lines = output.lines().toList();
         String check = lines.stream()

@@ -128,8 +128,8 @@ class ArchitectureTest {
     }
 
     /// A scheduled task that throws an exception silently stops running, so background loops have to use
-    /// `Periodic`. `MemberChanges` is exempt: it repeats a message only during one membership change, which has
-    /// its own timeout.
+    /// `Periodic`. `MemberChanges` is exempt, because its repeating task ends when the membership change finishes
+    /// or times out.
     @Test
     void backgroundLoopsUseThePeriodicClass() {
         assertThat(written()
@@ -139,8 +139,8 @@ class ArchitectureTest {
                 .containsExactly("MemberChanges");
     }
 
-    /// Code should wait for futures through `Futures`. The other listed classes are exempt, because they convert
-    /// the cause of a failure, or one failure among several, into a result of their own.
+    /// Code should wait for futures through the class `Futures`. The other listed classes are exempt, because
+    /// they need to turn a failed future into a result of their own.
     @Test
     void onlyListedClassesCatchExecutionException() {
         assertThat(written()
@@ -356,7 +356,7 @@ class ArchitectureTest {
         }
     }
 
-    /// Returns the name of the type's package without its layer, such as `catalog.records`.
+    /// Returns the type's package name without the root package and the layer, for example `catalog.records`.
     private static String packageOf(JavaClass type) {
         String name = type.getPackageName().substring(ROOT.length());
         return name.substring(name.indexOf('.') + 1);

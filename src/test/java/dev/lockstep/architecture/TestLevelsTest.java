@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Checks the rules that ensure that CI runs every test, and that `./test` without options is deterministic.
+/// Checks the conventions for test classes. These conventions ensure that CI runs every test, and that `./test`
+/// without options is deterministic.
 final class TestLevelsTest {
     private static List<String> filesWith(String ending, String regex) throws IOException {
         Pattern pattern = Pattern.compile(regex);

@@ -32,9 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Follows one saved file through two real nodes, and compares the stations that it passes with the table in
-/// `ARCHITECTURE.md`. To step through an edit, set a breakpoint in [#passed]. The debugger then stops at each
-/// station, and the stack shows how the edit got there.
+/// Follows one saved file through two real nodes. The test compares the processing stages ("stations") of the
+/// file with the table in `ARCHITECTURE.md`. To step through an edit, set a breakpoint in [#passed]. The debugger
+/// then stops at each station, and the stack shows how the edit got there.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class WayOfAnEditIT {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| \\d+ \\| `([a-z.]+)` \\| ([^|]+) \\| `(\\w+)` \\|");
@@ -60,7 +60,8 @@ final class WayOfAnEditIT {
             Future<Node> other = starting.submit(() -> start("b", peers));
             try (Node a = start("a", peers);
                     Node b = other.get()) {
-                // On a busy machine the leader may change during the edit, which would change the stations.
+                // Retry if the leader changes during the edit, as can happen on a busy machine. The edit would
+                // then take a different path through the code.
                 Awaitility.await("an edit under one leader")
                         .atMost(Duration.ofMinutes(1))
                         .pollInSameThread()
@@ -79,7 +80,7 @@ final class WayOfAnEditIT {
         }
         boolean isLeading = before.role().equals("leader");
         Path follower = home.resolve(isLeading ? "b" : "a");
-        // A node's first edit does not count, because it is preceded by a commit that opens the node's session.
+        // Discard the first edit on each node, because the node makes an extra commit to open its session first.
         boolean hasSession = !withSession.add(follower);
         save("hello" + before.appliedIndex(), follower, home.resolve(isLeading ? "a" : "b"));
         return hasSession
@@ -102,7 +103,8 @@ final class WayOfAnEditIT {
         assertThat(leader.resolve(name)).hasContent("Hello");
     }
 
-    /// Records that the edit has reached a fail point. A station that both nodes pass is recorded only once.
+    /// Records that the edit has reached a fail point. If both nodes reach the same fail point, only the first is
+    /// recorded.
     private void passed(FailPoint point) {
         String station = point.toString();
         if (!ASIDE.matcher(station).matches()) {
@@ -111,7 +113,7 @@ final class WayOfAnEditIT {
                             .filter(file -> !file.equals("WayOfAnEditIT.java") && !file.equals("FailPoint.java"))
                             .findFirst()
                             .orElseThrow());
-            // The names of the node and its cluster, and a trailing number, are removed from the thread name.
+            // Remove the node name, the cluster name and any trailing number from the thread name.
             String thread = Thread.currentThread().getName().replaceAll("^.*@.*-|[-\\d]+$", "");
             way.putIfAbsent(station, new Station(station, thread, caller.replace(".java", "")));
         }

@@ -26,8 +26,8 @@ public final class ClassCosts implements BeforeAllCallback, AfterAllCallback {
     private static final Path REPORTS = Path.of("target/failsafe-reports");
     private static final int TICKS_PER_SECOND = 100;
 
-    /// All node processes seen so far. They are remembered because a node may outlive a test class. Like the
-    /// other fields, this set is guarded by `this`.
+    /// All node processes seen so far. The set prevents counting a node twice if the node outlives a test class.
+    /// Like the other fields, the set is guarded by `this`.
     private final Set<ProcessHandle> nodes = new HashSet<>();
 
     private @Nullable ScheduledExecutorService sampling;

@@ -81,7 +81,7 @@ final class IdentityOfBuildsTest {
             })
     void eachBuildHasAHigherPackageVersionThanThePreviousBuild(String program, String isOlder) throws Exception {
         assumeTrue(succeeds("command -v " + program), program + " is not installed");
-        // The packages of the first releases had this version.
+        // Start with the package version that the first releases had.
         List<String> versions = new ArrayList<>(List.of("0.1.0~SNAPSHOT"));
         for (int number = 0; number < 11; number++) {
             commit("text" + number);

@@ -14,8 +14,8 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests which libraries the package build rejects because of missing licence information. `package.sh` checks
-/// the list that is generated for the real libraries.
+/// Tests that the package build rejects libraries without licence information. The tests use dummy libraries, and
+/// `package.sh` checks the real libraries.
 final class LicencesTest {
     private static final Path PROGRAM =
             Path.of("src/dist/java/dev/lockstep/dist/Licences.java").toAbsolutePath();

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.NodeList;
 
-/// Tests that NullAway really rejects null errors when the compiler runs with the arguments from the pom. If the
-/// check were accidentally disabled, the build would look the same as for correct code.
+/// Tests that NullAway rejects null errors when the compiler runs with the arguments from the pom. Without this
+/// test, nobody would notice if NullAway were accidentally disabled.
 final class NullAwayTest {
     private static final String SOUND = """
             package sample;

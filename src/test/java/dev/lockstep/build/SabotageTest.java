@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Checks that the patches with which `scripts/tests/sabotage.sh` injects bugs still apply to the current
-/// sources.
+/// Checks that the sabotage patches still apply to the current sources. `scripts/tests/sabotage.sh` uses these
+/// patches to inject bugs.
 final class SabotageTest {
     private static final Path FAULTS = Path.of("src/test/sabotage");
 

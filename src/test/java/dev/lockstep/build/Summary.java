@@ -81,7 +81,8 @@ final class Summary {
         }
     }
 
-    /// Adds the test to the list, with the first line of its reason, if it has one of these results.
+    /// Adds the test's name and the first line of its message to `list`, if the test's report contains one of the
+    /// XML elements named in `results`.
     private static boolean note(Element test, List<String> list, String... results) {
         String name = test.getAttribute("classname").replaceAll(".*\\.", "") + "#" + test.getAttribute("name");
         return list.addAll(Stream.of(results)

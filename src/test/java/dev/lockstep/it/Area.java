@@ -15,8 +15,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The working directory of one test, directly below the root of every node's folder. The area records in a
-/// [Ledger] the files that the test writes.
+/// A directory for the files of one test, directly below the root of every node's folder. Each file that the test
+/// writes through this class is recorded in a [Ledger].
 final class Area {
     private static final Duration ARRIVAL = Duration.ofMinutes(1);
 
@@ -67,8 +67,8 @@ final class Area {
         write(node, path, content.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Writes a file concurrently with other nodes, whose writes to the same path this node has not seen. The
-    /// ledger then expects all of these contents to survive.
+    /// Writes a file on a node that has not yet received other nodes' writes to the same path. The ledger then
+    /// expects the contents from all of these nodes to survive.
     void writeUnseen(Node node, String path, String content) throws IOException {
         byte[] bytes = content.getBytes(StandardCharsets.UTF_8);
         ledger.writtenUnseen(path, bytes);

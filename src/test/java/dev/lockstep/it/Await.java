@@ -12,8 +12,8 @@ import org.awaitility.pollinterval.IterativePollInterval;
 
 /// Polls until a condition holds. A check that throws an exception counts as "not yet", and is repeated.
 final class Await {
-    /// The first pause between two checks. Each later pause is longer, about an eighth of the time waited so far,
-    /// because the checks take processor time away from the nodes.
+    /// The first pause between two checks. Later pauses grow to about an eighth of the time waited so far,
+    /// because frequent checks would slow the nodes down.
     private static final Duration FIRST_PAUSE = Duration.ofMillis(2);
 
     private static final Duration LAST_PAUSE = Duration.ofMillis(250);

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Tests files whose size, name or path is just below a limit, exactly at it, and just above it. The limits are
-/// those in [Limits], and the size thresholds for content that is transferred outside the Raft log.
+/// Tests files whose size, name length or path length is just below, exactly at, or just above a limit. The tests
+/// cover the constants in [Limits], and the size thresholds for transfers outside the Raft log.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class BoundsIT {
     @RegisterExtension

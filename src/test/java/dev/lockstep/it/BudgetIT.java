@@ -16,11 +16,12 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Counts the work that real nodes do per file during a bulk copy, and compares it with a budget. Unlike a time,
-/// a count does not depend on the current speed of the machine. **Budgets may be lowered, but never raised.**
+/// Counts the work that real nodes do per file during a bulk copy, and compares it with a budget. Unlike a
+/// duration, a count does not depend on the current speed of the machine. **Budgets may be lowered, but never
+/// raised.**
 ///
-/// `./test` runs this class while no other test runs, because nodes that have to wait for the processor plan the
-/// same files more often.
+/// `./test` runs this class alone. On a busy machine, a node examines the same files more often, which raises the
+/// counts.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class BudgetIT {
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -28,11 +29,13 @@ final class BudgetIT {
     private static final int SMALL_FILES = 3000;
     private static final int MEDIUM_FILES = 300;
 
-    // The numbers are in the order of Count: system calls, store operations, hash passes, comparisons, allocated
-    // KB. They include a margin for busy machines, where files are grouped into batches differently.
+    // Each list has the limits per file in the order of the enum Count: system calls, database operations, hash
+    // passes, comparisons, allocated KB. The limits include a margin, because a busy machine batches files
+    // differently.
     private static final Budget SMALL =
             new Budget(List.of(12.0, 15.0, 1.2, 1.6, 46.0), List.of(12.5, 15.0, 1.2, 0.3, 42.0));
-    // A follower also sends each file's content to the leader, and receives it again in the Raft log.
+    // The budget for files that are written on a follower. The follower does extra work: it sends each file to
+    // the leader, and then receives the file again in the Raft log.
     private static final Budget FORWARDED = new Budget(List.of(12.0, 15.0, 1.2, 1.6, 50.0), SMALL.receiver());
     private static final Budget MEDIUM =
             new Budget(List.of(34.0, 18.0, 1.2, 1.8, 170.0), List.of(34.0, 19.0, 1.2, 0.3, 56.0));
@@ -45,21 +48,22 @@ final class BudgetIT {
 
     @Test
     void systemCallsAndAllocationsPerFileStayWithinBudget() throws Exception {
-        // With delayed JIT compilation, nodes would be slower in the first burst and form different batches. The
-        // flight recorder is enabled because it does the counting.
+        // The first flag prevents delayed JIT compilation, which would slow the first copy and change the batch
+        // sizes. The second flag enables the flight recorder, which counts the calls.
         List<String> flags = List.of("-XX:CompileThresholdScaling=1", "-XX:+FlightRecorder");
         try (LocalCluster cluster = LocalCluster.founded(flags)) {
             sources(cluster.home().resolve("first"), FILES_IN_DIRECTORY, 20_000);
             sources(cluster.home().resolve("small"), SMALL_FILES, 4_000);
             sources(cluster.home().resolve("other"), SMALL_FILES, 4_001);
             sources(cluster.home().resolve("medium"), MEDIUM_FILES, 100_000);
-            // A first copy loads the classes, because only methods of loaded classes are counted.
+            // This warm-up copy loads the classes, because the flight recorder counts only methods of loaded
+            // classes.
             Node leader = cluster.leader();
             Node follower = cluster.followers().getFirst();
             run(cluster, leader, "cp -r ../first .");
 
-            // The smallest burst comes first. Background work left over from an earlier burst would add ten times
-            // as much to its count per file.
+            // The copy with the fewest files is measured first. Otherwise, background work left over from a
+            // larger copy would distort the count per file.
             count(cluster, leader, "medium", "cp -r ../medium .", MEDIUM_FILES, MEDIUM);
             count(cluster, leader, "small", "cp -r ../small .", SMALL_FILES, SMALL);
             count(cluster, follower, "forwarded", "cp -r ../other .", SMALL_FILES, FORWARDED);
@@ -90,9 +94,8 @@ final class BudgetIT {
         });
     }
 
-    /// Runs a script, and waits until its changes are on all nodes. The sync barrier is requested only after a
-    /// marker file has arrived, because an earlier barrier would make the node send files sooner, which is more
-    /// work.
+    /// Runs a script, and waits until the changes are on all nodes. The method waits for a marker file before it
+    /// requests a `sync`. An earlier `sync` would make the node send files sooner, and so do more work.
     private static void run(LocalCluster cluster, Node writer, String script) throws Exception {
         Path mark = Path.of("done-" + System.nanoTime());
         Shell.in(writer.folder(), script + "; touch " + mark);

@@ -14,8 +14,8 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Appends every frame that it sees on the network interfaces to a file, until the process is killed. This is a
-/// separate program because it has to run in the network namespace of those interfaces.
+/// A packet capture program, which appends every network frame to a file until the process is killed. It runs as
+/// a separate process, because it has to be in the network namespace of the captured interfaces.
 final class Capture {
     private static final int PACKETS = 17;
     private static final int WHOLE_FRAMES = 3;

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tests concurrent edits on nodes that have not seen each other's changes. Most tests pause node3 with SIGSTOP,
-/// so that changes in its folder are certain to be based on an old revision. The file names and contents call
-/// such changes "apart".
+/// so that changes in its folder are certain to be based on an old revision. The test data labels the changes on
+/// the paused node with the word "apart".
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class ConflictsIT {
     @RegisterExtension
@@ -32,8 +32,9 @@ final class ConflictsIT {
     private final Node first = cluster.node(1);
     private final Node third = cluster.node(3);
 
-    /// Three nodes write the same file simultaneously. A version that arrived on a node before that node wrote
-    /// may end up in the history. A version that the node had not seen ends up in a conflict copy.
+    /// Three nodes write the same file simultaneously. If a node overwrites a version that it has already
+    /// received, that version may end up in the history. A version that was not received in time becomes a
+    /// conflict copy.
     @Test
     void simultaneousEditsGiveTheSameResultOnAllNodes() throws Exception {
         Area area = SHARED.area();
@@ -157,7 +158,8 @@ final class ConflictsIT {
         assertThat(area.files(first)).hasSize(3);
     }
 
-    /// Covers both orders: the deletion is committed first for one file, and the edit for the other.
+    /// Covers both commit orders. For one file, the deletion is committed before the edit. For the other file,
+    /// the edit is committed before the deletion.
     @Test
     void editSurvivesDeletionOnAnotherNode() throws Exception {
         Area area = SHARED.area();

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the processes of the container image, without Docker. A simulated container that runs a node has its own
-/// namespaces, with a host name, an isolated network, and a volume mounted at `srv`.
+/// Tests the processes of the container image, without Docker. Each container is simulated with Linux namespaces,
+/// and has a host name, an isolated network, and a volume mounted at `srv`.
 final class ContainerIT {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final int ENDED_BY_SIGTERM = 143;
@@ -31,7 +31,7 @@ final class ContainerIT {
     @TempDir
     private Path home;
 
-    /// Puts Lockstep on the PATH under the names that it has in the image.
+    /// Puts the commands `lockstep` and `lockstep-program` on the PATH, as in the container image.
     @BeforeEach
     void install() throws IOException {
         List<String> program = Launch.program(List.of("node"));
@@ -168,8 +168,8 @@ final class ContainerIT {
         assertThat(container.waitFor()).isEqualTo(ENDED_BY_SIGTERM);
     }
 
-    /// Lockstep is replaced by a stub that prints its arguments. The stub's first `up` exits with the status for
-    /// a timeout.
+    /// Lockstep is replaced by a stub that prints its arguments. The first time that the stub is called as
+    /// `lockstep up`, it exits with status 4 (timeout).
     @Test
     void joiningPodRereadsThePeerAddressesBeforeEachAttempt() throws Exception {
         Files.writeString(home.resolve("lockstep-program"), """
@@ -192,8 +192,8 @@ final class ContainerIT {
                 .containsExactly("ran up 192.0.2.11 --join-only", "ran up 192.0.2.13 --join-only");
     }
 
-    /// Libraries look up the local host. This must not change the result when the node later resolves its own
-    /// host name, to listen and to write invitations.
+    /// A node resolves its own host name to find its listen address. An earlier call of
+    /// `InetAddress.getLocalHost()`, which some libraries make, must not change the resolved address.
     @Test
     void containerHostNameResolvesToTheContainerAddress() throws Exception {
         Process container = container("node1", VOLUME, "node");

@@ -91,9 +91,9 @@ final class CorruptionIT {
         tryEach(List.of(Files::delete));
     }
 
-    /// Damages one file of each kind and starts the node. If the node refuses to start, only the damaged file is
-    /// restored, so that nothing the node has acknowledged is rolled back. Normally each kind of file gets one of
-    /// the harms, in rotation. In a soak run, each kind gets all of them.
+    /// Damages one state file of each kind, and starts the node each time. If the node refuses to start, the test
+    /// restores only the damaged file, so that no acknowledged data is rolled back. A normal run applies one of
+    /// the `harms` to each file, and a soak run applies all of them.
     private void tryEach(List<Harm> harms) throws Exception {
         victim.kill9();
         List<String> told = new ArrayList<>();
@@ -180,7 +180,8 @@ final class CorruptionIT {
 
     // --- a truncated Raft log ---
 
-    /// A crash can leave the beginning of a log record that the node has never acknowledged.
+    /// A crash can leave a partly written record at the end of the Raft log. The node never acknowledged this
+    /// record.
     @Test
     void nodeRecoversFromAPartlyWrittenRaftLogRecord() throws Exception {
         for (double part : new double[] {0.1, 0.5, 0.99}) {
@@ -249,8 +250,9 @@ final class CorruptionIT {
         return records;
     }
 
-    /// Kills the victim at a time when its log has irreplaceable entries in two segments. The open segment then
-    /// has an entry that the node has applied, and the previous segment has an entry that no snapshot covers.
+    /// Kills the victim at a time when its last two Raft log segments both contain entries that it still needs.
+    /// The last (open) segment must have an applied entry, and the segment before it must have an entry that is
+    /// newer than the last snapshot.
     ///
     /// @return the index of an applied entry in the open segment
     private long killBehindSnapshot() throws Exception {
@@ -311,7 +313,7 @@ final class CorruptionIT {
                 .get(1)
                 .get("revision")
                 .asString();
-        // node1 has no copy of the old revision, because the file was overwritten in place in its folder.
+        // Only node2 and node3 have the old revision. On node1, the test overwrote the file in place.
         for (int number : List.of(2, 3)) {
             Path kept = cluster.node(number).state().resolve("history").resolve(name);
             Await.until(kept + " is history", SOON, () -> Files.exists(kept));

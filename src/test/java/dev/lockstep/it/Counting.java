@@ -68,8 +68,8 @@ final class Counting {
         Map<String, Long> calls = calls(events);
         Map<Count, Double> counts = new EnumMap<>(Count.class);
         for (Count count : Count.values()) {
-            // A renamed method would silently count as zero work, so each listed method has to be in the
-            // recording.
+            // Check that the recording contains every listed method. Otherwise, a method that was renamed would
+            // silently count as zero calls.
             assertThat(calls.keySet()).containsAll(count.methods().toList());
             counts.put(count, count.methods().mapToDouble(calls::get).sum());
         }
@@ -77,8 +77,8 @@ final class Counting {
         return counts;
     }
 
-    /// Returns the number of calls by method name. Overloads of one name call each other, so only the overload
-    /// with the most calls counts.
+    /// Returns the number of calls for each method name. Overloaded methods call each other, so the result uses
+    /// the highest count among the overloads instead of their sum.
     private static Map<String, Long> calls(List<RecordedEvent> events) {
         Map<String, Long> calls = new HashMap<>();
         for (RecordedEvent event : of("jdk.MethodTiming", events)) {
@@ -88,8 +88,8 @@ final class Counting {
         return calls;
     }
 
-    /// Returns the total growth of the heap between garbage collections, starting at the first requested
-    /// collection.
+    /// Returns the number of bytes allocated since the first garbage collection in the recording. This is the sum
+    /// of the heap growth between consecutive collections.
     private static long allocatedBytes(List<RecordedEvent> events) {
         long sum = 0;
         long leftBytes = -1;

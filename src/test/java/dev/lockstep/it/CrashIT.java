@@ -129,7 +129,7 @@ final class CrashIT {
         Path triggers = Files.createDirectories(cluster.home().resolve("triggers"));
         Path trigger = triggers.resolve(point.toString());
         List<String> armed = armed(triggers);
-        // The process from the previous case already has all fail points armed, so most cases need no restart.
+        // The node still has its fail points enabled from the previous test case, so most cases need no restart.
         boolean needsStart = AT_A_START.contains(point) || !victim.runsWith(armed);
         if (needsStart) {
             victim.kill9();
@@ -164,16 +164,16 @@ final class CrashIT {
         judge(point.toString());
     }
 
-    /// Returns the JVM flags that arm all fail points. The node dies at a fail point once the directory contains
-    /// a file with the name of that point.
+    /// Returns the JVM flags that enable all fail points. The node crashes at a fail point as soon as the
+    /// directory `triggers` contains a file that is named after that fail point.
     static List<String> armed(Path triggers) {
         return List.of(Stream.of(FailPoint.values())
                 .map(point -> point + "=panic-if:" + triggers)
                 .collect(Collectors.joining(",", "-Dlockstep.failpoints=", "")));
     }
 
-    /// Commits changes until the running nodes have compacted their logs so far that the stopped node needs a
-    /// snapshot.
+    /// Commits changes until the running nodes have compacted their Raft logs. The stopped node can then catch up
+    /// only from a snapshot.
     private void cutLogPast() throws Exception {
         Node leader = cluster.leader();
         long wanted = leader.commitIndex() + 4 * SNAPSHOT_ENTRIES;

@@ -36,8 +36,9 @@ final class DeepVerifyIT {
         cluster.close();
     }
 
-    /// Corrupts files once all nodes agree on them. The affected nodes are stopped first, because unmapping a
-    /// file causes an inotify event, after which a node would correctly treat the changed bytes as an edit.
+    /// Corrupts files after they have been replicated to all nodes. The given nodes are stopped first, because
+    /// the corruption uses mmap, and unmapping a file causes an inotify event. A running node would then treat
+    /// the changed bytes as an edit.
     ///
     /// @param names the files to corrupt in the folder of each of the given nodes
     private void spoil(List<Node> nodes, String... names) throws Exception {
@@ -130,7 +131,8 @@ final class DeepVerifyIT {
         assertThat(cluster.node(3).folder().resolve("f")).hasContent("written anew");
     }
 
-    /// Deletes the node's copies in `history` and `staged`. The test file is too large to be in the Raft log.
+    /// Deletes the node's spare copies of files in the directories `history` and `staged`. The Raft log has no
+    /// further copy, because the test file is too large for the log.
     private static void dropCopies(Node node) throws Exception {
         for (String part : List.of("history", "staged")) {
             try (var kept = Files.list(node.state().resolve(part))) {

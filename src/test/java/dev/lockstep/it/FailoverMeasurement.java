@@ -47,7 +47,7 @@ final class FailoverMeasurement {
         return taken;
     }
 
-    /// Returns the smallest duration that is not exceeded by at least the given fraction of the durations.
+    /// Returns a quantile of the durations. For example, a `share` of 0.5 returns the median.
     static Duration quantile(List<Duration> durations, double share) {
         List<Duration> sorted = durations.stream().sorted().toList();
         return sorted.get((int) Math.ceil(share * sorted.size()) - 1);

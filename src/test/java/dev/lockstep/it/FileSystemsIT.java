@@ -17,11 +17,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Runs one cluster for each type of file system. Each node uses the file system in a different way:
 ///
-/// - The folder of node2 is the root of such a file system, and its state directory is outside.
-/// - In the folder of node3, such a file system is mounted at `disk`. For some types, the folder and the state
-///   directory of node3 are on another file system of that type.
-/// - Some types have parts into which files cannot be renamed (btrfs subvolumes, XFS project directories). For
-///   these types, the folder of node1 and the directory `part` of node3 are such parts.
+/// - The folder of node2 is the root of the tested file system. The state directory of node2 is elsewhere.
+/// - The tested file system is mounted at `disk` inside the folder of node3. For some types, the folder and the
+///   state directory of node3 are on a second file system of the same type.
+/// - On btrfs and XFS, a file cannot be renamed into a subvolume or a project directory. This test calls such a
+///   directory a "part". The folder of node1 and the directory `part` of node3 are parts.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @SuppressWarnings("NullAway.Init") // each test creates its cluster
 final class FileSystemsIT {
@@ -40,7 +40,7 @@ final class FileSystemsIT {
         TMPFS("mount", "mount -t tmpfs -o size=200m tmpfs $point", ""),
         /// ramfs does not support extended attributes.
         RAMFS("mount", "mount -t ramfs ramfs $point", ""),
-        /// Some files in the folder come from a lower layer, as in a container.
+        /// With overlayfs, some files in the folder come from the read-only lower layer, as in a container.
         OVERLAY("mount", """
                 mkdir -p $image/lower $image/upper $image/work
                 case $point in */node2) for top in sent received; do
@@ -50,7 +50,8 @@ final class FileSystemsIT {
                 mount -t overlay -o lowerdir=$image/lower,upperdir=$image/upper,workdir=$image/work overlay $point
                 """, ""),
         NTFS("ntfs-3g", IMAGE + "mkfs.ntfs -F -Q -q $image && ntfs-3g $image $point", ""),
-        /// The kernel detaches the loop device when the file system is unmounted.
+        /// The script detaches the loop device right after mounting. The kernel defers the detach until the
+        /// unmount.
         EXFAT("mount.exfat-fuse", IMAGE + """
                 mkfs.exfat $image && device=$(losetup --find --show $image)
                 trap 'losetup --detach $device' EXIT

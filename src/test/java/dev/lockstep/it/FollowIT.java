@@ -119,8 +119,8 @@ final class FollowIT {
         index = told.path("index").asLong();
     }
 
-    /// Applies the changes of one log index. All entries are first removed from their old paths, and then added
-    /// at their new paths.
+    /// Applies the changes of one commit to the client's tree. All changed entries are first removed from their
+    /// old paths, and then added at their new paths.
     private void take(List<JsonNode> step) {
         lines += step.size();
         Map<String, TreeMap<String, String>> moved = new HashMap<>();

@@ -16,8 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Measures long polling of `/v1/changes`: how long after a file's arrival a waiting client learns of the change,
-/// and how much processor time waiting clients cost the node.
+/// Measures two things about long polling of `/v1/changes`: the delay until a waiting client learns that a file
+/// has arrived, and the processor time that the node spends on waiting clients.
 final class FollowMeasurement {
     private static final int WARM_UP_EDITS = 1000;
     private static final int EDITS = 500;

@@ -117,7 +117,7 @@ final class FoundingIT {
         assertThat(cluster.node(3).folder().resolve("h")).hasContent("from the replaced node");
     }
 
-    /// The replacement is requested before the other nodes have elected a new leader.
+    /// The test runs `members replace` for the lost leader before the other nodes have elected a new leader.
     @Test
     void lostLeaderCanBeReplacedImmediately() throws Exception {
         LocalCluster cluster = SHARED.cluster();
@@ -226,7 +226,8 @@ final class FoundingIT {
         }
     }
 
-    /// Prints the logs of the cluster at the end of a test if any node is not running, which indicates a failure.
+    /// Prints the logs of the cluster at the end of a test if a node has stopped. A stopped node means that the
+    /// test has failed.
     private record Report(LocalCluster cluster) implements AutoCloseable {
         @Override
         public void close() {

@@ -30,8 +30,8 @@ final class HistoryIT {
 
     private final LocalCluster cluster = SHARED.cluster();
 
-    /// @param seed must differ between tests, because a node already has the content if any file or old revision
-    ///             contains the same bytes
+    /// @param seed the seed for the random content. Each test needs its own seed, because a node would otherwise
+    ///     already have the same bytes from an earlier test
     private static byte[] large(int seed) {
         byte[] bytes = new byte[LARGE_BYTES + seed];
         new Random(seed).nextBytes(bytes);
@@ -259,8 +259,8 @@ final class HistoryIT {
         return kept;
     }
 
-    /// Programs overwrite a revision on all nodes but one. The remaining copy is replicated until a majority has
-    /// it.
+    /// Programs overwrite a revision on all nodes but one. The cluster must then copy the revision from that node
+    /// until a majority of the nodes stores the revision again.
     @Test
     void revisionOnOnlyOneNodeIsCopiedToAMajority() throws Exception {
         Area area = SHARED.area();

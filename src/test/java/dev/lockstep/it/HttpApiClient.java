@@ -45,14 +45,14 @@ final class HttpApiClient {
         }
     }
 
-    /// Requests the sync barrier, as `lockstep sync` does.
+    /// Waits until the node's local changes are committed, as `lockstep sync` does.
     ///
     /// @param isAll whether to wait also until every node has written all changes to its folder
     HttpResponse<String> sync(boolean isAll, Duration timeout) throws IOException, InterruptedException {
         return sync("{\"all\":%b,\"timeoutMillis\":%d}".formatted(isAll, timeout.toMillis()), timeout);
     }
 
-    /// Requests a sync barrier that first scans the whole folder, and then waits until every node has written all
+    /// Sends a `sync` request that first scans the whole folder, and then waits until every node has written all
     /// changes to its folder.
     HttpResponse<String> syncWithScan(Duration timeout) throws IOException, InterruptedException {
         String body = "{\"all\":true,\"scan\":true,\"timeoutMillis\":%d}".formatted(timeout.toMillis());
@@ -86,7 +86,7 @@ final class HttpApiClient {
         return client.send(request, BodyHandlers.ofString());
     }
 
-    /// Requests a sync barrier that first scans the whole folder of this node.
+    /// Sends a `sync` request that first scans the whole folder of this node.
     HttpResponse<String> scan(Duration timeout) throws IOException, InterruptedException {
         String body = "{\"scan\":true,\"timeoutMillis\":%d}".formatted(timeout.toMillis());
         return post("/v1/sync", body, timeout.plus(PATIENCE));
@@ -152,7 +152,7 @@ final class HttpApiClient {
         return client.send(request.build(), BodyHandlers.ofString());
     }
 
-    /// Sends a request line without validating or normalizing it, which an HTTP client library would not do.
+    /// Sends a request exactly as given. An HTTP client library would validate or normalize the request target.
     ///
     /// @return the complete response, including the status line and the headers
     String raw(String method, String target) throws IOException {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Tests that an idle cluster does no work, and how much memory the nodes need for many files.
+/// Tests that an idle cluster does no work. Also tests the memory usage of nodes with many files.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class IdleClusterIT {
     @RegisterExtension
@@ -51,7 +51,8 @@ final class IdleClusterIT {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f", new SelfDescribing("node1", 1, 1024).bytes());
         area.awaitSameAndKept(SOON);
-        // The JIT compiler may still be busy from earlier work, so the lower of two measurements counts.
+        // The test uses the lower of two measurements, because the JIT compiler may still be busy during the
+        // first.
         List<Duration> first = processorTimeAtRest(area);
         List<Duration> second = processorTimeAtRest(area);
         for (int i = 0; i < first.size(); i++) {

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
-/// Tests that entries matched by `.lockstepignore` are not replicated, so that each node keeps its own.
+/// Tests that files and directories that match `.lockstepignore` are not replicated, and remain local to each
+/// node.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class IgnoreIT {
     @RegisterExtension
@@ -26,8 +27,8 @@ final class IgnoreIT {
 
     private final LocalCluster cluster = SHARED.cluster();
 
-    /// Writes the ignore rules on one node, and waits until all nodes have them. Tests usually need the rules on
-    /// a different node, which shows that the rules are replicated.
+    /// Writes the ignore rules on one node, and waits until all nodes have the rules. Most tests then check the
+    /// effect on a different node, to show that the rules are replicated.
     private void rules(Node node, String rules) throws Exception {
         Files.writeString(node.folder().resolve(".lockstepignore"), rules);
         awaitSettled();
@@ -143,7 +144,8 @@ final class IgnoreIT {
         return Sha256.of(content.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// The file has Windows line endings, and a `./` prefix that gitignore syntax does not support.
+    /// The file `.lockstepordered` has Windows line endings. One pattern starts with `./`, which gitignore syntax
+    /// does not support.
     @Test
     void orderedDirectoryPatternWithoutMatchesIsReported() throws Exception {
         Path list = cluster.node(1).folder().resolve(".lockstepordered");

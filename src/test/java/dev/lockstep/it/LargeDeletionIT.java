@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Deletes and then restores a folder that is several times larger than the minimum limits of the history, both
-/// in the number of files and in bytes.
+/// Deletes and then restores a large directory. Both its number of files and its size are several times the
+/// minimum limits of the history.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class LargeDeletionIT {
     private static final int FLOOR_COUNT = 50;
@@ -49,8 +49,8 @@ final class LargeDeletionIT {
         Shell.in(area.on(first), "rm -r data");
         cluster.awaitSame(SOON);
         long deletedMillis = System.currentTimeMillis();
-        // Together, these versions exceed the history limit, so every node has to prune. They are newer than the
-        // deletion, so pruning only by age would remove the deleted files first.
+        // Write enough versions to exceed the history limit, so that every node has to prune. A node that simply
+        // pruned the oldest versions first would now lose the deleted files.
         for (int i = 0; i < 20; i++) {
             assertThat(first.httpApi()
                             .put(area.name() + "/busy", new SelfDescribing("busy", i, FLOOR_BYTES / 2).bytes())

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A server with the default heap size joins a folder that is so large that it needs a snapshot and many fetches.
-/// A soak run uses a million files.
+/// A server with the default heap size joins a cluster that has a very large folder. The server has to install a
+/// snapshot and fetch many files. A soak run uses a million files.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class LargeFolderIT {
     private static final int FILES = Effort.of(30_000, 1_000_000);

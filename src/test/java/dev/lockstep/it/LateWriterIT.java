@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Tests programs on node2 that have a file open while a new revision arrives from another node. node2 keeps the
-/// open file until the program closes it or writes to it.
+/// Tests programs on node2 that have a file open while a new revision arrives from another node. node2 does not
+/// replace the file until the program closes the file or writes to it.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class LateWriterIT {
     @RegisterExtension
@@ -149,8 +149,8 @@ final class LateWriterIT {
         area.assertContent("f.log", "replaced\n");
     }
 
-    /// The node can neither take leases on other users' files nor inspect their processes, which is the default
-    /// in a container.
+    /// The node runs without the capabilities CAP_LEASE and CAP_SYS_PTRACE, as is the default in a container. The
+    /// node therefore cannot detect that another user's file is open.
     @Test
     void writeToARemotelyReplacedFileIsKeptWithoutFileLeases() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can give files away");
@@ -178,7 +178,8 @@ final class LateWriterIT {
         }
     }
 
-    /// The old revision must remain readable, although a program on node2 modifies the file that held it.
+    /// A program on node2 appends to a file after another node has replaced that file. The history must still
+    /// return the original content of the replaced revision.
     @Test
     void writingToAReplacedFileDoesNotCorruptTheHistory() throws Exception {
         Area area = SHARED.area();

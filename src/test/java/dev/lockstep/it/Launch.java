@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Builds the command lines that start Lockstep. They run the built jar, not the classes on the class path of the
-/// tests.
+/// Builds the command lines that start Lockstep. The commands run the built jar, not the classes on the class
+/// path of the tests.
 final class Launch {
     /// The directory that contains the built program.
     static final Path BUILT = Path.of("target").toAbsolutePath();

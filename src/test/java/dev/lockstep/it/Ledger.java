@@ -15,8 +15,8 @@ final class Ledger {
     private final Map<String, Set<String>> owed = new HashMap<>();
     private final Map<String, Set<String>> known = new HashMap<>();
 
-    /// Records a write whose author had seen all earlier versions of the file. Only the new content has to be
-    /// kept.
+    /// Records a write that replaces all earlier versions of the file, because the writing node had received
+    /// them. Only the new content has to be kept.
     synchronized void written(String path, byte[] content) {
         owed.put(path, new HashSet<>(Set.of(Sha256.of(content))));
         known.computeIfAbsent(path, _ -> new HashSet<>()).add(Sha256.of(content));
@@ -39,7 +39,8 @@ final class Ledger {
         owed.remove(path);
     }
 
-    /// Asserts that all expected contents exist, and that the recorded files have no content that nobody wrote.
+    /// Asserts that all expected contents exist, and that each recorded file contains something that the test
+    /// wrote.
     ///
     /// @param area the tree that the recorded paths are relative to; names must not need percent-encoding
     synchronized void assertKept(TreeImage area, String node) {

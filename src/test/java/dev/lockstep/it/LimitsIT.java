@@ -66,7 +66,7 @@ final class LimitsIT {
         cluster.awaitSame(SOON);
     }
 
-    /// The holes of a sparse file are replicated as the zero bytes that a read returns.
+    /// The holes of a sparse file must read as zero bytes on the other nodes, too.
     @Test
     void sparseFileArrivesWithTheSameContent() throws Exception {
         Area area = SHARED.area();
@@ -80,8 +80,8 @@ final class LimitsIT {
         }
     }
 
-    /// The setuid and setgid bits are not replicated here. Mode 000 is replicated, unless it prevents the node
-    /// itself from reading the file. In that case the node reports the file as unreadable.
+    /// The setuid and setgid bits are not replicated in this cluster. Mode 000 is replicated if the node can
+    /// still read the file. Otherwise, the node reports the file as unreadable.
     @Test
     void restrictiveModesAreReplicatedButSetuidAndSetgidAreNot() throws Exception {
         Area area = SHARED.area();

@@ -115,8 +115,8 @@ final class LoadsIT {
         }
     }
 
-    /// All nodes are killed simultaneously. The rounds alternate between a kill during a burst of changes and a
-    /// kill right after a sync barrier.
+    /// All nodes are killed simultaneously. In even rounds, the kill happens during a burst of changes. In odd
+    /// rounds, the kill happens right after a `sync` has returned.
     @Test
     void filesOnAMajorityOfNodesSurviveKillingAllNodes() throws Exception {
         Area many = SHARED.area();

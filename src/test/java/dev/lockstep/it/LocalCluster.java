@@ -95,9 +95,9 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /// Runs the nodes with these numbers as [EmbeddedNode]s, which saves most of their processor time. A node needs a
-    /// process only if the test kills, pauses, limits or measures it. The system properties among the cluster's
-    /// flags are set in this JVM until the cluster is closed.
+    /// Runs the nodes with these numbers as [EmbeddedNode]s, which use far less processor time. A node needs its
+    /// own process only if the test kills, pauses, limits or measures that node. The cluster's `-D` flags are set
+    /// as system properties in this JVM until the cluster is closed.
     LocalCluster embedding(int... numbers) {
         for (int number : numbers) {
             node(number).embed();
@@ -154,14 +154,15 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /// Empties the folders one after another. The deletions in the first folder are replicated, so the other
-    /// folders then contain only entries that are not replicated.
+    /// Empties the folders one after another. The deletions in the first folder are replicated, so only
+    /// unreplicated files are left to delete in the other folders.
     void empty() {
         Await.until("all folders are empty", START_PATIENCE, () -> {
             for (Node node : nodes) {
                 Shell.in(node.folder(), "find . -mindepth 1 -maxdepth 1 ! -name .lockstep -exec rm -rf {} +");
                 if (!node.status().get("deletionsHalted").isNull()) {
-                    // A rescan ran during the deletion, mistook it for a lost folder, and halted deletions.
+                    // The node has halted deletions, because a rescan during `rm` mistook the missing files for a
+                    // lost folder.
                     node.httpApi().post("/v1/deletions/resume", "{}", BARRIER_MAX);
                 }
                 node.httpApi().sync(true, BARRIER_MAX);
@@ -192,7 +193,8 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /// Waits until all running nodes name the same leader and only that node claims the role. Returns the leader.
+    /// Waits until all running nodes agree on the leader, and no other node claims to be the leader. Returns the
+    /// leader.
     Node leader() {
         AtomicReference<@Nullable Node> found = new AtomicReference<>();
         Await.until("all agree on a leader", Duration.ofSeconds(30), () -> {
@@ -223,7 +225,7 @@ final class LocalCluster implements AutoCloseable {
         return running().stream().filter(node -> node != leader).toList();
     }
 
-    /// Waits until the sync barrier has passed on all running nodes, no entry has changed for 300 ms, and the
+    /// Waits until a `sync` request has succeeded on all running nodes, no file has changed for 300 ms, and the
     /// folders are identical.
     void awaitSame(Duration atMost) {
         AtomicReference<String> why = new AtomicReference<>("the first barrier has not answered");

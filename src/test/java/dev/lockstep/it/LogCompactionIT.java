@@ -116,8 +116,8 @@ final class LogCompactionIT {
         return bytes;
     }
 
-    /// The leader is killed while it sends the snapshot, and in a second round right after the snapshot has
-    /// arrived.
+    /// In the first round, the leader is killed while it is sending the snapshot. In the second round, the leader
+    /// is killed right after the snapshot has arrived.
     @Test
     void killingTheLeaderDuringSnapshotInstallationLosesNothing() throws Exception {
         start();
@@ -143,8 +143,8 @@ final class LogCompactionIT {
         }
     }
 
-    /// The new node must catch up even if no file is edited. The state directories that were replaced must be
-    /// refused permanently.
+    /// The replacement node must catch up even if no file is edited. The cluster must permanently refuse a node
+    /// that starts with one of the old state directories.
     @Test
     void nodeThatLostAllDataCanBeReplacedTwice() throws Exception {
         start(1, 2);

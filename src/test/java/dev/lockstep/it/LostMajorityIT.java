@@ -36,7 +36,7 @@ final class LostMajorityIT {
 
             assertThat(recover(left).output()).contains("in use by");
             left.term();
-            // Simulates that the content of `film` never arrived on this node.
+            // Delete the local copies of the file `film`, as if its content had never arrived on this node.
             Shell.in(
                     left.state(),
                     "rm -rf index staged/* history/* '" + left.folder().resolve("film") + "'");

@@ -34,8 +34,8 @@ final class MembershipIT {
     /// The exit status that tells systemd not to restart the service, because an administrator has to act.
     private static final int NEEDS_OPERATOR = 7;
 
-    /// The cluster of the previous test, if that test passed without changing the members. The next test reuses
-    /// it.
+    /// The cluster that the next test can reuse. The field is set only if the previous test passed without
+    /// changing the members.
     private static @Nullable Servers reusable;
 
     private Servers servers;
@@ -263,7 +263,8 @@ final class MembershipIT {
         write(one, "moved", "one, too");
         Servers.awaitSame(SOON, one, two, three);
         assertThat(two.done("members")).contains("10.0.0.33:8055", "10.0.0.11:8011");
-        // A server that joins now learns the old addresses before the new ones.
+        // A server that joins now replays the Raft log, so it learns the old member addresses before the new
+        // addresses.
         Server four = servers.add();
         four.join(one.invite());
         Servers.awaitSame(SOON, one, two, three, four);
@@ -283,7 +284,7 @@ final class MembershipIT {
         Servers.awaitSame(SOON, one, two, three, four);
     }
 
-    /// The last server to join reads a log that begins with founding members that were removed long ago.
+    /// The last server to join replays a Raft log whose first entries name members that were removed long ago.
     @Test
     void clusterGrowsToFiveMembersAndShrinksToOne() throws Exception {
         Server four = servers.add();

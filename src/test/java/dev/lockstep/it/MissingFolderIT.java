@@ -51,8 +51,8 @@ final class MissingFolderIT {
         });
     }
 
-    /// The folder is renamed and replaced, first by an empty directory and then by a symlink. Finally it is
-    /// restored.
+    /// The folder is renamed. An empty directory and then a symlink are put in its place. Finally, the original
+    /// folder is moved back.
     @Test
     void replacingTheFolderWhileTheNodeRunsDeletesNothing() throws Exception {
         Node first = cluster.node(1);
@@ -229,8 +229,8 @@ final class MissingFolderIT {
         try {
             node.httpApi().scan(Duration.ofSeconds(5));
         } catch (IOException ended) {
-            // The node may exit because its state directory has disappeared. In that case it deletes nothing
-            // either.
+            // The node may have exited because its state directory has disappeared. That is acceptable, because a
+            // stopped node deletes nothing.
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests folders that are or contain separate file systems, while the state directory is on the enclosing file
+/// Tests folders that are mount points or contain mount points. The state directory is outside the mounted file
 /// system.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @SuppressWarnings("NullAway.Init") // each test creates the cluster that it needs
@@ -75,7 +75,8 @@ final class MountsIT {
                 () -> first.status().get("unplaceable").toString().contains("the disk of photos is not mounted"));
         assertThat(first.folder().resolve("photos")).isEmptyDirectory();
 
-        // Another disk takes the device number that the photo disk had.
+        // Mount another disk first, so that the photo disk gets a different device number when it is mounted
+        // again.
         Path other = Files.createDirectory(home.resolve("other"));
         Shell.in(home, "cp '" + image + "' other.image && mount -o loop other.image other");
         mounted.add(other);

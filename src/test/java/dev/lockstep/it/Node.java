@@ -96,7 +96,7 @@ final class Node {
         isEmbedded = true;
     }
 
-    /// Starts the node with the same settings every time.
+    /// Starts the node. Every start uses the same command-line arguments.
     void start() throws IOException {
         if (isEmbedded) {
             startEmbedded();
@@ -105,8 +105,8 @@ final class Node {
         }
     }
 
-    /// Starts the node as a process, through a wrapper command such as `setpriv` that executes its arguments in
-    /// the same process.
+    /// Starts the node as a separate process through a wrapper command, such as `setpriv`. The wrapper must
+    /// `exec` its arguments, so that the process ID does not change.
     void startUnder(List<String> prefix) throws IOException {
         prepareStart();
         List<String> command = new ArrayList<>(prefix);
@@ -192,7 +192,8 @@ final class Node {
     void stop() throws IOException, InterruptedException {
         signal("STOP");
         isStopped = true;
-        // The threads keep running until the thread that received the signal has been scheduled.
+        // SIGSTOP takes effect only when the kernel schedules the receiving thread, so wait for the process to
+        // stop.
         Await.until(
                 id() + " is stopped",
                 Duration.ofSeconds(20),

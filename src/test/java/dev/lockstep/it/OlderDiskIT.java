@@ -46,8 +46,8 @@ final class OlderDiskIT {
     @Test
     void nodeCatchesUpAfterTheWholeDiskIsRolledBack() throws Exception {
         for (Path part : List.of(older.folder(), older.state())) {
-            // The node continues on a copy. The original is restored later, so that its inodes match the old
-            // state.
+            // Move the original directory aside, and let the node continue on a copy. Moving the original back
+            // later restores the old inode numbers, too, as a disk image would.
             run("mv", part, aside.resolve(name(part)));
             run("cp", "-a", aside.resolve(name(part)), part);
         }

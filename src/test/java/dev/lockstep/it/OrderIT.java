@@ -55,8 +55,8 @@ final class OrderIT {
         }
     }
 
-    /// Releases are published without a pause. After every second release, the previous one is deleted
-    /// immediately.
+    /// Releases of an application are published without a pause. After every second release, the previous release
+    /// is deleted immediately.
     @Test
     void programOnAnotherServerNeverSeesAnIncompleteRelease() throws Exception {
         Area area = SHARED.area();
@@ -163,8 +163,8 @@ final class OrderIT {
         }
     }
 
-    /// Appends a text and keeps the file open in a separate process. The nodes run in the test's process, and
-    /// they never report their own process as the writer.
+    /// Starts a separate process that appends a text to the file and keeps the file open. The test cannot open
+    /// the file itself, because the nodes run in the test's JVM and never report their own process as a writer.
     private static AutoCloseable keepOpen(Path file, String text) throws IOException {
         Process shell = new ProcessBuilder(
                         "sh", "-c", "exec 3>>\"$0\"; printf %s \"$1\" >&3; echo; read -r _", file.toString(), text)

@@ -102,7 +102,7 @@ final class OwnerNumbersIT {
         }
     }
 
-    /// node3 is down during the switch, and learns of it from a snapshot.
+    /// node3 is down while the cluster switches to numeric owners, and learns about the switch from a snapshot.
     @Test
     void runningClusterCanSwitchToNumericOwners() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3, SHORT_LOG).embedding(1, 2, 3)) {

@@ -126,8 +126,8 @@ final class OwnersIT {
         awaitStill(cluster);
     }
 
-    /// node1 and node2 are not allowed to change the owner of a file, but node3 has the capabilities to do so.
-    /// The owner that the first two nodes leave on the file must not be replicated back as an edit.
+    /// Only node3 has the capabilities to change the owner of a file. On node1 and node2, a file can therefore
+    /// have the wrong owner. These nodes must not replicate the wrong owner as a local change.
     @Test
     void nonRootNodesSetOwnersWherePermittedAndStayInSync() throws Exception {
         try (LocalCluster ordinary = LocalCluster.planned(3)) {

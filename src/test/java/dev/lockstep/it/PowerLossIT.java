@@ -31,9 +31,9 @@ import tools.jackson.databind.JsonNode;
 
 /// Simulates power losses while files are written on all nodes.
 ///
-/// Each node has a separate disk. The disk holds either the folder and the state directory, or only the folder,
-/// in which case the state directory loses nothing. The disk is shut down between two writes, and ext4 replays
-/// its journal before the node starts again. The node is told that the machine has rebooted (`lockstep.bootId`),
+/// Each node has a separate disk for its folder. In some runs, the state directory is on that disk, too. In the
+/// other runs, the state directory loses no data. The disk is shut down between two writes, and ext4 replays its
+/// journal before the node starts again. The node is told that the machine has rebooted (`lockstep.bootId`),
 /// except in rounds where a single disk is only mounted again.
 ///
 /// The writers fsync each file. A file whose fsync had not completed is not checked. `-Dlockstep.rounds` sets the
@@ -171,8 +171,8 @@ final class PowerLossIT {
         nodes.forEach(node -> node.startWith(List.of("-Dlockstep.bootId=boot" + boots)));
     }
 
-    /// Asserts that every synced version still exists. A version that was synced but not yet committed at the
-    /// power loss may be a conflict copy, or a reverted (`undone`) version in the history.
+    /// Asserts that every fsynced version still exists. If a version was not yet committed when the power failed,
+    /// it may survive as a conflict copy, or as a reverted (`undone`) version in the history.
     private void assertNothingLost(String when) throws IOException, InterruptedException {
         Set<String> torn = Set.copyOf(unjudged);
         everTorn.addAll(torn);
@@ -222,9 +222,10 @@ final class PowerLossIT {
         return false;
     }
 
-    /// Returns whether an incomplete file was committed by the node that wrote it. After a power loss the
-    /// committed revision wins, even if it is incomplete. The writer's node may have committed the file between
-    /// the truncation and the write, or as an earlier power loss left it. No other node may commit such a file.
+    /// Returns whether an incomplete file was committed by the node on which the file was written. Only that node
+    /// may commit an incomplete file. It can do so between the program's truncation and write, or after an
+    /// earlier power loss has damaged the file. After a power loss the committed revision wins, even if it is
+    /// incomplete.
     private boolean isLeftByItsWriter(Node node, Path file) throws IOException, InterruptedException {
         String name = file.getFileName().toString();
         if (name.contains(" ") || (Files.size(file) > 0 && !everTorn.contains(name))) {

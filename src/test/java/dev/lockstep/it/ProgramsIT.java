@@ -87,7 +87,7 @@ final class ProgramsIT {
 
         Files.createLink(area.on(1).resolve("__init__.py"), area.on(1).resolve("cached"));
 
-        // A file that the node considered unfinished would be delayed by at least 18 seconds.
+        // The timeout is 15 seconds, because a node that waited for the file to be closed would need at least 18.
         Await.until(
                 "the hard link arrives",
                 Duration.ofSeconds(15),

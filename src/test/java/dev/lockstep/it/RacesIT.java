@@ -61,8 +61,8 @@ final class RacesIT {
         area.assertContent("e/f", "1");
     }
 
-    /// Blocks are overwritten repeatedly, and the file is truncated and extended, while the node hashes and sends
-    /// it.
+    /// A program repeatedly overwrites, truncates and extends a file while the node is hashing and sending the
+    /// file.
     @Test
     void fileRewrittenDuringTransferArrivesWithTheFinalContent() throws Exception {
         Area area = SHARED.area();
@@ -221,8 +221,8 @@ final class RacesIT {
         }
     }
 
-    /// The tree is renamed while tar is unpacking it. The remainder is then deleted, and the archive is unpacked
-    /// again.
+    /// A directory tree is renamed while tar is unpacking it. The test then deletes the leftover files, and
+    /// unpacks the archive again.
     @Test
     void treeRenamedDuringUnpackingIsEventuallyComplete() throws Exception {
         Area area = SHARED.area();

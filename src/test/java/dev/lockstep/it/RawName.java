@@ -4,8 +4,8 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/// Handles file names as bytes. Names are represented in percent-encoding, which preserves every byte in any
-/// locale.
+/// Converts between file names and raw bytes. Names are written in percent-encoding, which preserves every byte
+/// in any locale.
 final class RawName {
     private RawName() {}
 

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// One node publishes releases by switching a symlink, without running any Lockstep command. Programs on all
-/// nodes read through the symlink, and one node is killed for each release. `-Dlockstep.rounds=200` publishes 200
-/// releases.
+/// One node publishes releases of an application by switching a symlink, without running any Lockstep command.
+/// Programs on all nodes read through the symlink. During each release, one node is killed.
+/// `-Dlockstep.rounds=200` publishes 200 releases.
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class ReleasesIT {
     @RegisterExtension

@@ -132,7 +132,8 @@ final class RestartIT {
         area.assertContent("moved/in", "old d/in");
     }
 
-    /// A node that was down must neither restore deleted files nor delete files that another node has edited.
+    /// While a node is down, other nodes delete and edit files. After its restart, the node must not bring the
+    /// deleted files back, and must not delete the edited files.
     @Test
     void restartedNodeDoesNotUndoRemoteDeletionsOrEdits() throws Exception {
         Area area = SHARED.area();
@@ -152,8 +153,8 @@ final class RestartIT {
         area.assertContent("edited", "new");
     }
 
-    /// A file is moved into a new directory that takes the file's old name. Each of the two steps depends on the
-    /// other, so the node can apply neither of them first.
+    /// A file `a` is moved into a new directory that is also named `a`. The restarted node faces a cycle: it
+    /// cannot create the directory while the file has the name, and cannot move the file without the directory.
     @Test
     void restartedNodeMovesAFileIntoASameNamedDirectory() throws Exception {
         Area area = SHARED.area();

@@ -26,8 +26,8 @@ final class SavesIT {
 
     private final LocalCluster cluster = SHARED.cluster();
 
-    /// Each style of saving is a script that leaves the text `new` in the file `f`. None of its temporary files
-    /// may remain.
+    /// Each style of saving is a script that writes the text `new` to the file `f`. No temporary file of the
+    /// script may remain on any node.
     @Test
     void everyWayOfSavingIsReplicatedWithoutLeftoverFiles() throws Exception {
         Area area = SHARED.area();

@@ -7,8 +7,8 @@ import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// File content that states its writer, its version number and its length, and ends with its own digest. A test
-/// can therefore detect a partial or mixed file without knowing what was written when.
+/// File content that includes the name of the writer, a version number, the length and a digest. A test can
+/// therefore recognize a partial or mixed file from the bytes alone.
 record SelfDescribing(String writer, int sequence, int length) {
     private static final Pattern HEADER = Pattern.compile("writer=([^ ]+) sequence=(\\d+) length=(\\d+)\n");
     private static final int HEADER_BYTES_MAX = 128;

@@ -166,7 +166,8 @@ final class Server {
         begin(joining(invitation));
     }
 
-    /// @return the arguments of the printed join command, followed by this server's folder, `--yes` and `more`
+    /// @return the arguments of the join command in `invitation`, followed by this server's folder, `--yes` and
+    ///     the arguments in `more`
     String[] joining(String invitation, String... more) {
         String[] printed = invitation.split(" ");
         if (!printed[0].equals("lockstep")) {

@@ -16,7 +16,8 @@ import org.awaitility.core.ConditionTimeoutException;
 final class Servers implements AutoCloseable {
     private static final AtomicInteger NETWORKS = new AtomicInteger();
     private static final Path HERE = Path.of("/");
-    /// Deleting a large folder takes minutes on a busy disk that discards freed blocks.
+    /// The timeout for deleting the servers' files. Deleting a large folder takes minutes on a busy disk that
+    /// discards (trims) freed blocks.
     private static final Duration DELETION_PATIENCE = Duration.ofMinutes(10);
 
     private final String network = "lockstep-" + ProcessHandle.current().pid() + "-" + NETWORKS.incrementAndGet();
@@ -104,7 +105,8 @@ final class Servers implements AutoCloseable {
         Shell.in(HERE, "ip -n " + network + " link set port" + server.number() + (isConnected ? " up" : " down"));
     }
 
-    /// Prepares a command to run in the namespace of the bridge, where it sees all traffic between the servers.
+    /// Prepares a command to run in the network namespace of the bridge. There, the command can see all traffic
+    /// between the servers.
     ProcessBuilder onTheBridge(List<String> command) {
         List<String> inside = new ArrayList<>(List.of("ip", "netns", "exec", network));
         inside.addAll(command);

@@ -208,7 +208,7 @@ final class SetUpIT {
         assertThat(one.done(joining)).contains("second is admitted");
     }
 
-    /// The start fails for a reason that none of the preliminary checks detects.
+    /// The node fails to start for a reason that the preliminary checks of `lockstep init` do not detect.
     @Test
     void initIsRolledBackIfTheNodeCannotStart() throws Exception {
         String script = "export JDK_JAVA_OPTIONS=-Dlockstep.segmentBytesMax=-1; ";
@@ -251,7 +251,7 @@ final class SetUpIT {
         }
     }
 
-    /// The files of a stopped demo still name its API port, which another node now uses.
+    /// A stopped demo has left its API address in its state directory, and another node now listens on that port.
     @Test
     void statusDetectsAStoppedNodeDespiteAReusedPort() throws Exception {
         one.start(init(one));

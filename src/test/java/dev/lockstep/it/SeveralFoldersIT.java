@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests one server that runs two folders in one process: `shared`, and `photos`, which is in a directory that
-/// simulates a separate disk.
+/// Tests one server that replicates the two folders `shared` and `photos` in one process. The parent directory of
+/// `photos` simulates a separate disk.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class SeveralFoldersIT {
     private static final Duration SOON = Duration.ofMinutes(1);
@@ -153,7 +153,7 @@ final class SeveralFoldersIT {
                 () -> run("folders remove " + photos).code() == 0);
         done("status --check");
 
-        // The second member runs in the process that `join` started, which exits when its only folder is stopped.
+        // The process that `join` started has only this one folder, so stopping the folder ends the process.
         done("folders stop " + other.resolve("photos") + config);
         assertThat(started.getLast().waitFor()).isZero();
     }

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 /// Nodes that a test has killed or paused are running again before the next test. The folders are emptied for the
 /// next class. After a failed test, the logs are printed and the next test gets a new cluster.
 final class SharedCluster implements TestInstancePreConstructCallback, AfterEachCallback, AfterAllCallback {
-    /// A cluster with more entries is not reused, because creating a new cluster is faster than deleting them.
+    /// The maximum number of files and directories in a reusable cluster. Above this number, creating a new
+    /// cluster is faster than emptying the folders.
     private static final int ENTRIES_MAX = 1_500;
 
     /// The cluster with default flags that the previous test class has left for reuse. It is shut down when the

@@ -41,7 +41,8 @@ public final class Shell {
                     .redirectOutput(output.toFile())
                     .start();
             if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-                // SIGTERM comes first, so that a script has the chance to remove its servers and mounts.
+                // Send SIGTERM before SIGKILL, so that a script can stop its servers and unmount its file
+                // systems.
                 List<ProcessHandle> started = process.descendants().toList();
                 process.destroy();
                 process.waitFor(CLEAN_UP.toMillis(), TimeUnit.MILLISECONDS);

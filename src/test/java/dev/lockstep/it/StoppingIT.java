@@ -63,8 +63,8 @@ final class StoppingIT {
         cluster.awaitSame(SOON);
     }
 
-    /// Without the final syncfs, the node would treat the next boot as a power loss, and would revert the
-    /// deletions and renames of its last seconds.
+    /// A node must finish its last `syncfs` call before it exits. Otherwise, the node would treat the next boot
+    /// as a power loss, and would revert the most recent deletions and renames.
     @Test
     void shutdownWaitsUntilASlowDiskIsFlushed() throws Exception {
         LocalCluster cluster = SHARED.cluster();

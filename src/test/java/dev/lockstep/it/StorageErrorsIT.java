@@ -16,9 +16,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests disks that are full, reject writes or fail. An error that affects only the folder delays individual
-/// entries, which recover automatically. A node that cannot write its Raft log exits. node2 (the victim) has a
-/// separate disk.
+/// Tests disks that are full, reject writes or fail. An error in the folder only delays the affected files, and
+/// the node retries them automatically. An error in the Raft log makes the node exit. The faulty disk belongs to
+/// node2 (the "victim").
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @SuppressWarnings("NullAway.Init") // each test passes the disk that it needs to found()
 final class StorageErrorsIT {
@@ -53,7 +53,8 @@ final class StorageErrorsIT {
         found(own, 1, 3);
     }
 
-    /// Runs all nodes in the test's JVM. Use this if the victim neither exits nor needs its own resource limits.
+    /// Starts a cluster with all nodes in the test's JVM. Use this only if the node with the faulty disk does not
+    /// exit and needs no resource limits.
     private void foundInThisJvm(Disk own) throws Exception {
         found(own, 1, 2, 3);
     }
@@ -101,7 +102,7 @@ final class StorageErrorsIT {
         comesBack();
     }
 
-    /// The versions add up to three times the size of the disk.
+    /// The test writes file versions whose total size is three times the size of the disk.
     @Test
     void oldVersionsArePrunedToFreeSpaceForNewFiles() throws Exception {
         foundInThisJvm(Disk.ext4(home, "small", 256));
@@ -183,7 +184,8 @@ final class StorageErrorsIT {
         comesBack();
     }
 
-    /// Only the immutable file is delayed. `status` lists it, and the node updates it once it is writable.
+    /// Only the immutable file is delayed, and `status` lists this file. The node updates the file as soon as the
+    /// immutable flag is removed.
     @Test
     void unwritableFileBlocksNoOtherFileAndRecoversAutomatically() throws Exception {
         foundInThisJvm(Disk.ext4(home, "plain", 256));
@@ -205,7 +207,8 @@ final class StorageErrorsIT {
         assertThat(victim.status().get("unplaceable").size()).isZero();
     }
 
-    /// The node must not acknowledge anything that it could not write. It exits, and the other nodes continue.
+    /// A node must not acknowledge a log entry that it could not write. The node exits instead, and the other
+    /// nodes continue.
     @Test
     void nodeExitsIfTheRaftLogCannotBeWritten() throws Exception {
         found(Disk.ext4(home, "failing", 256));
@@ -231,8 +234,8 @@ final class StorageErrorsIT {
         cluster.awaitSame(SOON);
     }
 
-    /// A sparse file must need disk space only for its data and not for its holes, on every node including its
-    /// origin.
+    /// The holes of a sparse file must not use disk space on any node, including the node where the file was
+    /// created.
     @Test
     void sparseFileLargerThanTheDiskArrives() throws Exception {
         foundInThisJvm(Disk.ext4(home, "small", Effort.of(256, 2048)));
@@ -265,8 +268,8 @@ final class StorageErrorsIT {
         oldFilesAreWhole();
     }
 
-    /// The majority does not wait for the node with the slow disk, which catches up later. If all disks are slow,
-    /// including the leader's, the results are still correct.
+    /// The two other nodes commit changes without waiting for the node with the slow disk. That node catches up
+    /// later. The test also checks that replication is correct when all disks are slow.
     @Test
     void slowFollowerDiskDoesNotDelayOtherNodes() throws Exception {
         foundInThisJvm(Disk.ext4(home, "plain", 256));

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Tests `lockstep sync --from-all`, which is used when work moves from one server to another.
+/// Tests `lockstep sync --from-all`, which waits until the files saved on all other servers have arrived.
 final class SyncFromAllIT {
     @RegisterExtension
     static final SharedCluster SHARED = new SharedCluster();

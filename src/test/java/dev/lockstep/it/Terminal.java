@@ -34,8 +34,8 @@ final class Terminal implements AutoCloseable {
         this.names = Map.copyOf(names);
     }
 
-    /// Creates a terminal for a separate server that listens on the loopback address and keeps all its files in
-    /// one directory.
+    /// Creates a terminal for a standalone test server. The server listens on the loopback address, and keeps all
+    /// its files in `directory`.
     static Terminal ofServer(Path directory, Map<String, String> more) {
         String http = "127.0.0.1:" + FreePorts.next();
         String https = "127.0.0.1:" + FreePorts.next();
@@ -67,7 +67,8 @@ final class Terminal implements AutoCloseable {
         return mine;
     }
 
-    /// Runs commands that exit by themselves. They must succeed, and print the text that their comments show.
+    /// Runs commands that exit by themselves. Each command must succeed. If a command is followed by a shell
+    /// comment, the output must contain the text of that comment.
     void type(String commands) throws IOException, InterruptedException {
         Shell.Ended ended = Shell.run(directory, shell(commands), BLOCK_MAX);
         assertThat(ended.code()).as("%s\n%s", commands, ended.output()).isZero();
@@ -77,7 +78,7 @@ final class Terminal implements AutoCloseable {
         }
     }
 
-    /// Runs commands, the last of which keeps running as a node, and waits until that node is running.
+    /// Runs commands, and waits until the node that the last command starts is running.
     void startNode(String commands) throws IOException {
         Path output = directory.resolve("node.out");
         node = new ProcessBuilder(shell(commands))

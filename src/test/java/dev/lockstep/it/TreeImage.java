@@ -28,8 +28,8 @@ record TreeImage(SortedMap<String, Item> items, SortedMap<String, String> stamps
     private static final String MARKER = ".lockstep";
     private static final int DIFFERENCES_SHOWN = 25;
     private static final long LARGE_BYTES = 1 << 20;
-    /// If a file's ctime is older than this, any further change alters the ctime, even on a file system with
-    /// coarse timestamps.
+    /// The age of a ctime after which any further change to the file is certain to produce a different ctime,
+    /// even on a file system with coarse timestamps.
     private static final long OLD_MILLIS = 1_000;
     /// A cache of the digests of large files, keyed by path and stat data.
     private static final Map<String, String> LARGE = new ConcurrentHashMap<>();
@@ -71,8 +71,8 @@ record TreeImage(SortedMap<String, Item> items, SortedMap<String, String> stamps
         return stamps;
     }
 
-    /// Some tests mount other file systems at `disk` and `part`. Each of them has its own `.lockstep` and
-    /// `lost+found`.
+    /// Returns whether the path belongs to `.lockstep` or is `lost+found`. These names also occur below `disk`
+    /// and `part`, where some tests mount other file systems.
     private static boolean isMarker(String inFolder) {
         String path = inFolder.startsWith("disk/") || inFolder.startsWith("part/") ? inFolder.substring(5) : inFolder;
         return path.equals(MARKER) || path.startsWith(MARKER + "/") || path.equals("lost+found");

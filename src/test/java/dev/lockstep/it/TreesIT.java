@@ -135,8 +135,8 @@ final class TreesIT {
         }
     }
 
-    /// Covers both orders. The changes of the paused node are committed last: a rename of one directory and a
-    /// deletion of the other.
+    /// Covers both commit orders, with one directory for each order. The paused node renames the first directory
+    /// and deletes the second, and these changes are committed last.
     @Test
     void filesSurviveAConcurrentRenameAndDeletionOfTheirDirectory() throws Exception {
         Area area = SHARED.area();
@@ -190,7 +190,8 @@ final class TreesIT {
             Path directory = Files.createDirectories(area.on(1).resolve("a" + round + "/b/c/d"));
             Files.writeString(directory.resolve("f"), "x" + round);
         }
-        // In a normal run, the timeout expires before a periodic rescan could hide a missed event.
+        // Except in a soak run, the timeout is shorter than the rescan interval. A rescan therefore cannot hide a
+        // missed inotify event.
         cluster.awaitSame(Duration.ofSeconds(Effort.of(25, 120)));
         for (int round = 0; round < rounds; round++) {
             area.assertContent("a" + round + "/b/c/d/f", "x" + round);

@@ -68,7 +68,8 @@ final class UpIT {
             Files.writeString(server.folder().resolve("of " + server), "there before");
             server.begin(up(server, secret));
         }
-        // Each fault is injected as soon as any server has reached the next stage of the setup.
+        // Each of these files in the state directory marks one stage of the setup. The test injects the next
+        // faults as soon as any server has created the file.
         for (String stage : List.of("keys", "founding", "identity", "incarnation")) {
             Server killed = all[random.nextInt(all.length)];
             Server cutOff = all[random.nextInt(all.length)];

@@ -158,7 +158,8 @@ final class UploadsIT {
         area.assertPaths();
     }
 
-    /// Only a large file can be the upload. Small files in `staged` may be waiting to be written to the folder.
+    /// Returns whether the directory contains the partial upload, which is recognized by its size. Smaller files
+    /// in `staged` belong to other changes.
     private static boolean hasLargeFile(Path directory) {
         File[] files = directory.toFile().listFiles();
         return files != null && Arrays.stream(files).anyMatch(file -> file.length() > 1_000_000);
@@ -190,7 +191,7 @@ final class UploadsIT {
                                     SOON)
                             .statusCode())
                     .isEqualTo(412);
-            // The conflicts are listed by another node, whose catalog has to catch up first.
+            // The test reads the list of conflicts from another node, so wait until that node has caught up.
             cluster.awaitSame(SOON);
             assertThat(conflicts()).isEmpty();
         }

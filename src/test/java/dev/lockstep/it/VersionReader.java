@@ -42,7 +42,7 @@ final class VersionReader implements AutoCloseable {
                 .ifPresentOrElse(whole -> seen.add(whole.sequence()), () -> torn.add(bytes.length + " bytes"));
     }
 
-    /// Asserts that every read found one complete version, once the file existed.
+    /// Asserts that every read returned one complete version. Reads before the file was created are not checked.
     void assertWhole() {
         assertThat(torn).as("torn reads of %s", path).isEmpty();
         assertThat(seen).as("versions read of %s", path).isNotEmpty();

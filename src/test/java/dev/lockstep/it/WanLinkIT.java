@@ -16,7 +16,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tests two servers that treat the link between them as a high-latency (WAN) link. The second server has a
 /// private address behind NAT, with a forwarded port.
-
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 final class WanLinkIT {
     private static final Duration SOON = Duration.ofMinutes(1);

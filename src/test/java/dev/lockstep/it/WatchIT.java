@@ -111,7 +111,7 @@ final class WatchIT {
     }
 
     /// Almost all files are deleted while the event queue has overflowed. The node must not halt these deletions,
-    /// because it was watching the folder the whole time.
+    /// because the deletions happened while the node was running and watching the folder.
     @Test
     void massDeletionDuringAnEventQueueOverflowIsReplicated() throws Exception {
         Area area = SHARED.area();
@@ -141,7 +141,7 @@ final class WatchIT {
         for (int i = 0; i < 200; i++) {
             Files.writeString(area.on(first).resolve("d" + i + "/f"), "written " + i);
         }
-        // While the watch is degraded, the sync barrier does not rely on events, so it finds these files.
+        // Some directories have no inotify watch, so `sync` must find these files without relying on events.
         assertThat(first.httpApi().sync(true, Duration.ofSeconds(30)).statusCode())
                 .isEqualTo(200);
         for (int i = 0; i < 200; i++) {
@@ -285,7 +285,7 @@ final class WatchIT {
                     mv t '%s/t%d' && echo late > '%s/t%d/a/b/c/late' && mkdir '%s/t%d/a/new' && echo x > '%s/t%d/a/new/x'
                     """.formatted(area.on(1), round, area.on(1), round, area.on(1), round, area.on(1), round));
         }
-        // The timeout expires before a periodic rescan could hide a missed event.
+        // The timeout is shorter than the rescan interval, so that a rescan cannot hide a missed inotify event.
         cluster.awaitSame(Duration.ofSeconds(25));
         for (int round = 0; round < 20; round++) {
             area.assertContent("t" + round + "/a/b/c/late", "late\n");

@@ -15,9 +15,8 @@ import java.util.stream.IntStream;
 
 /// Allocates loopback ports that remain free until a test binds them, and also while the test's node is down.
 ///
-/// Ports are not found by binding them. They are taken from below the kernel's ephemeral range. Each port is
-/// reserved among all test processes by a lock on one byte of a shared file, until this process exits.
-/// Thread-safe.
+/// The ports come from below the kernel's ephemeral range, instead of from binding to port 0. To reserve a port
+/// against other test processes, this process locks one byte of a shared file until it exits. Thread-safe.
 public final class FreePorts {
     private static final int FIRST = 12_000;
     /// The ephemeral port range of Linux begins at 32768.

@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// Checks two rules for files that nodes append to in place. A node appends in place only if the original file
-/// also grew in place. An appended line is never lost because a program overwrote it without having read it.
+/// Checks two rules for replicated appends. First, a node may append to its copy of a file in place only if the
+/// original file also grew in place. Second, an appended line must not be lost when a program overwrites the file
+/// without having read that line.
 final class AppendOracle {
     private final Simulation simulation;
     private final KnownDigests digests;
@@ -23,17 +24,17 @@ final class AppendOracle {
     /// The content of each file after a node last appended to it.
     private final Map<Inode, byte[]> appended = new HashMap<>();
 
-    /// For each file that a node has not finished appending to, the size of the file before the append.
+    /// For each file with an unfinished append by a node, the size of the file before that append.
     private final Map<Inode, Integer> begunAt = new HashMap<>();
     /// The files that programs have written to.
     private final Set<Inode> written = new HashSet<>();
 
-    /// For each content, whether a program produced it by modifying an existing file instead of writing a new
-    /// file.
+    /// For each content digest, true if a program produced the content by modifying an existing file, and false
+    /// if programs only wrote the content to new files.
     private final Map<Digest, Boolean> isInPlace = new HashMap<>();
 
-    /// Maps a content that a program wrote to the appended content that the program overwrote without having read
-    /// it.
+    /// The cases in which a program overwrote appended bytes that it had not read. The key is the digest of the
+    /// new content, and the value is the digest of the overwritten content.
     private final Map<Digest, Digest> unseen = new HashMap<>();
 
     AppendOracle(Simulation simulation, KnownDigests digests) {

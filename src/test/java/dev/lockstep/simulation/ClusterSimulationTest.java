@@ -17,9 +17,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// for each kind of script. `-Dlockstep.seed=N` selects a single seed for the default script.
 final class ClusterSimulationTest {
     private static final long COUNT = Long.getLong("lockstep.seeds", Effort.of(80, 250, 500));
-    /// The number of seeds for a test that has a special kind of script.
+    /// The number of seeds for tests that generate their own kind of script.
     private static final long FIXED = Long.getLong("lockstep.seeds", Effort.of(25, 150, 500));
-    /// The number of seeds for a test of an option that the test with random options covers as well.
+    /// The number of seeds for tests of a single option. Fewer seeds suffice, because the test with random option
+    /// combinations covers these options, too.
     private static final long DRAWN = Long.getLong("lockstep.seeds", Effort.of(25, 60, 500));
 
     @TempDir
@@ -144,8 +145,8 @@ final class ClusterSimulationTest {
                 .isEmpty();
     }
 
-    /// Only the programs on one machine write. They save files in many different ways and in large bursts. These
-    /// runs take long, so the test uses fewer seeds.
+    /// Only the programs on one machine write. The programs save files in many different ways and in large
+    /// bursts. Each run is slow, so the test uses fewer seeds.
     @Test
     void singleWriterCausesNoConflictCopies() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 5, ScriptWriter::ofOneWriter)).isEmpty();

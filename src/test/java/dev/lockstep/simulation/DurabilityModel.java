@@ -13,14 +13,15 @@ import java.util.random.RandomGenerator;
 
 /// Determines which data on a [SimulatedDisk] survives a power loss.
 ///
-/// The model follows what ext4 guarantees with `data=ordered` and delayed allocation, without the heuristics that
-/// ext4 has for programs that do not sync. Changes to names and attributes, and truncations, are journalled in
+/// The model follows what ext4 guarantees with `data=ordered` and delayed allocation, but omits ext4's heuristics
+/// that protect programs that do not sync. Changes to names and attributes, and truncations, are journalled in
 /// order, and a prefix of that journal survives. Bytes that were written since the last sync of a file may be
 /// intact or partly missing, and may read as zeros where the file grew. As on ext4, every sync commits the whole
 /// journal, even the sync of a single file.
 ///
-/// In this model, new bytes never survive if the timestamp of their write is lost. On a real disk, that can
-/// happen to data that was overwritten in place, and only reading the whole file would reveal it.
+/// In this model, a write never survives without the corresponding update of the file's timestamps. On a real
+/// disk, data that was overwritten in place can survive with the old timestamps. Only reading the whole file
+/// would reveal such a change.
 final class DurabilityModel {
     private final SimulatedJournal journal = new SimulatedJournal();
     private final Set<Inode> unsynced = new LinkedHashSet<>();
@@ -36,8 +37,8 @@ final class DurabilityModel {
 
     // --- recording changes before they are made ---
 
-    /// Begins an atomic operation. The changes that are noted until the next call all survive a power loss, or
-    /// none does.
+    /// Begins an atomic operation. All changes that are recorded until the next call of this method survive a
+    /// power loss together, or are lost together.
     void begin() {
         journal.begin();
     }

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Gives one process access to the folder index of its machine. The process can be killed just before any write.
+/// A wrapper around a machine's folder index, through which the simulator can kill the node's process just before
+/// any write to the index.
 final class DyingIndexStore implements IndexStore {
     private final SimulatedProcess process;
     private final IndexStore records;

@@ -27,8 +27,8 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/// Requests erasures and checks their result. An erasure must remove the old versions of its path and every copy
-/// of their bytes, and must not remove any other version. Not thread-safe.
+/// Simulates `lockstep erase`, and checks the result. An erasure must remove the old versions of the given path,
+/// including every copy of their bytes. It must not remove any other version. Not thread-safe.
 final class ErasureOracle {
     private static final long SECOND = 1_000_000_000;
 
@@ -98,7 +98,7 @@ final class ErasureOracle {
         var _ = process.consensus().propose(order.encode());
     }
 
-    /// Called for each commit when the first node has applied it.
+    /// Called once for each commit, as soon as any node has applied the commit.
     void committed(Catalog catalog) {
         boolean _ = catalog.read(view -> {
             Map<Version, HistoryRecord> now = new HashMap<>();
@@ -205,8 +205,9 @@ final class ErasureOracle {
                 .forEach(logIndex -> simulation.violation(node + " keeps an erased content at log index " + logIndex));
     }
 
-    /// Returns whether the file is the base of an `undone` copy that stores only appended bytes. Such a file may
-    /// remain, because its bytes are the beginning of a version that was not erased.
+    /// Returns whether a reverted (`undone`) version needs this file. Such a version may be stored as only the
+    /// bytes that were appended to a base file. The base file may survive an erasure, because it is the beginning
+    /// of a version that was not erased.
     private static boolean isBaseOfUndoneCopy(SimulatedMachine machine, SimulatedDisk.Inode base) {
         List<RelativePath> files = new ArrayList<>();
         Oracle.eachFile(machine.state(), RelativePath.ROOT, (path, _) -> files.add(path));

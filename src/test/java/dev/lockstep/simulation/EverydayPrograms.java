@@ -7,16 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// Adds programs to a script that read a file before rewriting it, append, export, rotate logs, write slowly, and
-/// use the names of generated files. These programs have their own random generator, but share some file names
-/// with the rest of the script.
+/// Adds typical applications to a script. These programs read and rewrite files, append, export, rotate logs,
+/// write slowly, and create generated files such as `x.pyc`. The programs have their own random generator, but
+/// share some file names with the rest of the script.
 final class EverydayPrograms {
     private static final String[] NAMES = {"a", "a", "b", "a/a", "x.pyc", "Thumbs.db", ".a.swp"};
     private static final long MILLI = 1_000_000;
     private static final int LARGE_COPIES = 4500;
 
-    /// The start of this class's token and slot numbers. It is higher than the numbers that all other programs
-    /// use.
+    /// The first number that this class uses to identify writes (tokens) and open files (slots). All other
+    /// programs use lower numbers.
     private static final int FIRST_TOKEN = 9_000_000;
 
     private final Random random;

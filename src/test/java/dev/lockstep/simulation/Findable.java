@@ -15,9 +15,8 @@ import java.util.Iterator;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Determines which contents a user can retrieve by path. The code behind `log` and `restore` must list the
-/// content, and some node must have its bytes. A content that is in a state directory but is not listed does not
-/// count.
+/// Determines which file contents a user can retrieve by path. A content is retrievable if `lockstep log` would
+/// list it and some node has its bytes. Unlisted bytes in a state directory do not count as retrievable.
 final class Findable {
     private final Simulation simulation;
     private final Set<Digest> named = new HashSet<>();

@@ -67,8 +67,7 @@ final class FolderShapeTest {
         assertThat(sizes.getLast()).isGreaterThan(10_000_000);
     }
 
-    /// Each file is small enough to be sent in a Raft log entry, but all files of a new directory together are
-    /// not.
+    /// Each file fits into one Raft log entry, but the files of a new directory are too large to share one entry.
     @ParameterizedTest
     @ValueSource(ints = {1_000, 24_000, 32_768, 32_776})
     void treeOfManySmallFilesMovedIntoTheFolderIsReplicated(int sizeBytes) {

@@ -129,8 +129,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(801, 3, 1, false, Long.MAX_VALUE, 200_000_000, true));
     }
 
-    /// The disk reports only once that it lost data. A node that trusted the next successful sync would later
-    /// mistake the damaged file for a local edit.
+    /// The disk reports lost data only once, and the next sync succeeds. If the node trusted that successful
+    /// sync, the node would later mistake the damaged file for a local edit.
     @Test
     void fileDamagedByADiskFailureIsNotReplicated() {
         for (int i = 0; i < 9; i++) {
@@ -139,7 +139,8 @@ final class FoundBySimulationTest {
             acts(700 + i, 2, new UserStep.Close(1), 0);
         }
         happens(1500, new Happening.DiskFails(1));
-        // This change comes so late that its sync point appears to cover the lost writes as well.
+        // This late change triggers a successful disk sync. The node must not conclude that the lost writes are
+        // durable, too.
         acts(80_000, 2, new UserStep.MakeDirectories(at("d")), 0);
         happens(100_000, new Happening.PowerLost(1, 0));
         happens(100_050, new Happening.Started(1));
@@ -166,8 +167,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(1278, 3, 1, true, Long.MAX_VALUE, 200_000_000, true));
     }
 
-    /// The second power loss damages the repaired file and also loses the index record of the repair. The record
-    /// that remains describes the damage from the first power loss.
+    /// The node repairs a file after the first power loss. The second power loss damages the file again, and also
+    /// rolls the folder index back to the record from before the repair.
     @Test
     void fileDamagedByTwoPowerLossesIsNotReplicated() {
         acts(700, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
@@ -192,8 +193,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(503085, 3, 1, false, Long.MAX_VALUE, 2_000_000, true));
     }
 
-    /// A file `a` is moved into a new directory `a` while node 3 is down. When node 3 catches up, the directory
-    /// needs the file's name, and the file needs the directory.
+    /// A file `a` is moved into a new directory `a` while node 3 is down. When node 3 catches up, it cannot
+    /// create the directory while the file has that name, and cannot move the file without the directory.
     @ParameterizedTest
     @ValueSource(strings = {"a/x", "a/b/x", "a/a"})
     void fileCanMoveIntoANewDirectoryOfTheSameName(String last) {
@@ -208,8 +209,8 @@ final class FoundBySimulationTest {
         assertHolds(FINE);
     }
 
-    /// A file `a` is moved into a new directory `a`. Each run kills node 3 at another disk operation of that
-    /// change.
+    /// A file `a` is moved into a new directory `a`. Each run kills node 3 at a different disk operation while
+    /// the node applies this change.
     @Test
     void crashWhileMovingAFileIntoASameNamedDirectoryLosesNothing() {
         for (int step = 1; step < 60; step++) {
@@ -228,8 +229,8 @@ final class FoundBySimulationTest {
         }
     }
 
-    /// An entry inside `a` replaces the directory `a` while node 3 is down. When node 3 catches up, the entry
-    /// needs the directory's name, and the directory cannot be removed until the entry has left it.
+    /// A child of the directory `a` replaces `a` while node 3 is down. When node 3 catches up, it cannot rename
+    /// the child while the directory has that name, and cannot remove the directory while the child is inside.
     @ParameterizedTest
     @ValueSource(strings = {"a/x", "a/b/x", "a/a"})
     void fileOrDirectoryCanReplaceItsParentDirectory(String first) {
@@ -241,8 +242,8 @@ final class FoundBySimulationTest {
         }
     }
 
-    /// An entry inside `a` replaces the directory `a`. Each run kills node 3 at another disk operation of that
-    /// change.
+    /// A child of the directory `a` replaces `a`. Each run kills node 3 at a different disk operation while the
+    /// node applies this change.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void crashWhileAChildReplacesItsParentDirectoryLosesNothing(boolean isDirectory) {
@@ -296,8 +297,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(603315, 3, 1_000_000, false, 4, 2_000_000, true));
     }
 
-    /// The moves form a cycle. A new directory needs the name of a second directory, which needs the name of a
-    /// third directory, which has to move into the new directory.
+    /// The moves of three directories depend on each other in a cycle. The first directory is new, and needs the
+    /// name of the second. The second needs the name of the third. The third has to move into the first.
     @Test
     void cycleOfDirectoryMovesIsResolved() {
         acts(700, 3, new UserStep.MakeDirectories(at("b")), 0);
@@ -311,8 +312,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(602121, 3, 1, false, Long.MAX_VALUE, 2_000_000, true));
     }
 
-    /// The file is missing at its old path inside the directory. A deadlock results if the directory waits for
-    /// the move of the file while the move waits for the directory.
+    /// A file replaces its parent directory, and is already missing at its old path. The node would deadlock if
+    /// the removal of the directory and the move of the file waited for each other.
     @Test
     void fileThatReplacesItsParentDirectoryCausesNoDeadlock() {
         acts(700.622, 2, new UserStep.MakeDirectories(at("a")), 20);
@@ -379,13 +380,13 @@ final class FoundBySimulationTest {
     /// Each of these seeds found a bug in the recovery from a power loss. A "torn" file is one that the power
     /// loss damaged.
     ///
-    /// - 60: The index had the record of a deleted entry at the path of a torn file.
+    /// - 60: At the path of a torn file, the folder index still described a deleted entry.
     /// - 1580, 1881: The node had renamed the file to a conflict copy.
     /// - 4616: A file had its old content again, and had been renamed since.
     /// - 10585, 22411: A torn file was in a directory that had been moved.
     /// - 11334, 20784589: A file had an old content that was not recorded anywhere.
     /// - 20784691: A rename was rolled back, but the stat data still matched the index record.
-    /// - 23529: The comparison of the files ended too early, because an older hint was forgotten.
+    /// - 23529: The node stopped checking its files too early, because it forgot an older change notification.
     /// - 20784586: A file was torn, repaired, and torn again by the next power loss.
     /// - 502713, 503085: The mtime of a torn file had been set after the file was recorded.
     /// - 513543, 513973: The index record at the path of a torn file described another entry.
@@ -417,7 +418,8 @@ final class FoundBySimulationTest {
     /// Each of these seeds found a bug with power losses and entries that move into or out of a directory of the
     /// same name. A "torn" file is one that the power loss damaged.
     ///
-    /// - 620727: An old content was back under its old name, and its new name had been created again.
+    /// - 620727: A renamed file was back under its old name with its old content. Meanwhile, the new name had
+    ///   been created again.
     /// - 622456, 623722: A file in a moved directory had its old content again, with unchanged stat data.
     /// - 623616: Two entries were recorded at the same path.
     /// - 624347: A directory was set aside temporarily, and a program removed the other directory of the move.
@@ -442,7 +444,7 @@ final class FoundBySimulationTest {
 
     /// Each of these seeds found a bug in the recovery from a power loss.
     ///
-    /// - 2760045: The outdated index record at the path of a damaged file described another file, which had
+    /// - 2760045: At the path of a damaged file, the folder index still described a different file. That file had
     ///   become a conflict copy.
     /// - 2760434: An empty file reappeared after a program had replaced it with a directory.
     @ParameterizedTest
@@ -454,7 +456,7 @@ final class FoundBySimulationTest {
 
     /// Each of these seeds found a bug.
     ///
-    /// - 100540, 207119: A directory was set aside with a file in it that the node had never read.
+    /// - 100540, 207119: The node moved a directory aside, although it had never read one of the files inside.
     /// - 101788: The node was killed before an atomic exchange, and the old file was renamed while the node was
     ///   down.
     @ParameterizedTest
@@ -1096,8 +1098,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(600517, 3, 1000000, true, 9, 200000000, true, true, false, true, false));
     }
 
-    /// The damaged file contains zeros, but its size and times match its index record. The index therefore offers
-    /// the damaged file itself as the intact copy to compare with.
+    /// The damaged file contains zeros, but its size and timestamps still match the folder index. A lookup of the
+    /// intact content in the folder index therefore returns the damaged file itself.
     @Test
     void damagedFileWithUnchangedStatDataIsNotMistakenForAnEdit() {
         acts(1508.858, 3, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 3);
@@ -1197,7 +1199,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(7009628, 3, 1000000, false, Long.MAX_VALUE, 2000000, true, true, false, true, true));
     }
 
-    /// The power loss removes the index record of the file, and the entry has been renamed in the meantime.
+    /// The power loss removes the file's record from the folder index, and another node has renamed the file in
+    /// the meantime.
     @Test
     void damagedFileIsNotMistakenForAnEditAfterARemoteRename() {
         acts(700.000, 3, new UserStep.Open(1, at("c"), UserStep.Opening.TRUNCATE), 10);
@@ -1215,7 +1218,8 @@ final class FoundBySimulationTest {
         }
     }
 
-    /// Node 3 cannot write the version to its folder, and programs overwrite that version on the other two nodes.
+    /// Node 3 has received a version, but cannot write the version to its folder. Meanwhile, programs overwrite
+    /// that version on the other two nodes.
     @Test
     void receivedVersionIsKeptWhileTheTargetFileIsOpen() {
         acts(8482.455, 2, new UserStep.MakeDirectories(at("a/a")), 0);
@@ -1230,8 +1234,9 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9500620, 3, 1, true, Long.MAX_VALUE, 200000000, true, true, false, true, false));
     }
 
-    /// A program writes to the file while the node sets its mtime, so the index records the stat data of the
-    /// edited file. The inotify event for the node's own operation arrives afterwards.
+    /// A program writes to the file just while the node is setting the file's mtime. The folder index therefore
+    /// records the stat data of the edited file. The inotify event for the node's own operation arrives
+    /// afterwards.
     @Test
     void editIsDetectedEvenIfTheStatDataLooksUnchanged() {
         acts(591.770, 3, new UserStep.SaveRules("a/b\nd\n"), 26);
@@ -1253,8 +1258,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9618827, 3, 1000000, true, 15, 2000000, false, false, false, true, false));
     }
 
-    /// A sync point has recorded the name of the new file. Another node then renames the file, and the power loss
-    /// rolls that rename back on the local disk.
+    /// A node has durably recorded the name of a new file. Another node then renames the file. The first node
+    /// applies the rename, but a power loss rolls the rename back on its disk.
     @Test
     void renameUndoneByAPowerLossIsNotMistakenForAUserRename() {
         acts(721.003, 2, new UserStep.MakeDirectories(at(".#b")), 21);
@@ -1294,8 +1299,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9715810, 3, 4000000, false, Long.MAX_VALUE, 200000000, true, true, false, true, false));
     }
 
-    /// Node 2 cannot take file leases, and a program writes to a file that the node has hard-linked into its
-    /// history.
+    /// Node 2 cannot detect open files, because it has no file leases. The node hard-links an old version into
+    /// its history, and a program then overwrites that version through a file that is still open.
     @Test
     void overwrittenHistoryCopyIsFetchedAgainFromAPeer() {
         acts(700.263, 3, new UserStep.MakeDirectories(at("a/a")), 10);
@@ -1344,8 +1349,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9810577, 3, 1, false, Long.MAX_VALUE, 200000000, true, true, false, true, true));
     }
 
-    /// Losing this version is a documented limit. The test checks that the [Ledger] does not count the file twice
-    /// on the node that wrote the file again after a power loss.
+    /// Losing this version is a documented limitation, so the simulator must not report a violation. One node
+    /// writes the file a second time after a power loss, and the [Ledger] must not count that as a second copy.
     @Test
     void versionDeletedOnAllServersSimultaneouslyMayBeLost() {
         happens(593.498, new Happening.PowerLost(1, 53));

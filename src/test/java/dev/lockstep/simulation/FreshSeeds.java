@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 final class FreshSeeds {
     private static final long SEEDS_AT_ONCE = 500;
 
-    /// Matches the only failure in [KnownFailuresTest] that random seeds hit regularly: a file that a power loss
-    /// truncated to zero bytes is replicated.
+    /// Matches the violation that a node replicates a file that was emptied by a power loss. This is the only
+    /// known failure (see [KnownFailuresTest]) that random seeds hit regularly.
     private static final Pattern KNOWN =
             Pattern.compile("seed \\d+: (node \\d proposes damage as an edit: [^;]*sizeBytes=0\\](; | \\(\\d\\)$))+");
 

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A program appends to a log file twice, and another node appends the same bytes to its copy in place. Each run
-/// kills that node, or cuts its power, before a different disk operation.
+/// A program appends to a log file twice, and a receiving node appends the same bytes to its copy in place. Each
+/// run interrupts the receiving node at a different disk operation, with a kill or a power loss.
 final class GrowingFileTest {
     private static final long MILLI = 1_000_000;
     private static final int OTHER = 2;

@@ -80,8 +80,8 @@ final class KnownFailuresTest {
                 new Setting(9615421, 3, 4000000, false, 11, 2000000, true, true, false, true, false), "undone: b/.*");
     }
 
-    /// An editor renames the file to a backup name while another program has it open, so the file becomes a new
-    /// entry.
+    /// An editor renames the file to a backup name while another program has the file open. The cluster then
+    /// treats the renamed file as a new file.
     @Test
     void appendedLineSurvivesOnlyInTheHistoryAfterAnOverwrite() {
         acts(3006.118, 2, new UserStep.Open(9000003, at("a"), Opening.APPEND), 6);
@@ -113,7 +113,7 @@ final class KnownFailuresTest {
                 "node 1 has at a: file 644  (.*), wanted: file 645 \\S+ \\1");
     }
 
-    /// A directory takes over the name of another directory immediately after a file in it was closed.
+    /// A file is closed, and immediately afterwards its parent directory is swapped with another directory.
     @Test
     void newFileIsBrieflyMissingAfterADirectorySwap() {
         acts(700.000, 1, new UserStep.MakeDirectories(at("e")), 0);

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests programs that write to a file while the local node is replacing it, or afterwards. Most tests repeat the
-/// write before each of the node's disk operations around the replacement.
+/// Tests programs that write to a file during or after its replacement by the local node. Most tests run many
+/// times, and move the write to a different point between the node's disk operations in each run.
 final class LateWritesTest {
     private static final long MILLI = 1_000_000;
     private static final RelativePath FILE = RelativePath.of("photo");

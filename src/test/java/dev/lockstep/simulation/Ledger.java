@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// Records which contents the simulated programs wrote, and what the nodes did with them. The oracles use this
 /// record to detect data loss.
 ///
-/// A content that a program wrote is "owed": the cluster must preserve it until a program overwrites or deletes
-/// it.
+/// A file content is called "owed" from the time that a program writes it until a program overwrites or deletes
+/// it. The cluster must not lose an owed content.
 final class Ledger {
-    /// A content that exists for this long while the cluster has no faults must have been committed.
+    /// The time within which a cluster without faults must commit a newly written file.
     private static final long SETTLED_NANOS = Duration.ofSeconds(6).toNanos();
 
     private static final int INDEX_LOOKS = 100;
@@ -48,14 +48,16 @@ final class Ledger {
     private final List<Owed> committedBeforeLoss = new ArrayList<>();
     /// The contents that were written shortly before a power loss and survived it intact.
     private final Set<Owed> youngAtLoss = new HashSet<>();
-    /// The contents of the `undone` copies that a machine had when its disk was restored from an image.
+    /// The digests of the reverted (`undone`) versions that a machine stored just before its disk was restored
+    /// from an image.
     private final Set<Digest> restoredAway = new HashSet<>();
-    /// For each machine and content, the number of files with that content that appeared in the folder, minus the
-    /// number that programs overwrote or deleted.
+    /// For each machine and content digest, the number of files in the folder with that content. The count rises
+    /// when such a file appears, and falls when a program overwrites or deletes the file.
     private final Map<SimulatedMachine, Map<Digest, Integer>> fileCounts = new HashMap<>();
-    /// For each content, the machines that have stored it in their history at some time.
+    /// For each content digest, the machines whose history has ever stored that content.
     private final Map<Digest, Set<SimulatedMachine>> historic = new HashMap<>();
-    /// For each machine, the contents that it has received in its state directory or through the Raft log.
+    /// For each machine, the digests of the file contents that the machine has received, either as a staged file
+    /// or through the Raft log.
     private final Map<SimulatedMachine, Set<Digest>> received = new HashMap<>();
     private final Set<SimulatedMachine> restored = new HashSet<>();
     private final AppendOracle growth;
@@ -111,8 +113,8 @@ final class Ledger {
                 growth.writtenByProgram(inode);
             }
 
-            // If a program touches a damaged file before the node has verified it, the damage looks like an
-            // ordinary edit. The same can happen to a damaged file in a directory that a program has renamed.
+            // If a program touches a damaged file before the node has verified the file, the node cannot tell the
+            // damage from an ordinary edit. The same applies to all files in a directory that a program renames.
             @Override
             public void changed(Inode inode) {
                 leaveToUser(machine, inode);
@@ -180,9 +182,9 @@ final class Ledger {
 
     // --- power losses ---
 
-    /// The owed contents of a machine just before a power loss.
+    /// The file contents on a machine that must be preserved ("owed"), recorded just before a power loss.
     ///
-    /// @param isSettled for each owed content, whether it is so old that it must have been committed
+    /// @param isSettled for each content, whether enough time has passed that the cluster must have committed it
     /// @param ignored the inodes in the folder that the node was ignoring
     record BeforeLoss(SimulatedMachine machine, Map<Owed, Boolean> isSettled, Set<Inode> ignored) {}
 
@@ -208,16 +210,15 @@ final class Ledger {
 
     /// Updates the ledger after a power loss.
     ///
-    /// An unsynced content that the power loss destroyed is not owed any more, but a committed content must still
-    /// be retrievable. A damaged file must not be proposed as an edit, unless a program had left the file
-    /// unsynced. Even an unsynced file must not be proposed if the folder index still records a committed
-    /// revision for it and nothing has touched it since. An ignored file always counts as written by a program,
-    /// whether or not it is damaged.
+    /// Unsynced content may be lost, but committed content must remain retrievable. A node must not propose a
+    /// damaged file as an edit, with two exceptions. The first is a file that matches an ignore rule. The second
+    /// is a file that a program left unsynced, unless the folder index records a committed revision for the file
+    /// and no program has touched the file since.
     void lost(BeforeLoss before, List<DurabilityModel.Damaged> files) {
         SimulatedMachine machine = before.machine();
         dev.lockstep.disk.index.FolderIndex index = new dev.lockstep.disk.index.FolderIndex(machine.indexStore());
-        // If this power loss removed the index record of a file, the node cannot recognize the file's earlier
-        // damage.
+        // Forget the earlier damage of a file if this power loss removed the file's record from the folder index.
+        // Without that record, the node cannot recognize the damage.
         damaged.entrySet()
                 .removeIf(one -> one.getValue().machine() == machine
                         && one.getValue().isOfUser()
@@ -260,8 +261,8 @@ final class Ledger {
         });
     }
 
-    /// Returns whether the node could not distinguish a content from power loss damage, and kept it as an
-    /// `undone` version. The content is still owed, so it must be retrievable by its path at the end of the run.
+    /// Returns whether the node saved this content as a reverted (`undone`) version, because the content looked
+    /// like damage from a power loss. The content must still be retrievable by its path at the end of the run.
     boolean isUndoneAfterLoss(Owed one) {
         return youngAtLoss.contains(one) && undoneCopies(one.machine()).contains(one.digest());
     }
@@ -272,8 +273,8 @@ final class Ledger {
         if (undone != null) {
             Oracle.eachFile(undone, RelativePath.ROOT, (path, inode) -> {
                 copies.add(digests.of(inode));
-                // The copy of a file that was appended to contains only the appended bytes, so its digest matches
-                // no version.
+                // This copy stores only the bytes that were appended to a file, so its digest matches no complete
+                // version. Assume that the copy may stand for any content that was written on this machine.
                 if (path.toString().contains(".added-after-")) {
                     copies.addAll(written.getOrDefault(machine, Set.of()));
                 }
@@ -302,8 +303,8 @@ final class Ledger {
         });
     }
 
-    /// Called before each disk operation of a node. A damaged file that the node ignores at any time after the
-    /// power loss is treated from then on as if a program had written it.
+    /// Called before each disk operation of a node. Once a damaged file matches an ignore rule, the ledger treats
+    /// the damaged content as if a program had written it.
     void goesOn(SimulatedMachine machine) {
         if (simulation.hasRules() && !damaged.isEmpty()) {
             for (Inode inode : List.copyOf(damaged.keySet())) {
@@ -321,8 +322,8 @@ final class Ledger {
         }
     }
 
-    /// Returns whether the power loss rolled the file back to an uncommitted content that a program had written
-    /// earlier.
+    /// Returns whether the power loss rolled the file back to an earlier version that a program wrote and that
+    /// was never committed.
     private boolean isUncommittedEdit(SimulatedMachine machine, Inode inode, Digest now) {
         return inode.bytes.length > 0 && isWrittenAt(machine, now) && !simulation.isCommitted(now);
     }
@@ -434,8 +435,8 @@ final class Ledger {
         Inode inode = machine.disk().there(machine.folder(), target);
         if (inode.kind == Kind.FILE) {
             Bytes content = Bytes.wrap(inode.bytes);
-            // The node may be moving back a file that it had just displaced. That file may be damaged, and does
-            // not count as written by the node.
+            // The node may be moving a file back that it has just moved out of the folder. Such a file may be
+            // damaged, and does not count as written by the node.
             boolean isPutBack = StagedName.parse(source.name())
                     .filter(name -> name.expected().endsWith(digests.of(content).toString()))
                     .isPresent();
@@ -451,14 +452,15 @@ final class Ledger {
                         simulation.time().nowNanos()));
             }
         }
-        // If the digest is not the one in the staged name, a program's own file is returning to the folder.
+        // The name of a staged file includes the digest that the node meant to write. A different digest means
+        // that the node is moving a program's file back into the folder, so the revision order is not checked.
         StagedName.parse(source.name())
                 .filter(name -> name.placed().endsWith(digests.of(inode).toString()))
                 .ifPresent(name -> noteOrder(machine, name, target));
     }
 
-    /// Called when a node has reverted an atomic exchange. The node's file then counts as never written to the
-    /// folder.
+    /// Called when a node has undone the atomic exchange of a file. The file that the node had swapped in then
+    /// counts as never written to the folder.
     private void withdraw(SimulatedMachine machine, @Nullable Inode own) {
         if (own != null && own.kind == Kind.FILE) {
             uncount(machine, digests.of(own));
@@ -472,8 +474,8 @@ final class Ledger {
                 .computeIfPresent(digest, (_, files) -> files == 1 ? null : files - 1);
     }
 
-    /// Called when a node deletes a file in its state directory. The node may delete a file that a program wrote
-    /// if the folder has another file with the same content.
+    /// Called when a node deletes a file in its state directory. Deleting a file that a program wrote is allowed
+    /// if the folder still has another file with the same content.
     void unlinks(SimulatedMachine machine, @Nullable Inode inode) {
         if (inode != null
                 && inode.kind == Kind.FILE
@@ -525,7 +527,8 @@ final class Ledger {
         return List.copyOf(owedInOrder.values());
     }
 
-    /// Returns the contents that existed long enough to be committed before they were destroyed.
+    /// Returns the destroyed file contents that had existed for long enough that the cluster must have committed
+    /// them.
     List<Owed> settled() {
         return List.copyOf(settled);
     }
@@ -534,10 +537,10 @@ final class Ledger {
         received.computeIfAbsent(machine, _ -> new HashSet<>()).add(digest);
     }
 
-    /// Returns whether programs destroyed a content on every server that ever had it, and on a majority of the
-    /// servers, before any server saved it in the history. Lockstep cannot prevent this loss, because a program
-    /// overwrites its file without asking the node. Restoring the disk of the only other holder has the same
-    /// effect, until the content is copied again.
+    /// Returns whether programs overwrote or deleted every copy of a content before any server saved the content
+    /// in its history. A majority of the servers must have lost a copy in this way. Lockstep cannot prevent such
+    /// a loss, because programs overwrite files without asking the node. A copy also counts as destroyed if the
+    /// server's disk was restored from an image.
     boolean isDestroyedEverywhere(Digest digest) {
         List<SimulatedMachine> servers = simulation.machines().stream()
                 .filter(machine -> !machine.isWitness())

@@ -11,8 +11,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /// Generates programs that all run on one machine, so the other machines only receive changes. The programs save,
-/// rename and replace files in all common ways. Occasionally they make more changes at once than fit into one
-/// proposal or one plan.
+/// rename and replace files in all common ways. Occasionally the programs make more changes at once than a node
+/// can process in one batch.
 final class LoneWriter {
     static final int MACHINE = 1;
     private static final String[] NAMES = {"a", "b", "c", "d", "e"};
@@ -104,8 +104,8 @@ final class LoneWriter {
         }
     }
 
-    /// Creates numbered files, and renames each file to the next number. The numbers are shifted up, down, up and
-    /// down again, or in a cycle.
+    /// Creates numbered files, and then renumbers them with renames. One of four patterns is chosen at random:
+    /// shift all numbers up, shift them down, shift them up and back down, or rotate them.
     private void renumber(RelativePath directory, int count) {
         List<RelativePath> names = IntStream.rangeClosed(0, count)
                 .mapToObj(number -> directory.child(Name.of("%04d".formatted(number))))

@@ -19,9 +19,9 @@ final class LongHistoryTest {
 
     private final List<Script.Line> lines = new ArrayList<>();
 
-    /// Before a member is removed, the servers count the copies of each content. The removal waits only 20
-    /// seconds for that count, and each round also spends half a second on copying, so one round has to be
-    /// enough.
+    /// Before a member is removed, the servers count the copies of each file content. The removal waits only 20
+    /// seconds for the result. The count must finish in one round of the background task, because every round
+    /// also spends half a second on copying files.
     @Test
     void fileCopiesAreCountedInOneRoundBeforeAMemberIsRemoved(@TempDir Path snapshots) {
         acts(1, new UserStep.MakeDirectories(RelativePath.of("d")));

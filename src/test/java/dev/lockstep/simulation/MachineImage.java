@@ -17,8 +17,8 @@ final class MachineImage {
     private final Set<Inode> inodes = new LinkedHashSet<>();
     private final List<Runnable> stores;
 
-    /// @param stores one action for each store in the state directory, which resets that store to its current
-    ///     state
+    /// @param stores one action for each database in the state directory. Running the action resets the database
+    ///     to the state that it had when the image was taken
     MachineImage(SimulatedDisk disk, List<Runnable> stores) {
         this.stores = List.copyOf(stores);
         copy(disk.top());

@@ -86,7 +86,8 @@ final class MemberRoutine {
         then(new Happening.Started(reader));
     }
 
-    /// One server has a fault while the files are saved, so each content gets only the minimum number of copies.
+    /// Writes the script. One server has a fault while the files are saved, so each file gets only the minimum
+    /// number of copies.
     private void write() {
         int faulty = hasWitness ? 2 : machines;
         boolean isBounded = random.nextInt(6) == 0;

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the guarantees for runs in which only the programs on one machine write. There are no conflict copies,
-/// and the writer's node does not change its own folder. A path that exists continuously on the writer's machine
-/// also exists continuously on the other machines.
+/// Checks three guarantees for runs in which only one machine (the writer) changes files. No conflict copy may
+/// appear. The writer's node must not change its own folder. A path that always exists on the writer must never
+/// disappear on the other machines.
 final class NoConflicts {
     private final Simulation simulation;
     private final SimulatedMachine writer;
@@ -72,8 +72,8 @@ final class NoConflicts {
         Oracle.eachFile(moved, path, (below, inode) -> requireThere(machine, below, inode));
     }
 
-    /// Reports a violation if the path is missing. The path may be missing briefly when a file becomes a
-    /// directory or vice versa, because that counts as a different entry.
+    /// Reports a violation if the path is missing on the machine, but has always existed on the writer's machine.
+    /// A path may be missing briefly while a file is replaced by a directory or vice versa.
     private void requireThere(SimulatedMachine machine, RelativePath path, Inode before) {
         boolean isDirectory = before.kind == Kind.DIRECTORY;
         if (!isThere(machine, path, isDirectory)

@@ -154,9 +154,10 @@ final class Operators {
         }
     }
 
-    /// Runs the sync barrier for a path, and checks that the files saved below that path are committed.
+    /// Runs `sync` for a path, and checks that the files saved below that path are committed.
     ///
-    /// @return a future that completes when the barrier has passed. It never completes if the process dies first
+    /// @return a future that completes when the `sync` has succeeded. The future never completes if the process
+    ///     dies first
     private CompletableFuture<Void> commit(SimulatedProcess process, RelativePath top) {
         SimulatedMachine machine = process.machine();
         List<Ledger.Owed> saved = simulation.ledger().owed().stream()
@@ -176,8 +177,8 @@ final class Operators {
                             .barrier(top, scans)
                             .thenCompose(_ -> process.replica().status())
                             .thenAccept(status -> {
-                                // The real `sync` command fails if the folder is halted, so it confirms nothing
-                                // in that case.
+                                // The real `sync` command fails if the node has halted because of an outdated
+                                // disk, so no files count as confirmed in that case.
                                 if (!status.isOlder()) {
                                     confirm(machine, paths);
                                     passed.complete(null);
@@ -187,7 +188,8 @@ final class Operators {
         return passed;
     }
 
-    /// Checks that every file that was saved before the `sync` command, and not touched since, is committed.
+    /// Checks that all files that were saved before the `sync` command are committed. Files that a program has
+    /// touched since then are skipped.
     private void confirm(SimulatedMachine machine, Map<Ledger.Owed, RelativePath> saved) {
         Set<Ledger.Owed> owed = new HashSet<>(simulation.ledger().owed());
         saved.forEach((one, path) -> {
@@ -227,7 +229,8 @@ final class Operators {
         }
     }
 
-    /// Runs the rounds of a removal as scheduled tasks. [Members#remove] runs the same rounds in a blocking loop.
+    /// Drives the removal of a member by scheduling each of its rounds as a task. The production code in
+    /// [Members#remove] runs the same rounds in a blocking loop.
     private void drive(SimulatedProcess process, RemovalRun run, SimulatedMachine leaving, AtomicBoolean hasEnded) {
         Optional<Duration> pause = process.blocking(() -> {
                     try {
@@ -316,9 +319,9 @@ final class Operators {
         return simulation.log().listAt(simulation.log().lastIndex());
     }
 
-    /// Returns whether any one server may fail, by the same rule as the verdict of `lockstep status`. All voters
-    /// must be reachable, and every server must have completed its count without finding a content that has too
-    /// few copies.
+    /// Returns whether the cluster can survive the loss of any one server, by the same rule as `lockstep status`.
+    /// All voters must be reachable. Every server must also have finished counting the copies of its files, and
+    /// must have found enough copies of each.
     private boolean mayAnyFail() {
         List<Member> voters = members().voters();
         return voters.size() > 2
@@ -398,8 +401,8 @@ final class Operators {
             if (versions > retention.countMax() + added) {
                 simulation.violation("node " + server.machine().number() + " keeps " + versions + " old versions");
             }
-            // The count of copies restarts two minutes after a removal was refused, so it may still be in
-            // progress.
+            // The server may still be counting the copies of its files, because the count restarts two minutes
+            // after a refused member removal.
             for (int left = COUNT_SECONDS_MAX;
                     left > 0 && !server.upkeep().holders().isComplete();
                     left--) {

@@ -40,8 +40,8 @@ final class Oracle {
     private final Set<Digest> committed = new HashSet<>();
     private final Map<Digest, Kind> undone = new TreeMap<>();
     private final Set<Digest> inFolders = new HashSet<>();
-    /// The machines that cannot write some entry, because an ignored entry occupies its path or because programs
-    /// destroyed its content on every server.
+    /// The machines that are unable to write some file to their folder. Either an ignored file occupies the path,
+    /// or programs have destroyed the file's content on every server.
     private final Set<SimulatedMachine> waiting = new HashSet<>();
 
     Oracle(Simulation simulation) {
@@ -156,8 +156,8 @@ final class Oracle {
         CompletableFuture<ReplicaStatus> asked = process.replica().status();
         simulation.rest();
         ReplicaStatus status = asked.join();
-        // An ignored entry may occupy the path of a replicated entry. The replicated entry then remains at its
-        // old path.
+        // A move cannot be applied if an ignored file occupies the destination. The replicated file then remains
+        // at its old path.
         boolean isInTheWay = simulation.hasRules() && !status.unplaceable().isEmpty();
         boolean hasOnlyToPlace = status.pending() == 0 && status.unreadable().isEmpty() && status.toPlace() > 0;
         if (hasOnlyToPlace && (isInTheWay || status.toPlace() <= destroyedEntries(process))) {
@@ -167,7 +167,7 @@ final class Oracle {
         }
     }
 
-    /// Returns the number of files whose current content programs have destroyed on every server.
+    /// Returns the number of files whose current content is lost, because programs destroyed it on every server.
     private long destroyedEntries(SimulatedProcess process) {
         return process.catalog().walk(view -> view.entriesAfter(EntryId.ROOT, Integer.MAX_VALUE)).stream()
                 .filter(entry -> entry.content() instanceof Content.File file
@@ -312,8 +312,8 @@ final class Oracle {
                                 .filter(one -> one.mayBePruned(owed.digest()))
                                 .isPresent());
         undone.forEach((digest, kind) -> {
-            // Only the node that reverted a version has a copy of it, so restoring that node's disk may lose the
-            // version.
+            // A reverted version is stored only on the node that reverted it. The version may therefore be lost
+            // when the disk of that node is restored from an image.
             if (!findable.has(digest, kind)
                     && !simulation.isErased(digest)
                     && !simulation.ledger().isRestoredAway(digest)) {
@@ -328,7 +328,7 @@ final class Oracle {
             }
         }
         for (Ledger.Owed settled : simulation.ledger().settled()) {
-            // A file that was ignored is never committed, so this check does not apply to runs with ignore rules.
+            // An ignored file is never committed, so this check does not apply to runs with ignore rules.
             if (!simulation.hasRules()
                     && !committed.contains(settled.digest())
                     && !undone.containsKey(settled.digest())) {

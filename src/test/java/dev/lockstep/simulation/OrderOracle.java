@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /// Checks that the files written on machine 1 appear on the other machines in the order in which they were
-/// closed. After two seconds, a file may overtake earlier files. However, a new file never overtakes earlier
-/// files in or below its own directory. The exceptions for slow files do not apply, because no simulated file is
-/// slow to transfer.
+/// closed. A file that has waited for two seconds may overtake earlier files. However, a new file must never
+/// overtake earlier files in or below its own directory. Lockstep's exceptions for slow transfers are not
+/// modelled, because all simulated transfers are fast.
 final class OrderOracle {
     private static final long PATIENCE_NANOS = 2_000_000_000L;
 
@@ -62,8 +62,8 @@ final class OrderOracle {
         }
     }
 
-    /// Returns whether `later` has to wait for `earlier`. A version that a program has overwritten may be
-    /// skipped.
+    /// Returns whether the version `later` must not appear before the version `earlier`. No version has to wait
+    /// for a version that a program has already overwritten.
     private boolean isAwaited(Version earlier, Version later) {
         long nowNanos = simulation.time().nowNanos();
         boolean isOverwritten = versions.stream()
@@ -76,7 +76,8 @@ final class OrderOracle {
                                 && earlier.path().startsWith(later.path().parent())));
     }
 
-    /// Returns the token in the file at the path, or 0 if the machine has no such file.
+    /// Returns the version number (token) that the file at the path contains, or 0 if the machine has no such
+    /// file.
     private static int shown(SimulatedMachine machine, RelativePath path) {
         SimulatedDisk.Inode file = machine.disk().findOrNull(machine.folder(), path);
         return file == null || file.bytes.length < SimulatedUser.TOKEN_BYTES

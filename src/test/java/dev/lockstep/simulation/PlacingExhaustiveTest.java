@@ -19,12 +19,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests all sequences of up to three operations that a program can perform on three names. For each sequence, a
-/// node is killed before every disk operation and before every write to the folder index. This is done both on
-/// the node where the program runs and on a node that receives the changes.
+/// Tests all sequences of up to three operations that a program can perform on three names. Each sequence is run
+/// many times, and each run kills a node before a different disk operation or write to the folder index. The test
+/// kills both the node where the program runs and a node that receives the changes.
 ///
-/// A normal run tries one in `STRIDE` of the sequences of two operations, and one in `STRIDE * STRIDE` of the
-/// sequences of three. `./test --soak` tries all sequences.
+/// A normal run tests only a sample. The sampling interval is `STRIDE` for sequences of two operations, and
+/// `STRIDE * STRIDE` for sequences of three. `./test --soak` tries all sequences.
 final class PlacingExhaustiveTest {
     private static final long MILLI = 1_000_000;
     private static final long BEGIN_NANOS = 4_000 * MILLI;

@@ -14,12 +14,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Checks an ordered directory that machine 1 writes to. On the other machines, no change may appear before an
-/// earlier change. If a folder is idle because the writer or the network has failed, it must be in a state that
-/// the writer's folder has been in.
+/// Checks the guarantees of an ordered directory that machine 1 (the writer) changes. On the other machines, no
+/// change may appear before an earlier change. If replication pauses because the writer or the network has
+/// failed, each folder must equal some earlier state of the writer's folder.
 final class PrefixOracle {
-    /// A folder counts as idle after this time without a change. It is longer than the pause between two steps of
-    /// a batch.
+    /// The time without a change after which a folder counts as idle. This time is longer than any pause within
+    /// one batch of changes.
     private static final long REST_NANOS = 500_000_000;
 
     private static final int DELETED = 0;
@@ -83,8 +83,9 @@ final class PrefixOracle {
                 isSameRun && now.equals(before.files()) ? before : new Shown(now, nowNanos, machine.process()));
     }
 
-    /// Checks that all changes that precede the change at the path have arrived. A version that the writer has
-    /// since replaced may be skipped. Only a later deletion has to wait for the replacing version.
+    /// Checks that all changes that were made before the change at `path` have arrived. An earlier version may be
+    /// missing if the writer has since replaced that version. However, if the change at `path` is a deletion, the
+    /// replacement must have arrived.
     private void requireEarlierOnes(SimulatedMachine machine, RelativePath path, Map<RelativePath, Integer> files) {
         int token = files.getOrDefault(path, DELETED);
         Completed change = changes.stream()
@@ -122,8 +123,8 @@ final class PrefixOracle {
                 || (change.token() == DELETED && later.stream().noneMatch(one -> one.token() == DELETED));
     }
 
-    /// Returns whether the file was renamed and then deleted or replaced under its new name. That later change
-    /// then substitutes for the rename.
+    /// Returns whether the writer renamed the file, and then deleted or replaced the file under its new name. The
+    /// other nodes may then apply only the later change, and skip the rename.
     private boolean isRenamed(int token, RelativePath path) {
         return changes.stream()
                 .anyMatch(one -> one.token() == token
@@ -131,8 +132,9 @@ final class PrefixOracle {
                         && !Objects.equals(last.get(one.path()), token));
     }
 
-    /// Returns whether a deletion may still be waiting for a later version of some file. It does so if that
-    /// version replaces one that was written before the deletion.
+    /// Returns whether a deletion is allowed to be delayed. This is the case if a file that was written before
+    /// the deletion has since been overwritten, because the deletion then waits for the newer version of that
+    /// file.
     private boolean isBehindStandIn(Completed deletion, Completed change) {
         return changes.stream()
                 .filter(one -> one.step() <= deletion.step())
@@ -142,7 +144,8 @@ final class PrefixOracle {
                                 && next.token() != DELETED));
     }
 
-    /// Returns the token in each file of the machine's folder, except for files that are open for writing.
+    /// Returns the version number (token) that each file in the machine's folder contains. Files that are open
+    /// for writing are skipped.
     private static Map<RelativePath, Integer> files(SimulatedMachine machine) {
         Map<RelativePath, Integer> files = new HashMap<>();
         Oracle.eachFile(machine.folder(), RelativePath.ROOT, (path, file) -> {

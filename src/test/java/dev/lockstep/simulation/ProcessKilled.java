@@ -1,7 +1,7 @@
 package dev.lockstep.simulation;
 
-/// Simulates the death of a process. It is thrown at the first operation that the process does not get to
-/// perform. The production code must never catch it.
+/// Simulates the death of a process. The simulator throws this error in place of the process's next operation.
+/// The production code must never catch this error.
 final class ProcessKilled extends Error {
     private final transient SimulatedProcess process;
 

@@ -20,9 +20,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Checks that a folder can be rewound after all its files were deleted or overwritten. The folder is several
-/// times larger than the base limits of the history. Meanwhile, another file is saved continuously, and the nodes
-/// prune their histories and restart. Not thread-safe.
-
+/// times larger than the configured limits of the history. Before the rewind, a program keeps saving another
+/// file, and the nodes prune their histories and restart. Not thread-safe.
 final class RewindOracle {
     static final HistoryLimits LIMITS = new HistoryLimits(1_000, 100, 4);
     static final Retention RETENTION = new Retention(Duration.ofHours(1), 3 * 4096, 3, true, true);

@@ -12,8 +12,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Realistic workloads, each of which imitates one kind of application. [RoutineOracle] checks the guarantees
-/// that each workload needs in addition to the absence of data loss.
+/// Realistic workloads, each of which imitates one kind of application. No workload may lose data, and
+/// [RoutineOracle] checks the additional guarantees that each application needs.
 enum Routine {
     /// The chunks of an upload arrive on the machines in turn, and are appended to one file.
     TURNS("upload.part"),
@@ -65,8 +65,8 @@ enum Routine {
             case REPOSITORY -> author.repository();
             case DEPLOYMENT -> author.deployment();
         }
-        // Files that no event reports are ordered by their timestamps, so the routines that check the order need
-        // a clock with a fine resolution.
+        // A node orders files by their timestamps if it got no inotify events for them. The workloads that check
+        // the order of files therefore need a clock with a fine resolution.
         long tickNanos = this == COPY || this == REPOSITORY || author.random.nextBoolean() ? 1 : 4 * MILLI;
         return new Script(
                 new Setting(seed, 3, tickNanos, true, Long.MAX_VALUE, 2 * MILLI, true),
@@ -94,9 +94,9 @@ enum Routine {
             nowNanos += random.nextLong(millisMin * MILLI, millisMax * MILLI);
         }
 
-        /// Returns a random size for a write, as a number of copies of the token. The sizes cover contents that
-        /// are sent in the Raft log, contents that are transferred separately, and files that are read in the
-        /// background.
+        /// Returns a random size for a write, as a number of lines. The three possible sizes exercise different
+        /// code: small files are sent in the Raft log, medium files are transferred separately, and large files
+        /// are also read in the background.
         private int copies() {
             return new int[] {1, 1, 1, 5_000, 5_000, 140_000}[random.nextInt(6)];
         }
@@ -117,8 +117,8 @@ enum Routine {
                 int machine = 1 + random.nextInt(3);
                 lines.add(new Script.Line(nowNanos, new Script.Happening.Killed(machine, 1 + random.nextInt(150))));
             }
-            // A waiting program checks the file whenever the node uses the disk, which happens at the next rescan
-            // at the latest.
+            // A program that waits for the previous chunk checks the file only when the node accesses the disk.
+            // Pause for long enough that at least a rescan causes such an access.
             pause(3_000, 4_000);
             IntStream.rangeClosed(1, 3)
                     .forEach(machine -> lines.add(new Script.Line(nowNanos, new Script.Happening.Started(machine))));
@@ -234,8 +234,8 @@ enum Routine {
             pause(4_000, 5_000);
         }
 
-        /// Writes the objects of a push into a temporary directory, and then moves them into new directories.
-        /// Some objects are replicated before they are moved.
+        /// Imitates a git push: writes objects into a temporary directory, and then moves them into new
+        /// directories. Some objects are replicated before they are moved.
         private List<RelativePath> receiveInQuarantine() {
             RelativePath quarantine = in("objects/incoming" + lastToken);
             String directory = "objects/q" + lastToken + "-";

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks that the programs of a [Routine] see the same on the other machines as they would see on machine 1.
+/// Checks that a [Routine] looks the same to programs on the other machines as to programs on machine 1.
 final class RoutineOracle {
     private static final long ROTATION_WAIT_NANOS = 2_000_000_000L;
 
@@ -39,7 +39,7 @@ final class RoutineOracle {
     private static final class Follower {
         private final ByteArrayOutputStream shown = new ByteArrayOutputStream();
 
-        /// The times at which the follower noticed that the file it was reading had been renamed or replaced.
+        /// The times at which this simulated `tail -F` noticed that its file had been renamed or replaced.
         private final List<Long> leftNanos = new ArrayList<>();
 
         private @Nullable Inode file;
@@ -86,8 +86,8 @@ final class RoutineOracle {
         Follower follower = followers.computeIfAbsent(machine, _ -> new Follower());
         Inode now = machine.disk().findOrNull(machine.folder(), routine.path());
         long nowNanos = simulation.time().nowNanos();
-        // The operations in one turn of a node's loop take no virtual time, so a path may be missing within a
-        // turn.
+        // A path may be missing only within one iteration of the node's control loop. Such an iteration takes no
+        // virtual time.
         if (routine == Routine.SWAP && follower.missingSinceNanos >= 0 && nowNanos > follower.missingSinceNanos) {
             simulation.violation("node " + machine.number() + " lacks " + routine.path() + " for a time");
         }
@@ -158,8 +158,8 @@ final class RoutineOracle {
         }
     }
 
-    /// Returns whether the follower saw every line exactly once. The last lines of a rotated log file may be
-    /// missing only if the rename has waited for them for the documented two seconds.
+    /// Returns whether the simulated `tail -F` saw every line exactly once. The last lines of a rotated log file
+    /// may be missing only if the node delayed the rotation by the documented two seconds.
     private static boolean hasSeen(Follower follower, List<RotatedLog> logs) {
         byte[] shown = follower.shown.toByteArray();
         int position = 0;

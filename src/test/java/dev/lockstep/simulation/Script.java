@@ -21,8 +21,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         lines = List.copyOf(ordered);
     }
 
-    /// Returns this script without lost inotify events and without periodic rescans, so only events report
-    /// changes.
+    /// Returns a copy of this script in which inotify loses no events and the nodes never rescan periodically.
+    /// The nodes then detect changes only through events.
     Script withoutRescans() {
         return new Script(
                 setting.withoutRescans(),
@@ -140,8 +140,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         ///     disk
         record RestoresImage(int machine, boolean isFolderOnly) implements Happening {}
 
-        /// The folder is restored from a backup. Unlike with [RestoresImage], the files are copied and get new
-        /// inodes.
+        /// The folder is restored from a backup. The files are copied and get new inodes, whereas [RestoresImage]
+        /// keeps the old inodes.
         record RestoresBackup(int machine) implements Happening {}
 
         /// The node's writes fail beyond a certain file size, for a reason other than a full disk.
@@ -185,8 +185,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         /// A new machine joins the cluster, and gets the next free machine number.
         record Joins(JoinTerms.Duty duty) implements Order {}
 
-        /// The machine and its disk are lost as soon as the status says that any one server may fail. The member
-        /// is then removed, as by `lockstep members replace`.
+        /// The machine and its disk are destroyed as soon as the status says that the cluster can survive the
+        /// loss of any one server. The member is then removed, as by `lockstep members replace`.
         record Dies(int machine) implements Order {}
 
         /// Sets `history-count` on all nodes for the whole run.
@@ -199,9 +199,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         record Erases(int machine, int choice) implements Order {}
 
         /// Marks a point in time. At the end of the run, a rewind to this point must be able to restore every
-        /// file that the machine has now. In such a script, the base limits of the history are far below the
-        size
-        /// of the folder.
+        /// file that the machine has now. A script with this event uses history limits that are far below the
+        /// size of the folder.
         record MarksMoment(int machine) implements Order {}
     }
 

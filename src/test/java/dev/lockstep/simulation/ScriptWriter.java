@@ -37,12 +37,12 @@ final class ScriptWriter {
     /// Selects the features that a generated script may use.
     ///
     /// @param hasCoarseStamps whether timestamps may be so coarse that a change leaves the stat data unchanged
-    /// @param hasLateWriters whether programs write to open files that were replaced (see [Setting]). It also
-    ///     allows edits that restore size and mtime between two disk operations of a node
+    /// @param hasLateWriters whether programs write to open files that were replaced (see [Setting]). This option
+    ///     also adds edits that preserve size and mtime, and that run between two disk operations of a node
     /// @param hasHardLinks whether programs create hard links
     /// @param hasPowerLosses whether machines lose power in a third of the seeds. The other seeds are unaffected
-    /// @param hasGathering whether programs move an entry into a new directory that takes over its name, and
-    ///     replace a directory by one of its children
+    /// @param hasGathering whether programs make nested moves, such as moving `a` to `a/x` in a new directory
+    ///     `a`, or replacing the directory `a` by its child `a/x`
     /// @param hasRules whether the ignore rules change in half of the seeds. The other seeds are unaffected
     /// @param hasRescans whether the nodes rescan their folders periodically
     /// @param hasLocks whether most files are lock files
@@ -336,8 +336,8 @@ final class ScriptWriter {
         }
     }
 
-    /// Keeps a file open, and pauses between writes for so long that the node may replace the file in the
-    /// meantime.
+    /// Adds a program that keeps a file open between writes. The pauses are long enough for the node to replace
+    /// the file in the meantime.
     private void keepOpen(Steps steps, RelativePath path) {
         int slot = steps.open(path, random.nextBoolean() ? Opening.APPEND : Opening.EXISTING);
         for (int i = random.nextInt(3); i >= 0; i--) {
@@ -354,7 +354,8 @@ final class ScriptWriter {
         steps.then(new UserStep.Rename(path, other, renameMode()));
     }
 
-    /// Moves an entry into a new directory that takes over its name: `mv path t; mkdir -p path/x; mv t path/x/y`.
+    /// Moves a file or directory into a new directory of the same name: `mv path t; mkdir -p path/x; mv t
+    /// path/x/y`.
     private void gather(Steps steps, RelativePath path) {
         RelativePath aside = aside(path);
         if (random.nextBoolean()) {

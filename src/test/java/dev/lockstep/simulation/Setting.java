@@ -73,7 +73,7 @@ record Setting(
                 false);
     }
 
-    /// Returns whether every second machine is in another site, with a high-latency link between the two sites.
+    /// Returns whether the machines are divided between two sites, with a high-latency link between the sites.
     boolean hasTwoSites() {
         return seed % 4 == 3;
     }

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Minimizes a script that causes a violation. It removes smaller and smaller ranges of lines, and keeps each
-/// removal after which the violation still occurs.
+/// Minimizes a script that causes a violation. The algorithm tries to remove smaller and smaller ranges of lines,
+/// and keeps a removal if the violation still occurs.
 final class Shrinking {
     private static final int RUNS_MAX = 2_000;
 

@@ -28,7 +28,7 @@ final class SimulatedCatalogStore implements OrderedStore {
         writeWithLast(batch);
     }
 
-    /// Writes the batch as part of the most recent commit, so that a power loss discards both or neither.
+    /// Adds the batch to the most recent write, so that a power loss discards both writes or neither.
     private void writeWithLast(Batch batch) {
         Batch before = new Batch();
         for (var key : batch.writes().keySet()) {
@@ -39,7 +39,8 @@ final class SimulatedCatalogStore implements OrderedStore {
         store.commit(batch);
     }
 
-    /// Changes the store as if an older version without a journal had applied the last `indexes` log entries.
+    /// Rewrites the stored records as if an old Lockstep release, which kept no journal, had applied the last
+    /// `indexes` log entries.
     void wasOfOlderBuild(int indexes) {
         Batch changes = BuildWithoutJournal.changes(store.records(), indexes);
         if (journal.isEmpty()) {
@@ -68,7 +69,7 @@ final class SimulatedCatalogStore implements OrderedStore {
         journal.commit();
     }
 
-    /// Returns an action that resets all records to their current state.
+    /// Takes a snapshot of all records, and returns an action that restores the snapshot.
     Runnable image() {
         Map<Bytes, Bytes> copy = new TreeMap<>();
         store.records()

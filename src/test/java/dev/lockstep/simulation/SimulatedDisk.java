@@ -65,7 +65,8 @@ final class SimulatedDisk {
         Bytes ageNote;
 
         int links;
-        /// The number of open handles. The next field counts only the handles that are open for writing.
+        /// The number of open handles, for reading or writing. The field `writers` counts only the handles for
+        /// writing.
         int handles;
         int writers;
         /// The number of times that the file has been opened for writing.
@@ -103,7 +104,8 @@ final class SimulatedDisk {
                     kind, 0, number, birthNanos, size, mtimeNanos, ctimeNanos, mode, links, owner, group, known);
         }
 
-        /// Returns an action that resets the inode to its current state, except for its bytes and children.
+        /// Takes a snapshot of the inode's attributes, and returns an action that restores them. The snapshot
+        /// does not include the bytes or the children.
         Runnable attributesNow() {
             Stamp stamp = stamp();
             String listsNow = lists;
@@ -157,10 +159,11 @@ final class SimulatedDisk {
         void moved(Inode from, Name oldName, Inode to, Name newName, Kind kind);
     }
 
-    /// Is notified when a simulated program changes a file. It is not notified of the node's own operations.
+    /// A listener for the changes that simulated programs make to files. The node's own operations are not
+    /// reported.
     interface Witness {
-        /// Called just before a program replaces the bytes of the file, or after it has removed the last hard
-        /// link.
+        /// Called just before a program overwrites the file, and just after a program has removed the file's last
+        /// hard link.
         void destroyed(Inode inode);
 
         void written(Inode inode);

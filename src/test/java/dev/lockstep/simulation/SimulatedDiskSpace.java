@@ -9,15 +9,16 @@ import dev.lockstep.disk.folder.metadata.FreeSpace;
 import dev.lockstep.disk.linux.Errno;
 
 /// Simulates the free space on a machine's disk. A full disk does not make writes fail. Instead, the run reports
-/// a violation if a received content uses the space that is reserved for the Raft log. Writes fail only after
-/// [Script.Happening.WritesFail].
+/// a violation if the node stores a received file in the space that is reserved for the Raft log. Only the event
+/// [Script.Happening.WritesFail] makes writes fail.
 final class SimulatedDiskSpace {
     private static final long DISK_BYTES = 1L << 40;
     private static final long SPARE_BYTES = 64L << 20;
     private static final long UNLIMITED = DISK_BYTES / 2;
 
     private final SimulatedMachine machine;
-    /// The maximum total size of the staged contents that were transferred outside the Raft log.
+    /// The space that is available for received files in the directory `staged`. Small files that arrive in the
+    /// Raft log are not counted.
     private long limitBytes = UNLIMITED;
     private long fileBytesMax = Long.MAX_VALUE;
 

@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A client of the change feed that builds its own tree from the changes alone. It queries the nodes in random
-/// order. From time to time it is killed, and then resumes from its last saved state. Its requests do not affect
-/// the nodes, so a seed produces the same run with and without this client.
+/// A client of the change feed that reconstructs the directory tree from the changes alone. The client queries
+/// the nodes in random order. From time to time the client is killed, and then resumes from its last saved state.
+/// The requests do not affect the nodes, so a seed produces the same run with and without this client.
 final class SimulatedFeedClient {
     private static final Duration[] PAUSES_MAX = {Duration.ofMillis(3), Duration.ofMillis(100), Duration.ofSeconds(5)};
     private static final int LIMIT_MAX = 8;
@@ -44,7 +44,7 @@ final class SimulatedFeedClient {
         this.random = random;
     }
 
-    /// Called for each commit when the first node has applied it.
+    /// Called once for each commit, as soon as any node has applied the commit.
     void committed(Catalog catalog, long logIndex) {
         catalog.<List<JournalLine>>read(view -> view.journal(logIndex - 1, 1)).stream()
                 .filter(line -> !line.what().isLoser())
@@ -80,7 +80,7 @@ final class SimulatedFeedClient {
         List<SimulatedMachine> machines = simulation.machines();
         SimulatedMachine machine = machines.get(random.nextInt(machines.size()));
         SimulatedProcess process = machine.process();
-        // Skip a node that has not reached the client's log index. A real node would ask the leader in that case.
+        // Skip a node that is behind the client's log index. In production, such a node would ask the leader.
         if (!machine.isWitness()
                 && process != null
                 && process.isAlive()

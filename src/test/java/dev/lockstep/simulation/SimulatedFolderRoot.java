@@ -47,7 +47,8 @@ final class SimulatedFolderRoot implements FolderRoot {
         return true;
     }
 
-    /// Always returns a marker, because no simulated program removes the marker of the folder.
+    /// Always reports that the folder's marker (which identifies the folder) exists, because no simulated program
+    /// removes the marker.
     @Override
     public Bytes marker() {
         process.looks("marker", RelativePath.ROOT);

@@ -60,7 +60,7 @@ final class SimulatedIndexStore implements IndexStore {
         journal.commit();
     }
 
-    /// Returns an action that resets all records to their current state.
+    /// Takes a snapshot of all records, and returns an action that restores the snapshot.
     Runnable image() {
         TreeMap<Bytes, byte[]> copy = new TreeMap<>(map);
         return () -> {

@@ -9,8 +9,8 @@ import java.util.random.RandomGenerator;
 final class SimulatedJournal {
     private final List<List<Runnable>> operations = new ArrayList<>();
 
-    /// Begins an atomic operation. The changes that are noted until the next call all survive a power loss, or
-    /// none does.
+    /// Begins an atomic operation. All changes that are recorded until the next call of this method survive a
+    /// power loss together, or are lost together.
     void begin() {
         operations.add(new ArrayList<>());
     }

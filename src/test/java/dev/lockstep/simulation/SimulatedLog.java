@@ -126,7 +126,8 @@ public final class SimulatedLog {
         weather = now;
     }
 
-    /// Starts a node with the log that its store already has. A new store starts with an empty log.
+    /// Starts a node with the log that the member had when it last stopped. A new member starts with an empty
+    /// log.
     ///
     /// @throws IOException if `state` cannot install the node's own snapshot
     public Consensus start(Member member, ReplicatedState state) throws IOException {
@@ -157,8 +158,8 @@ public final class SimulatedLog {
         }
     }
 
-    /// Returns an action that resets a node's log to its current state. Run that action only while the node is
-    /// stopped.
+    /// Takes a snapshot of a node's log, and returns an action that restores the snapshot. Run that action only
+    /// while the node is stopped.
     Runnable image(Member member) {
         Disk disk = disks.computeIfAbsent(member.store(), _ -> new Disk());
         long knownIndex = disk.knownIndex;
@@ -171,7 +172,7 @@ public final class SimulatedLog {
         };
     }
 
-    /// Moves the log of a stopped node to the node's new store ID.
+    /// Transfers the log of a stopped node from its old member identity to its new identity, after a key renewal.
     void renew(Member old, Member next) {
         disks.put(next.store(), Objects.requireNonNull(disks.remove(old.store())));
     }

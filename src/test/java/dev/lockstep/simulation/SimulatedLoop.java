@@ -39,8 +39,8 @@ final class SimulatedLoop implements ControlLoop {
         planAt(time.nowNanos());
     }
 
-    /// Runs a request from outside the cluster between two turns. Tasks that the request submits run immediately,
-    /// because running them in a later turn would change the timing of the rest of the run.
+    /// Runs an external request between two iterations of the loop. Any task that the request submits runs
+    /// immediately, because a deferred task would change the timing of the rest of the simulation.
     <T> T between(Callable<T> request) throws Exception {
         boolean wasBetween = isBetweenTurns;
         isBetweenTurns = true;

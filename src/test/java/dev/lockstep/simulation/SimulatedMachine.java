@@ -21,9 +21,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// One simulated machine with its disk, its clock, its programs, and the node's process while the node is
-/// running. The disk contains the folder, the state directory, and a directory outside both that the node must
-/// not touch.
+/// One simulated machine with a disk, a clock, programs and, while it is running, a node process. The disk
+/// contains the folder, the state directory, and a third directory that the node must never touch.
 final class SimulatedMachine implements InstantSource {
     static final RelativePath FOLDER = RelativePath.of("folder");
     static final RelativePath STATE = RelativePath.of("state");
@@ -52,12 +51,13 @@ final class SimulatedMachine implements InstantSource {
     private @Nullable SimulatedProcess newestProcess;
     private long wallOffsetNanos;
     private long incarnation;
-    /// The IDs of the sessions that the most recent process has proposed to open.
+    /// The IDs of all sessions that the node has tried to open since its last start.
     private final Set<Long> sessions = new HashSet<>();
     private @Nullable MachineImage image;
     private final SimulatedDiskSpace diskSpace = new SimulatedDiskSpace(this);
     private boolean isRemoved;
-    /// The time since which no fault has prevented the node from detecting and committing changes in its folder.
+    /// The start of the current fault-free period, in which the node has been able to detect and commit local
+    /// changes.
     private long soundSinceNanos = Long.MAX_VALUE;
 
     SimulatedMachine(Member member, int number, JoinTerms.Duty duty, Simulation simulation, Setting setting) {
@@ -105,8 +105,8 @@ final class SimulatedMachine implements InstantSource {
         duty = JoinTerms.Duty.SERVER;
     }
 
-    /// Gives the node a new store ID and restarts it, as [KeyRenewal#complete] and the following start do. The
-    /// old store must already have been removed from the cluster.
+    /// Restarts the node with a new member identity (store ID), as a real node does after [KeyRenewal#complete].
+    /// The old identity must already have been removed from the cluster.
     void renewKey(JoinTerms.Duty next) {
         if (process != null) {
             process.kill();
@@ -194,9 +194,9 @@ final class SimulatedMachine implements InstantSource {
 
     void start() {
         if (!isRunning() && !isRemoved) {
-            // Sometimes pretend that an older version without a journal ran last. Skip this in runs with
-            // restores, because the node needs the journal to recognize outdated files. Also skip it in runs with
-            // erasures or rewinds, because the older version cannot apply history commands.
+            // Sometimes pretend that the node last ran an old release that kept no journal. Skip this in runs
+            // with disk restores, because the node needs the journal to recognize outdated files. Also skip it in
+            // runs with erasures or rewinds, because the old release supports neither.
             if (buildRandom.nextInt(4) == 0
                     && !simulation.hasRestores()
                     && simulation.erasures().isEmpty()
@@ -355,7 +355,8 @@ final class SimulatedMachine implements InstantSource {
         return outsideAtFirst;
     }
 
-    /// Returns a description of the files in the `outside` directory. It must not change during a run.
+    /// Returns a description of the files in the `outside` directory. The description must not change during a
+    /// run.
     String outside() {
         StringBuilder seen = new StringBuilder();
         SimulatedDisk.Inode outside = disk.there(disk.top(), OUTSIDE);

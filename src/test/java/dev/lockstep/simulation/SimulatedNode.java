@@ -26,7 +26,8 @@ final class SimulatedNode implements Consensus {
     boolean isWritingSnapshot;
     /// The index of the last log entry that was passed to the state machine since the node started.
     long handedIndex;
-    /// The arrival time of this node's last proposal. It keeps the node's proposals from overtaking each other.
+    /// The time at which this node's last proposal arrives. Later proposals never arrive before this time, so
+    /// they stay in order.
     private long lastArrivalNanos;
 
     SimulatedNode(SimulatedLog log, Member self, ReplicatedState state, SimulatedLog.Disk disk) {

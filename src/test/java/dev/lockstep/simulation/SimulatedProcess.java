@@ -184,8 +184,8 @@ final class SimulatedProcess {
         }
     }
 
-    /// Imitates an administrator who checks the status periodically. If the folder is halted because the disk is
-    /// older than the index, the administrator restores the missing files.
+    /// Imitates an administrator who checks the status periodically. If the node has halted because the files on
+    /// disk are older than the folder index, the administrator restores the missing files.
     private void restoreIfHalted() {
         later(ADMINISTRATOR_LOOKS, () -> {
             var _ = replica().status().thenAccept(status -> {
@@ -230,17 +230,18 @@ final class SimulatedProcess {
             task.run();
         } finally {
             isReading = wasReading;
-            // If the process was killed during the task, clean up here. Background tasks report their failure to
-            // the control loop, which has stopped running.
+            // Clean up here if the process was killed during the task. A background task would normally report
+            // its failure to the control loop, but that loop has stopped.
             if (!isAlive && machine.process() == this) {
                 bury();
             }
         }
     }
 
-    /// Runs work that would block until the node has compared the catalog with the folder index.
+    /// Runs `work` if the node has finished comparing the catalog with the folder index. Before then, `work`
+    /// would block the simulator's only thread.
     ///
-    /// @return the result, or empty without running the work if that comparison has not finished yet
+    /// @return the result of `work`, or empty if the comparison has not finished yet
     <T> Optional<T> blocking(Callable<T> work) {
         return asking(() -> replica().compared().isDone()) ? Optional.of(asking(work)) : Optional.empty();
     }
@@ -299,7 +300,7 @@ final class SimulatedProcess {
         return Objects.requireNonNull(catalog);
     }
 
-    /// Answers a client of the change feed between two turns of the control loop.
+    /// Answers a client of the change feed between two iterations of the control loop.
     Changes.Answer answer(Changes.Question question) {
         try {
             return Objects.requireNonNull(loop)
@@ -313,8 +314,8 @@ final class SimulatedProcess {
         return Objects.requireNonNull(contents);
     }
 
-    /// Fetches the missing base revisions of `undone` copies that store only appended bytes. A real node does
-    /// this in the background.
+    /// Fetches the missing base files of reverted (`undone`) versions. Such a version may be stored as only the
+    /// bytes that were appended to a base file. A real node fetches the base files in the background.
     void fetchBases() throws IOException {
         for (Content.File base : Objects.requireNonNull(undone).use().review(_ -> true)) {
             boolean _ = transfer()

@@ -50,7 +50,7 @@ final class SimulatedRunRecord {
         lastWriteNanos = Math.max(lastWriteNanos, nowNanos);
     }
 
-    /// Returns an action that resets this record to its current state.
+    /// Takes a snapshot of this record, and returns an action that restores the snapshot.
     Runnable image() {
         boolean wasFirst = isFirst;
         boolean wasRecovering = isRecovering || hasBooted;

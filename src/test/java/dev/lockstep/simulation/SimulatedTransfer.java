@@ -75,7 +75,8 @@ final class SimulatedTransfer implements PeerContents, PeerLink {
         });
     }
 
-    /// Runs all queued tasks immediately. Call this before code that may block on a fetch that is already queued.
+    /// Runs all queued tasks immediately. Call this before code that may wait for a queued fetch, because such
+    /// code would otherwise block the simulator's only thread.
     private void finishQueued() {
         while (!queued.isEmpty()) {
             queued.removeFirst().run();

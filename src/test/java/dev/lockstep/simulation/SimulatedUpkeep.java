@@ -43,9 +43,9 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Runs the background loops of one process that manage contents and members. These loops prune the history,
-/// count and copy contents, clean up `staged/`, and manage the contents on a witness. They also promote new
-/// members, and turn readers into voters in a cluster that was set up with `lockstep up`.
+/// Runs the background maintenance of one node process. The maintenance prunes the history, ensures that each
+/// file content has enough copies, cleans up `staged/`, and manages the files that a witness stores. It also
+/// promotes new members, and turns readers into voters in a cluster that was set up with `lockstep up`.
 final class SimulatedUpkeep {
     private static final Duration PROMOTION_PAUSE = Duration.ofMillis(100);
     private static final Map<String, Standing> STANDINGS = Map.of(
@@ -178,8 +178,8 @@ final class SimulatedUpkeep {
         }
     }
 
-    /// Simulates the calls of a joining node. The called member changes the member list without checking
-    /// invitations or keys.
+    /// Simulates the requests that a joining node sends to a member. The member changes the member list without
+    /// checking invitations or keys.
     private final class JoinCalls implements PeerCalls {
         @Override
         public CompletableFuture<Bytes> call(Target peer, String method, Bytes request, Duration timeout) {
@@ -244,7 +244,8 @@ final class SimulatedUpkeep {
         return survey;
     }
 
-    /// Runs one round of counting the copies that would remain without the voter, and returns the count.
+    /// Counts the copies of file contents that would remain if `voter` were removed. The method runs only one
+    /// round of the count, so the result may be incomplete.
     HolderCount firstCountWithout(NodeId voter) {
         var _ = keeper.holdersWithout(voter);
         var _ = process.blocking(keeper::work);

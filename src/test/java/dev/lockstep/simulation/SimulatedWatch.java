@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Converts changes on a simulated disk into hints, as the inotify watcher does. Hints are delayed and sometimes
-/// duplicated. While the watcher is "deaf", all hints are lost.
+/// Converts changes on a simulated disk into change notifications (hints), as the inotify watcher does. The
+/// notifications are delayed and sometimes duplicated. While the watcher is "deaf", all notifications are lost.
 final class SimulatedWatch implements SimulatedDisk.Watcher {
     private static final long LATE_NANOS_MAX = Duration.ofMillis(8).toNanos();
 

@@ -113,16 +113,16 @@ final class Simulation {
                 new NodeId("node" + number), new StoreId("%016x".formatted(number)), new Address("127.0.0.1", number));
     }
 
-    /// Returns the number of files from which a deleted directory is removed with a single rename. Most simulated
-    /// directories are small, so two thirds of the seeds lower this threshold to 1.
+    /// Returns the minimum number of files for which a node removes a deleted directory with a single rename.
+    /// Most simulated directories are small, so two thirds of the seeds lower this threshold to 1.
     private int wholeTreeFilesMin() {
         return setting.seed() % 3 == 0 ? FolderReplica.Thresholds.USUAL.wholeTreeFilesMin() : 1;
     }
 
-    /// Returns the thresholds for a node. Simulated trees are small, so half of the seeds lower the limits on the
-    /// backlog that is kept on the heap. A run of [Routine#COPY] with a kill uses the normal limits, because a
-    /// node that restarts with a backlog beyond the limit does not preserve the order of files (see
-    /// `docs/order.md`).
+    /// Returns the thresholds for a node. Half of the seeds lower the limits on the number of pending changes
+    /// that a node keeps in memory, because the small simulated trees would never reach the normal limits. A run
+    /// of [Routine#COPY] with a kill keeps the normal limits, because that run checks the order of files. A node
+    /// that restarts with more pending changes than the limit does not preserve the order (see `docs/order.md`).
     FolderReplica.Thresholds thresholds(Duration rescanEvery) {
         FolderReplica.Thresholds usual = FolderReplica.Thresholds.USUAL;
         boolean isSmall = setting.seed() % 2 == 1 && !isOrderCheckedAcrossKill;
@@ -138,7 +138,7 @@ final class Simulation {
         return setting.hasTwoSites();
     }
 
-    /// Returns the measurements of the links to its peers for a process that has just started.
+    /// Returns the initial round-trip times between the node `self` and its peers.
     NetworkLinks linesOf(NodeId self) {
         NetworkLinks lines = new NetworkLinks(time::nowNanos);
         for (int number = 1; setting.hasTwoSites() && number < 10; number++) {
@@ -291,8 +291,8 @@ final class Simulation {
     private void awaitIdle() {
         long limitNanos = time.nowNanos() + STILL_WITHIN.toNanos();
         long stillSinceNanos = time.nowNanos();
-        // Without leases, a node watches the files that it moved out of the folder for a minute. Unused copies
-        // remain in `staged/` for about as long, so wait an extra minute in both cases.
+        // Wait an extra minute in two cases. A node without file leases watches replaced files for a minute. In a
+        // run with administrators' commands, the cleanup of unused files in `staged/` takes about as long.
         Duration stillFor = setting.hasLeases() && operators == null ? STILL_FOR : STILL_FOR.plusMinutes(1);
         long size = log.size();
         while (time.nowNanos() - stillSinceNanos < stillFor.toNanos() && violations.isEmpty()) {
@@ -415,7 +415,7 @@ final class Simulation {
             process.watch().hearAgain(tells);
         }
         if (!tells) {
-            // The node does not know about the changes that it missed until its next rescan.
+            // Until the next rescan, the node does not know about the changes whose inotify events were lost.
             unawareNodes++;
             time.at(time.nowNanos() + AWARE_AFTER.toNanos(), () -> {
                 unawareNodes--;
@@ -476,8 +476,8 @@ final class Simulation {
         return namedPaths;
     }
 
-    /// Returns whether the content has appeared in the journal. A content is in the Raft log but not in the
-    /// journal if the catalog rejected its proposal because an earlier proposal was missing.
+    /// Returns whether the content has appeared in the journal. Being in the Raft log is not enough, because the
+    /// catalog rejects a proposal that arrives before an earlier proposal.
     boolean isInJournal(Digest digest) {
         return namedContents.stream()
                 .anyMatch(

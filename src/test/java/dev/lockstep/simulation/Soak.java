@@ -29,9 +29,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// - `-Dlockstep.powerLosses=true`: Machines lose power in a third of the seeds.
 /// - `-Dlockstep.rules=true`: The ignore rules change in half of the seeds.
-/// - `-Dlockstep.gathering=false`: Programs never move an entry into a directory that takes over its name, or
-///   replace a directory by one of its children. Use this to replay a seed that was found without these
-///   operations.
+/// - `-Dlockstep.gathering=false`: Programs make no nested moves, such as moving `a` to `a/x`, or `a/x` to `a`.
+///   Use this to replay a seed that was found without these operations.
 /// - `-Dlockstep.oneWriter=true`: Only the programs on one machine write.
 /// - `-Dlockstep.rescans=false`: Only inotify events report changes.
 /// - `-Dlockstep.locks=true`: Most files are lock files.
@@ -276,7 +275,8 @@ final class Soak {
         tell(shortest);
     }
 
-    /// Returns the first characters of a violation's message without digits. They identify the kind of violation.
+    /// Returns a key that identifies the kind of violation. The key is the beginning of the message, with all
+    /// digits removed.
     private static String kind(String violation) {
         String text = violation.replaceAll("[0-9]", "");
         return text.substring(0, Math.min(text.length(), 18));

@@ -44,8 +44,8 @@ final class SyncFromAllRun {
         this.userSteps = machine.user().steps();
     }
 
-    /// Returns the script without the programs of one random machine. That machine instead runs `sync --from-all`
-    /// after each step that a program takes on another machine.
+    /// Returns a copy of the script in which one random machine runs no programs. Instead, that machine runs
+    /// `sync --from-all` after each step of a program on another machine.
     static Script onIdleMachine(Script script) {
         SplittableRandom random = new SplittableRandom(script.setting().seed());
         int idle = 1 + random.nextInt(script.setting().machines());
@@ -61,8 +61,8 @@ final class SyncFromAllRun {
         return script.with(lines);
     }
 
-    /// @param commit runs the sync barrier for a path on one process, and then checks that the files saved on
-    ///     that machine are committed
+    /// @param commit a function that runs `sync` for a path on one node, and then checks that the files saved on
+    ///     that node are committed
     void run(BiFunction<SimulatedProcess, RelativePath, CompletableFuture<Void>> commit) {
         simulation.tell(machine, "gathers", top);
         var _ = CompletableFuture.allOf(answering.stream()
@@ -85,9 +85,9 @@ final class SyncFromAllRun {
                 }));
     }
 
-    /// Checks that the folder has every file that existed at the log index and that no later commit has changed.
-    /// If there is no later commit, the folder must have no other file below the synced path. The check is
-    /// skipped if a local program may have changed the folder in the meantime.
+    /// Checks that the folder has every file that existed at `logIndex`, except for files that a later commit has
+    /// changed. If there is no later commit, the folder must have no extra file below the synced path. The check
+    /// is skipped if a local program may have changed the folder in the meantime.
     private void judge(long logIndex) {
         if (machine.user().steps() != userSteps) {
             return;

@@ -9,15 +9,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/// Adds whole directory trees from [FolderShape] to a script. A tree is copied, unpacked, moved into the folder,
-/// or written in the way that its application writes it. The trees have their own random generator. The other
-/// programs of the script may use the same names at the same time.
+/// Adds whole directory trees from [FolderShape] to a script. Each tree is copied, unpacked, moved into the
+/// folder, or written file by file as a real application would. The trees have their own random generator. The
+/// other programs of the script may use the same names at the same time.
 final class TreePrograms {
     private static final List<FolderShape> SHAPES = List.of(FolderShape.values());
     private static final String[] TOPS = {"a", "b", "tree", "tree"};
     private static final long MILLI = Duration.ofMillis(1).toNanos();
     private static final long MEGABYTE = 1 << 20;
-    /// The start of this class's slot and token numbers. The other programs of a script count from 1.
+    /// The first number that this class uses to identify writes (tokens) and open files (slots). The other
+    /// programs of a script count from 1.
     private static final int FIRST_NUMBER = 1_000_000;
 
     private final Random random;
@@ -40,8 +41,8 @@ final class TreePrograms {
         }
     }
 
-    /// Returns a random number of files for a tree. Occasionally the number exceeds the capacity of one plan or
-    /// of the queue of local changes.
+    /// Returns a random number of files for a tree. Occasionally the number is larger than a node can process in
+    /// one batch, or larger than the node's queue of local changes.
     private int files() {
         return switch (random.nextInt(20)) {
             case 0 -> 300 + random.nextInt(1_500);
@@ -60,8 +61,8 @@ final class TreePrograms {
         private final List<Script.Line> lines;
         private final int machine = 1 + random.nextInt(machines);
         private final RelativePath top = RelativePath.of(TOPS[random.nextInt(TOPS.length)]);
-        /// The maximum pause between two steps. It determines whether the node detects the files together or one
-        /// by one.
+        /// The maximum pause between two steps. The length of the pause determines whether the node detects the
+        /// files together or one by one.
         private final long pauseNanosMax = new long[] {0, MILLI / 50, MILLI, 20 * MILLI}[random.nextInt(4)];
 
         private final int firstContent = lastNumber;

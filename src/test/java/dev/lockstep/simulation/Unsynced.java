@@ -59,8 +59,8 @@ final class Unsynced {
         };
     }
 
-    /// Truncates the bytes to the smallest size that the file had later, because a truncation is journalled and
-    /// survives.
+    /// Truncates `bytes` to the smallest size among the `later` states of the file. The file system journals a
+    /// truncation, so the truncation survives a power loss.
     private static byte[] cut(Bytes bytes, List<Written> later) {
         int size = bytes.size();
         for (Written one : later) {

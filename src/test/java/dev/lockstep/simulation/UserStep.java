@@ -39,8 +39,8 @@ sealed interface UserStep {
     /// Writes a longer copy of a file under a temporary name, and renames the copy over the file.
     record Export(RelativePath path, int token, int copies) implements UserStep {}
 
-    /// Waits until the file has the given size, and then appends to it, as a server does with a chunk of an
-    /// upload.
+    /// Waits until the file has the given size, and then appends to the file. A web server appends the chunks of
+    /// an upload in this way.
     record AppendInTurn(RelativePath path, int sizeBytes, int token, int copies) implements UserStep {}
 
     record CutOff(int slot, int sizeBytes) implements UserStep {}
@@ -64,7 +64,8 @@ sealed interface UserStep {
     /// Moves a directory or a file out of the folder, to a fixed path that must not exist yet.
     record TakeOut(RelativePath path) implements UserStep {}
 
-    /// Moves the entry that [TakeOut] or [Prepare] left outside the folder into the folder.
+    /// Moves a file or directory into the folder from outside. An earlier [TakeOut] or [Prepare] step has put it
+    /// there.
     record PutBack(RelativePath path) implements UserStep {}
 
     /// Writes a file outside the folder, in the directory that [PutBack] later moves into the folder.
@@ -84,7 +85,7 @@ sealed interface UserStep {
     /// @param mtimeNanos the new mtime, or 0 for the current time
     record Touch(RelativePath path, long mtimeNanos) implements UserStep {}
 
-    /// Overwrites the file with the ignore rules in place.
+    /// Writes `text` to `.lockstepignore`, overwriting the file in place.
     record SaveRules(String text) implements UserStep {}
 
     /// Changes the content of a file without changing its size, and then restores the previous mtime.

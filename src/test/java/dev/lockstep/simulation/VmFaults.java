@@ -29,7 +29,7 @@ final class VmFaults {
     }
 
     /// Restores one machine from an image while programs are writing on all machines. Only one machine is
-    /// restored, because the restored and lost voters together must be a minority.
+    /// restored, because Raft is safe only if a majority of the voters keeps its data.
     static Script withRestore(Script script) {
         VmFaults mishaps = new VmFaults(script, 80);
         int machine = mishaps.machine();
@@ -83,8 +83,8 @@ final class VmFaults {
                 new VmFaults(calm(seed, acts -> new Happening.Acts(1, acts.step(), acts.afterOperations())), 84);
         long lossNanos = mishaps.endNanos + mishaps.random.nextLong(SETTLING, 8 * SETTLING);
         mishaps.add(SECOND + mishaps.moment() / 2, new Happening.CutOff(1));
-        // Only even seeds get a wrong clock. In odd seeds the scan may pause early, and the node then needs the
-        // clock to determine when an unread change was made.
+        // Only even seeds get a wrong clock. With odd seeds, the node may pause its scan before it has read every
+        // change. The node then needs a correct clock to determine when the unread changes were made.
         if (seed % 2 == 0) {
             mishaps.stepClock(1, mishaps.random.nextLong(lossNanos));
         }
