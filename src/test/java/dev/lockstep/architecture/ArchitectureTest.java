@@ -128,8 +128,8 @@ class ArchitectureTest {
     }
 
     /// A scheduled task that throws an exception silently stops running, so background loops have to use
-    /// `Periodic`. `MemberChanges` is exempt: it repeats a message only during one membership change, which has
-    /// its own timeout.
+    /// `Periodic`. `MemberChanges` is exempt, because its repeating task ends when the membership change finishes
+    /// or times out.
     @Test
     void backgroundLoopsUseThePeriodicClass() {
         assertThat(written()
@@ -139,8 +139,8 @@ class ArchitectureTest {
                 .containsExactly("MemberChanges");
     }
 
-    /// Code should wait for futures through `Futures`. The other listed classes are exempt, because they convert
-    /// the cause of a failure, or one failure among several, into a result of their own.
+    /// Code should wait for futures through the class `Futures`. The other listed classes are exempt, because
+    /// they need to turn a failed future into a result of their own.
     @Test
     void onlyListedClassesCatchExecutionException() {
         assertThat(written()
@@ -163,7 +163,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void everyTypeNamedInTheArchitectureExists() throws IOException {
+    void everyTypeNamedInTheArchitectureDocumentExists() throws IOException {
         Set<String> types =
                 CLASSES.stream().map(JavaClass::getSimpleName).collect(Collectors.toCollection(TreeSet::new));
         types.addAll(List.of("ArchitectureTest", "WayOfAnEditIT"));
@@ -185,7 +185,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void packagesMatchTheDiagramAndUseOnlyTheirOwnAndLowerLayers() throws IOException {
+    void packagesRespectTheLayersOfTheArchitectureDiagram() throws IOException {
         List<String> layers = new ArrayList<>();
         Set<String> drawn = new TreeSet<>();
         for (String line : Files.readAllLines(Path.of("ARCHITECTURE.md"))) {
@@ -287,7 +287,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void folderReplicaHasNoStateOfItsOwn() {
+    void folderReplicaClassHasNoMutableFields() {
         assertThat(CLASSES.get(ROOT + "replication.replica.FolderReplica").getFields())
                 .allMatch(field -> field.getModifiers().contains(JavaModifier.FINAL)
                         && (field.getModifiers().contains(JavaModifier.STATIC)
@@ -295,7 +295,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void topLevelTypeSharesItsNameWithNoOtherType() {
+    void namesOfTopLevelTypesAreUnique() {
         Map<String, List<JavaClass>> named = written().collect(Collectors.groupingBy(JavaClass::getSimpleName));
         assertThat(named.values().stream()
                         .filter(same -> same.size() > 1 && same.stream().anyMatch(JavaClass::isTopLevelClass))
@@ -356,7 +356,7 @@ class ArchitectureTest {
         }
     }
 
-    /// Returns the name of the type's package without its layer, such as `catalog.records`.
+    /// Returns the type's package name without the root package and the layer, for example `catalog.records`.
     private static String packageOf(JavaClass type) {
         String name = type.getPackageName().substring(ROOT.length());
         return name.substring(name.indexOf('.') + 1);

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tests concurrent edits on nodes that have not seen each other's changes. Most tests pause node3 with SIGSTOP,
-/// so that changes in its folder are certain to be based on an old revision. The file names and contents call
-/// such changes "apart".
+/// so that changes in its folder are certain to be based on an old revision. The test data labels the changes on
+/// the paused node with the word "apart".
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class ConflictsIT {
     @RegisterExtension
@@ -32,10 +32,11 @@ final class ConflictsIT {
     private final Node first = cluster.node(1);
     private final Node third = cluster.node(3);
 
-    /// Three nodes write the same file simultaneously. A version that arrived on a node before that node wrote
-    /// may end up in the history. A version that the node had not seen ends up in a conflict copy.
+    /// Three nodes write the same file simultaneously. If a node overwrites a version that it has already
+    /// received, that version may end up in the history. A version that was not received in time becomes a
+    /// conflict copy.
     @Test
-    void simultaneousEditsLeaveOneWinnerAndTheSameConflictCopiesOnAllNodes() throws Exception {
+    void simultaneousEditsGiveTheSameResultOnAllNodes() throws Exception {
         Area area = SHARED.area();
         int rounds = Integer.getInteger("lockstep.rounds", Effort.of(26, 800));
         for (int round = 0; round < rounds; round++) {
@@ -99,7 +100,7 @@ final class ConflictsIT {
     }
 
     @Test
-    void editOfStaleRevisionAndTheNewerEditAreBothKept() throws Exception {
+    void editOfAnOutdatedFileDoesNotOverwriteTheNewerVersion() throws Exception {
         Area area = SHARED.area();
         area.write(first, "f.txt", "base");
         area.awaitSameAndKept(SOON);
@@ -114,7 +115,7 @@ final class ConflictsIT {
     }
 
     @Test
-    void conflictCopyIsRemovedOnceTheFileHasItsContentAndCanBeRestored() throws Exception {
+    void conflictCopyIsRemovedOnceTheOriginalHasTheSameContent() throws Exception {
         Area area = SHARED.area();
         area.write(first, "f.txt", "base");
         area.awaitSameAndKept(SOON);
@@ -157,7 +158,8 @@ final class ConflictsIT {
         assertThat(area.files(first)).hasSize(3);
     }
 
-    /// Covers both orders: the deletion is committed first for one file, and the edit for the other.
+    /// Covers both commit orders. For one file, the deletion is committed before the edit. For the other file,
+    /// the edit is committed before the deletion.
     @Test
     void editSurvivesDeletionOnAnotherNode() throws Exception {
         Area area = SHARED.area();
@@ -201,7 +203,7 @@ final class ConflictsIT {
     }
 
     @Test
-    void newFileSurvivesConcurrentDeletionOfItsDirectory() throws Exception {
+    void newFileSurvivesConcurrentDeletionOfTheParentDirectory() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(first), "mkdir d && printf old > d/old");
         cluster.awaitSame(SOON);
@@ -218,7 +220,7 @@ final class ConflictsIT {
     }
 
     @Test
-    void directoryWinsNameConflictWithFileAndTheFileIsKept() throws Exception {
+    void fileAndDirectoryWithTheSameNameAreBothKept() throws Exception {
         Area area = SHARED.area();
         third.stop();
         Shell.in(area.on(first), "mkdir x && printf in > x/f");

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the processes of the container image, without Docker. A simulated container that runs a node has its own
-/// namespaces, with a host name, an isolated network, and a volume mounted at `srv`.
+/// Tests the processes of the container image, without Docker. Each container is simulated with Linux namespaces,
+/// and has a host name, an isolated network, and a volume mounted at `srv`.
 final class ContainerIT {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final int ENDED_BY_SIGTERM = 143;
@@ -31,7 +31,7 @@ final class ContainerIT {
     @TempDir
     private Path home;
 
-    /// Puts Lockstep on the PATH under the names that it has in the image.
+    /// Puts the commands `lockstep` and `lockstep-program` on the PATH, as in the container image.
     @BeforeEach
     void install() throws IOException {
         List<String> program = Launch.program(List.of("node"));
@@ -124,7 +124,7 @@ final class ContainerIT {
     }
 
     @Test
-    void containerWaitsAfterAnErrorThatNeedsAnAdministrator() throws Exception {
+    void containerKeepsRunningAfterAnErrorThatNeedsAnAdministrator() throws Exception {
         Process container = start("node", "--folder", "/", "--listen", "127.0.0.1:1");
         Await.until("it waits or has ended", SOON, () -> output().contains("waits") || !container.isAlive());
         assertThat(container.isAlive()).as(output()).isTrue();
@@ -142,7 +142,7 @@ final class ContainerIT {
 
     /// The node's address is the container's host name, as in `compose.yaml`.
     @Test
-    void newContainerWaitsForSetupAndCanInviteOnceHealthy() throws Exception {
+    void newContainerBecomesHealthyOnlyAfterLockstepInit() throws Exception {
         Process container = container("node1", VOLUME, "node");
         awaitOutput("waits until its node is set up");
         assertThat(health(container)).isEqualTo(1);
@@ -155,7 +155,7 @@ final class ContainerIT {
     }
 
     @Test
-    void podCreatesItsClusterOnceTheVolumeDriverHasWrittenItsFiles() throws Exception {
+    void podWaitsForTheVolumeDriverBeforeCreatingTheCluster() throws Exception {
         Process container = container("node1", VOLUME, "pod");
         awaitOutput("waiting for the container \"volumes\"");
         Path handed = Files.createDirectories(home.resolve("volume/.lockstep/kubernetes"));
@@ -168,10 +168,10 @@ final class ContainerIT {
         assertThat(container.waitFor()).isEqualTo(ENDED_BY_SIGTERM);
     }
 
-    /// Lockstep is replaced by a stub that prints its arguments. The stub's first `up` exits with the status for
-    /// a timeout.
+    /// Lockstep is replaced by a stub that prints its arguments. The first time that the stub is called as
+    /// `lockstep up`, it exits with status 4 (timeout).
     @Test
-    void nonFoundingPodOnlyJoinsAndRereadsThePeerAddresses() throws Exception {
+    void joiningPodRereadsThePeerAddressesBeforeEachAttempt() throws Exception {
         Files.writeString(home.resolve("lockstep-program"), """
                 #!/bin/sh
                 echo "ran $*"
@@ -192,10 +192,10 @@ final class ContainerIT {
                 .containsExactly("ran up 192.0.2.11 --join-only", "ran up 192.0.2.13 --join-only");
     }
 
-    /// Libraries look up the local host. This must not change the result when the node later resolves its own
-    /// host name, to listen and to write invitations.
+    /// A node resolves its own host name to find its listen address. An earlier call of
+    /// `InetAddress.getLocalHost()`, which some libraries make, must not change the resolved address.
     @Test
-    void hostNameResolvesToItsAddressAfterALocalHostLookup() throws Exception {
+    void containerHostNameResolvesToTheContainerAddress() throws Exception {
         Process container = container("node1", VOLUME, "node");
         awaitOutput("waits until its node is set up");
         List<String> java = new ArrayList<>(Launch.main(OwnName.class));

@@ -123,13 +123,13 @@ final class CrashIT {
     /// of `lockstep erase`.
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "ERASING_.*")
-    void killAtFailPointLosesNothing(FailPoint point) throws Exception {
+    void crashAtAnyFailPointLosesNoData(FailPoint point) throws Exception {
         Node victim = cluster.node(2);
         prepare();
         Path triggers = Files.createDirectories(cluster.home().resolve("triggers"));
         Path trigger = triggers.resolve(point.toString());
         List<String> armed = armed(triggers);
-        // The process from the previous case already has all fail points armed, so most cases need no restart.
+        // The node still has its fail points enabled from the previous test case, so most cases need no restart.
         boolean needsStart = AT_A_START.contains(point) || !victim.runsWith(armed);
         if (needsStart) {
             victim.kill9();
@@ -164,16 +164,16 @@ final class CrashIT {
         judge(point.toString());
     }
 
-    /// Returns the JVM flags that arm all fail points. The node dies at a fail point once the directory contains
-    /// a file with the name of that point.
+    /// Returns the JVM flags that enable all fail points. The node crashes at a fail point as soon as the
+    /// directory `triggers` contains a file that is named after that fail point.
     static List<String> armed(Path triggers) {
         return List.of(Stream.of(FailPoint.values())
                 .map(point -> point + "=panic-if:" + triggers)
                 .collect(Collectors.joining(",", "-Dlockstep.failpoints=", "")));
     }
 
-    /// Commits changes until the running nodes have compacted their logs so far that the stopped node needs a
-    /// snapshot.
+    /// Commits changes until the running nodes have compacted their Raft logs. The stopped node can then catch up
+    /// only from a snapshot.
     private void cutLogPast() throws Exception {
         Node leader = cluster.leader();
         long wanted = leader.commitIndex() + 4 * SNAPSHOT_ENTRIES;
@@ -262,7 +262,7 @@ final class CrashIT {
     /// The old version remains intact while the new one is received, and no partial file is left after the
     /// restart.
     @Test
-    void killWhileLargeFileIsReceivedLeavesTheOldVersionIntact() throws Exception {
+    void crashDuringALargeTransferLeavesTheOldVersionIntact() throws Exception {
         int length = Effort.of(10_000_000, 40_000_000);
         byte[] old = new SelfDescribing("n1", 1, length).bytes();
         area.write(cluster.node(1), "large", old);
@@ -286,7 +286,7 @@ final class CrashIT {
 
     /// A node that runs out of heap must exit, instead of continuing in a partly working state.
     @Test
-    void nodeExitsWhenItRunsOutOfMemory() throws Exception {
+    void outOfMemoryErrorStopsTheNode() throws Exception {
         Node victim = cluster.node(3);
         victim.kill9();
         victim.startWith(List.of("-Xms14m", "-Xmx14m", "-XX:MaxNewSize=4m"));
@@ -306,7 +306,7 @@ final class CrashIT {
     }
 
     @Test
-    void bugInABackgroundLoopStopsTheNodeWithAOneLineMessage() throws Exception {
+    void backgroundThreadBugStopsTheNodeWithAOneLineMessage() throws Exception {
         Node victim = cluster.node(3);
         victim.kill9();
         victim.startWith(List.of("-Dlockstep.failpoints=" + FailPoint.PERIODIC_ROUND + "=defect"));

@@ -27,7 +27,7 @@ final class LimitsIT {
     private final Node second = cluster.node(2);
 
     @Test
-    void deepTreesArrive() throws Exception {
+    void deeplyNestedDirectoriesAreReplicated() throws Exception {
         Area area = SHARED.area();
         int depth = Effort.of(100, 200);
         Shell.in(area.on(first), "for i in $(seq " + depth + "); do mkdir d && cd d; done; printf deep > f");
@@ -66,7 +66,7 @@ final class LimitsIT {
         cluster.awaitSame(SOON);
     }
 
-    /// The holes of a sparse file are replicated as the zero bytes that a read returns.
+    /// The holes of a sparse file must read as zero bytes on the other nodes, too.
     @Test
     void sparseFileArrivesWithTheSameContent() throws Exception {
         Area area = SHARED.area();
@@ -80,8 +80,8 @@ final class LimitsIT {
         }
     }
 
-    /// The setuid and setgid bits are not replicated here. Mode 000 is replicated, unless it prevents the node
-    /// itself from reading the file. In that case the node reports the file as unreadable.
+    /// The setuid and setgid bits are not replicated in this cluster. Mode 000 is replicated if the node can
+    /// still read the file. Otherwise, the node reports the file as unreadable.
     @Test
     void restrictiveModesAreReplicatedButSetuidAndSetgidAreNot() throws Exception {
         Area area = SHARED.area();
@@ -113,7 +113,7 @@ final class LimitsIT {
     }
 
     @Test
-    void immutableFileBlocksNoOtherFileAndIsUpdatedOnceWritable() throws Exception {
+    void immutableFileDoesNotBlockOtherFiles() throws Exception {
         Area area = SHARED.area();
         area.write(first, "f", "old");
         area.write(first, "g", "old");

@@ -16,7 +16,7 @@ final class LostMajorityIT {
     private static final Duration SOON = Duration.ofSeconds(30);
 
     @Test
-    void survivingNodeRecoversAloneAndKeepsAllItsFiles() throws Exception {
+    void lastSurvivingNodeIsRecoveredWithoutLosingFiles() throws Exception {
         try (LocalCluster cluster = LocalCluster.founded()) {
             Node left = cluster.node(3);
             Node lost = cluster.node(1);
@@ -36,7 +36,7 @@ final class LostMajorityIT {
 
             assertThat(recover(left).output()).contains("in use by");
             left.term();
-            // Simulates that the content of `film` never arrived on this node.
+            // Delete the local copies of the file `film`, as if its content had never arrived on this node.
             Shell.in(
                     left.state(),
                     "rm -rf index staged/* history/* '" + left.folder().resolve("film") + "'");

@@ -51,8 +51,8 @@ final class MissingFolderIT {
         });
     }
 
-    /// The folder is renamed and replaced, first by an empty directory and then by a symlink. Finally it is
-    /// restored.
+    /// The folder is renamed. An empty directory and then a symlink are put in its place. Finally, the original
+    /// folder is moved back.
     @Test
     void replacingTheFolderWhileTheNodeRunsDeletesNothing() throws Exception {
         Node first = cluster.node(1);
@@ -79,7 +79,7 @@ final class MissingFolderIT {
 
     /// Simulates a file system that is not mounted when the node starts.
     @Test
-    void nodeRefusesToStartWithAnEmptyFolderWithoutMarker() throws Exception {
+    void nodeRefusesToStartIfTheFolderLooksUnmounted() throws Exception {
         Node first = cluster.node(1);
         first.term();
         Path aside = cluster.home().resolve("aside");
@@ -97,7 +97,7 @@ final class MissingFolderIT {
     }
 
     @Test
-    void deletionsAreNoLongerHaltedWhenTheRestoreRequestReturns() throws Exception {
+    void restoringTheMissingFilesImmediatelyEndsTheDeletionHalt() throws Exception {
         Node first = cluster.node(1);
         first.term();
         Shell.in(first.folder(), "rm -r d");
@@ -116,7 +116,7 @@ final class MissingFolderIT {
     /// Almost all files are deleted while the node is down. The node waits for confirmation, and afterwards the
     /// files can be restored from the history.
     @Test
-    void massDeletionFoundAtStartWaitsForTheAdministrator() throws Exception {
+    void massDeletionDetectedAtStartupRequiresConfirmation() throws Exception {
         Node first = cluster.node(1);
         first.term();
         Shell.in(first.folder(), "rm -r d");
@@ -145,7 +145,7 @@ final class MissingFolderIT {
 
     /// Deletions that the node observes while it is running need no confirmation.
     @Test
-    void massDeletionWhileTheNodeRunsIsReplicatedAndCanBeUndone() throws Exception {
+    void massDeletionOnARunningNodeNeedsNoConfirmation() throws Exception {
         Shell.in(cluster.node(2).folder(), "cd d && for i in $(seq 0 199); do rm f$i; done");
         Await.until(
                 "the deletion is everywhere",
@@ -229,8 +229,8 @@ final class MissingFolderIT {
         try {
             node.httpApi().scan(Duration.ofSeconds(5));
         } catch (IOException ended) {
-            // The node may exit because its state directory has disappeared. In that case it deletes nothing
-            // either.
+            // The node may have exited because its state directory has disappeared. That is acceptable, because a
+            // stopped node deletes nothing.
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests folders that are or contain separate file systems, while the state directory is on the enclosing file
+/// Tests folders that are mount points or contain mount points. The state directory is outside the mounted file
 /// system.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @SuppressWarnings("NullAway.Init") // each test creates the cluster that it needs
@@ -75,7 +75,8 @@ final class MountsIT {
                 () -> first.status().get("unplaceable").toString().contains("the disk of photos is not mounted"));
         assertThat(first.folder().resolve("photos")).isEmptyDirectory();
 
-        // Another disk takes the device number that the photo disk had.
+        // Mount another disk first, so that the photo disk gets a different device number when it is mounted
+        // again.
         Path other = Files.createDirectory(home.resolve("other"));
         Shell.in(home, "cp '" + image + "' other.image && mount -o loop other.image other");
         mounted.add(other);
@@ -93,7 +94,7 @@ final class MountsIT {
     /// The node is killed while files are being moved to or from the separate disk. All files must exist
     /// afterwards.
     @Test
-    void killsDuringMovesBetweenFileSystemsLoseNothing() throws Exception {
+    void crashDuringAMoveBetweenFileSystemsLosesNoFile() throws Exception {
         photosOnADisk();
         Node first = cluster.node(1);
         Node second = cluster.node(2);
@@ -163,7 +164,7 @@ final class MountsIT {
 
     /// The node runs as a user who cannot write to the parent directory of the folder.
     @Test
-    void stateIsStoredInXdgStateHomeIfTheFolderParentIsReadOnly() throws Exception {
+    void stateDirectoryFallsBackToXdgStateHome() throws Exception {
         cluster = LocalCluster.onHomes(List.of(Files.createDirectory(home.resolve("parent"))));
         Node node = cluster.node(1);
         Path states = Files.createDirectory(home.resolve("states"));
@@ -191,7 +192,7 @@ final class MountsIT {
     /// After the folder has moved to a separate disk, the node refuses to start and prints a command for the
     /// administrator. The test runs that command.
     @Test
-    void folderKeepsItsHistoryAfterMovingToAnotherFileSystem() throws Exception {
+    void historySurvivesMovingTheFolderToAnotherFileSystem() throws Exception {
         cluster = LocalCluster.onHomes(List.of(Files.createDirectory(home.resolve("home1"))));
         Node node = cluster.node(1);
         cluster.startAll();

@@ -27,7 +27,7 @@ final class ProgramsIT {
 
     @ParameterizedTest
     @CsvSource({"0, 10", "20000, 10000", "900000, 100000", "2000000, 5000000"})
-    void readerOfAGrowingFileGetsEachByteOnceAndHistoryHasAllRevisions(int first, int more) throws Exception {
+    void programTailingAReplicatedFileReadsEachByteOnce(int first, int more) throws Exception {
         Area area = SHARED.area();
         List<String> revisions = new ArrayList<>(List.of("0".repeat(first)));
         area.append(cluster.node(1), "app.log", revisions.getLast());
@@ -50,7 +50,7 @@ final class ProgramsIT {
     }
 
     @Test
-    void fileThatGrowsAndChangesInTheMiddleIsReplacedAtomically() throws Exception {
+    void growingFileIsReplacedAtomicallyIfEarlierBytesChange() throws Exception {
         Area area = SHARED.area();
         String half = "0".repeat(1_000_000);
         area.write(cluster.node(1), "f", half + "a" + half);
@@ -65,7 +65,7 @@ final class ProgramsIT {
     }
 
     @Test
-    void hardLinkToAGrowingFileKeepsItsOldContent() throws Exception {
+    void replicatedAppendDoesNotModifyOtherHardLinks() throws Exception {
         Area area = SHARED.area();
         String text = "0".repeat(2_000_000);
         area.write(cluster.node(1), "f", text);
@@ -80,14 +80,14 @@ final class ProgramsIT {
     }
 
     @Test
-    void newHardLinkToAnEmptyFileIsReplicatedWithoutWaitingForAClose() throws Exception {
+    void newHardLinkToAnEmptyFileIsReplicatedPromptly() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "cached", "");
         area.awaitContent("cached", "");
 
         Files.createLink(area.on(1).resolve("__init__.py"), area.on(1).resolve("cached"));
 
-        // A file that the node considered unfinished would be delayed by at least 18 seconds.
+        // The timeout is 15 seconds, because a node that waited for the file to be closed would need at least 18.
         Await.until(
                 "the hard link arrives",
                 Duration.ofSeconds(15),

@@ -61,10 +61,10 @@ final class RacesIT {
         area.assertContent("e/f", "1");
     }
 
-    /// Blocks are overwritten repeatedly, and the file is truncated and extended, while the node hashes and sends
-    /// it.
+    /// A program repeatedly overwrites, truncates and extends a file while the node is hashing and sending the
+    /// file.
     @Test
-    void fileRewrittenDuringTransferArrivesWithItsFinalContent() throws Exception {
+    void fileRewrittenDuringTransferArrivesWithTheFinalContent() throws Exception {
         Area area = SHARED.area();
         Path file = area.on(first).resolve("f");
         Random random = new Random(5);
@@ -164,7 +164,7 @@ final class RacesIT {
     }
 
     @Test
-    void readerWithAnOpenFileSeesOneVersionWhileFiftyNewerOnesArrive() throws Exception {
+    void openFileKeepsTheOldContentWhileNewVersionsArrive() throws Exception {
         Area area = SHARED.area();
         byte[] version = new SelfDescribing("node1", 0, 300_000).bytes();
         area.write(first, "f", version);
@@ -221,8 +221,8 @@ final class RacesIT {
         }
     }
 
-    /// The tree is renamed while tar is unpacking it. The remainder is then deleted, and the archive is unpacked
-    /// again.
+    /// A directory tree is renamed while tar is unpacking it. The test then deletes the leftover files, and
+    /// unpacks the archive again.
     @Test
     void treeRenamedDuringUnpackingIsEventuallyComplete() throws Exception {
         Area area = SHARED.area();

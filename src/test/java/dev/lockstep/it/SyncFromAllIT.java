@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Tests `lockstep sync --from-all`, which is used when work moves from one server to another.
+/// Tests `lockstep sync --from-all`, which waits until the files saved on all other servers have arrived.
 final class SyncFromAllIT {
     @RegisterExtension
     static final SharedCluster SHARED = new SharedCluster();
@@ -20,7 +20,7 @@ final class SyncFromAllIT {
     private static final Duration SOON = Duration.ofMinutes(1);
 
     @Test
-    void filesJustSavedOnAnotherServerHaveArrivedWhenSyncReturns() throws Exception {
+    void syncWaitsForFilesJustSavedOnAnotherServer() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), """
                 mkdir job

@@ -44,7 +44,7 @@ final class TreesIT {
     }
 
     @Test
-    void renamesMoveTheContentAndLeaveNothingBehind() throws Exception {
+    void renamesAreReplicatedWithoutLeavingOldNames() throws Exception {
         Area area = SHARED.area();
         Files.createDirectory(area.on(1).resolve("d"));
         for (String name : List.of("plain", "mover", "x", "y", "over", "under")) {
@@ -111,7 +111,7 @@ final class TreesIT {
 
     /// A directory is moved on one node while files in it are edited on another node.
     @Test
-    void editsFollowAConcurrentlyMovedDirectory() throws Exception {
+    void editsAreKeptWhenAnotherNodeMovesTheDirectory() throws Exception {
         Area area = SHARED.area();
         Files.createDirectory(area.on(1).resolve("old"));
         List<String> paths = new ArrayList<>(List.of("new"));
@@ -135,10 +135,10 @@ final class TreesIT {
         }
     }
 
-    /// Covers both orders. The changes of the paused node are committed last: a rename of one directory and a
-    /// deletion of the other.
+    /// Covers both commit orders, with one directory for each order. The paused node renames the first directory
+    /// and deletes the second, and these changes are committed last.
     @Test
-    void directoryRenamedOnOneNodeAndDeletedOnAnotherKeepsItsFiles() throws Exception {
+    void filesSurviveAConcurrentRenameAndDeletionOfTheirDirectory() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         for (String directory : List.of("renamed-last", "deleted-last")) {
@@ -190,7 +190,8 @@ final class TreesIT {
             Path directory = Files.createDirectories(area.on(1).resolve("a" + round + "/b/c/d"));
             Files.writeString(directory.resolve("f"), "x" + round);
         }
-        // In a normal run, the timeout expires before a periodic rescan could hide a missed event.
+        // Except in a soak run, the timeout is shorter than the rescan interval. A rescan therefore cannot hide a
+        // missed inotify event.
         cluster.awaitSame(Duration.ofSeconds(Effort.of(25, 120)));
         for (int round = 0; round < rounds; round++) {
             area.assertContent("a" + round + "/b/c/d/f", "x" + round);
@@ -198,7 +199,7 @@ final class TreesIT {
     }
 
     @Test
-    void editsBelowRenamedAndSwappedDirectoriesHaveTheRightPaths() throws Exception {
+    void editsInRenamedDirectoriesArriveAtTheRightPaths() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), "mkdir d p q && printf 1 > d/f && printf p > p/f && printf q > q/f");
         cluster.awaitSame(SOON);
@@ -277,7 +278,7 @@ final class TreesIT {
     }
 
     @Test
-    void repeatedlyRecreatedDirectoryContainsOnlyItsLastFile() throws Exception {
+    void repeatedlyRecreatedDirectoryContainsOnlyTheLatestFile() throws Exception {
         Area area = SHARED.area();
         int last = Effort.of(200, 1000) - 1;
         for (int i = 0; i <= last; i++) {

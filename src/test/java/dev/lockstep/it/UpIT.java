@@ -61,14 +61,15 @@ final class UpIT {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void fiveSimultaneousServersFormOneClusterDespitePartitionsAndKills(int seed) throws Exception {
+    void fiveServersStartedTogetherFormOneClusterDespiteFaults(int seed) throws Exception {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L);
         Server[] all = IntStream.rangeClosed(1, 5).mapToObj(servers::server).toArray(Server[]::new);
         for (Server server : all) {
             Files.writeString(server.folder().resolve("of " + server), "there before");
             server.begin(up(server, secret));
         }
-        // Each fault is injected as soon as any server has reached the next stage of the setup.
+        // Each of these files in the state directory marks one stage of the setup. The test injects the next
+        // faults as soon as any server has created the file.
         for (String stage : List.of("keys", "founding", "identity", "incarnation")) {
             Server killed = all[random.nextInt(all.length)];
             Server cutOff = all[random.nextInt(all.length)];
@@ -89,7 +90,7 @@ final class UpIT {
     }
 
     @Test
-    void serversJoinAreReinstalledAndLeave() throws Exception {
+    void serversCanJoinRejoinAfterReinstallationAndLeave() throws Exception {
         Server one = servers.server(1);
         Server two = servers.server(2);
         Server three = servers.server(3);
@@ -129,7 +130,7 @@ final class UpIT {
     }
 
     @Test
-    void memberWhoseSecretFileHasOnlyCommentsRunsButAdmitsNobody() throws Exception {
+    void memberWithoutAUsableSecretRunsButAdmitsNoServers() throws Exception {
         Server member = servers.server(1);
         Server newcomer = servers.server(2);
         Path own = Files.copy(secret, servers.home().resolve("own"));

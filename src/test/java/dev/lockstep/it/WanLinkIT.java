@@ -16,7 +16,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tests two servers that treat the link between them as a high-latency (WAN) link. The second server has a
 /// private address behind NAT, with a forwarded port.
-
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 final class WanLinkIT {
     private static final Duration SOON = Duration.ofMinutes(1);
@@ -85,7 +84,7 @@ final class WanLinkIT {
     }
 
     @Test
-    void rateLimitIsReloadedAndStatusShowsTheTransfer() throws Exception {
+    void changedRateLimitAppliesWithoutARestart() throws Exception {
         String unlimited = Files.readString(one.configuration());
         Files.writeString(one.configuration(), unlimited + "send-rate = \"1Mbit\"\n");
         byte[] video = new byte[30 << 20];
@@ -121,7 +120,7 @@ final class WanLinkIT {
     }
 
     @Test
-    void pinnedLeaderLeadsAgainAfterARestart() throws Exception {
+    void pinnedLeaderRegainsLeadershipAfterARestart() throws Exception {
         Server three = servers.add();
         three.join(one.invite());
         assertThat(two.done("transfer-leader", "--pin", "server2")).contains("server2 leads, and is pinned");

@@ -19,11 +19,11 @@ final class LongHistoryTest {
 
     private final List<Script.Line> lines = new ArrayList<>();
 
-    /// Before a member is removed, the servers count the copies of each content. The removal waits only 20
-    /// seconds for that count, and each round also spends half a second on copying, so one round has to be
-    /// enough.
+    /// Before a member is removed, the servers count the copies of each file content. The removal waits only 20
+    /// seconds for the result. The count must finish in one round of the background task, because every round
+    /// also spends half a second on copying files.
     @Test
-    void countingCopiesBeforeRemovingAMemberTakesOneRound(@TempDir Path snapshots) {
+    void fileCopiesAreCountedInOneRoundBeforeAMemberIsRemoved(@TempDir Path snapshots) {
         acts(1, new UserStep.MakeDirectories(RelativePath.of("d")));
         for (int i = 1; i <= FILES; i++) {
             acts(1, new UserStep.Open(i, RelativePath.of("d/f" + i), UserStep.Opening.TRUNCATE));
