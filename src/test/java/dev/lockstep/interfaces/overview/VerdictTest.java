@@ -256,7 +256,7 @@ final class VerdictTest {
         member(
                 "web3",
                 Speed.NONE,
-                report -> report.setNoRoom(1).setNoRoomReason("web1 has no space left: it needs 9 MB more"));
+                report -> report.setNoRoom(1).setNoRoomReason("web1 has no space left: the file needs 9 MB more"));
         assertThat(verdict().title()).isEqualTo("1 file on web3 is waiting for disk space.");
         assertThat(verdict().text()).contains("9 MB more");
     }
