@@ -28,10 +28,9 @@ final class CommandsPage {
             """;
     private static final Set<String> STANDARD = Set.of("--help", "--version");
 
-    /// A group of options that several commands share. The page lists each group only once, at its end.
+    /// A group of options that several commands share. The group is listed only once, at the end of the page.
     ///
-    /// @param mention the sentence that links to the group from the description of each command that has these
-    ///     options
+    /// @param mention the sentence that is added to each command with these options, and links to the group
     private record Shared(String title, String mention, CommandSpec spec) {}
 
     private static final List<Shared> SHARED = List.of(

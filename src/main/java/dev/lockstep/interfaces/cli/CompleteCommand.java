@@ -26,8 +26,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Parameters;
 
-/// Computes the candidates for tab completion. The shell scripts that [CompletionCommand] prints call this
-/// command.
+/// Computes the candidates for tab completion. This command is called by the shell's completion script (see
+/// [CompletionCommand]).
 @Command(
         name = "complete",
         hidden = true,
@@ -80,8 +80,8 @@ final class CompleteCommand implements Callable<Integer> {
                     .map(OptionSpec::longestName)
                     .toList();
         }
-        // Parsing the words typed so far sets the options that select the node, and counts the positional
-        // arguments.
+        // Parse the words typed so far. This counts the positional arguments, and applies options such as `--api`
+        // that select the node.
         int position = arguments(spec, given);
 
         if (option != null && option.arity().min() > 0) {
@@ -145,8 +145,7 @@ final class CompleteCommand implements Callable<Integer> {
         String directory = typed.substring(0, typed.lastIndexOf('/') + 1);
         String start = typed.substring(directory.length());
         String top = PathResolver.find(directory, Path.of(""), client);
-        // The node lists names in sorted order, so the request can skip the names that sort before the typed
-        // prefix.
+        // The node returns names in sorted order, so start the listing just before the typed prefix.
         String after = start.length() < 2 ? "" : start.substring(0, start.offsetByCodePoints(start.length(), -1));
         Listing listing = client.get("/v1/list/" + PathArgument.encode(top) + "?consistency=local&limit=" + NAMES_MAX
                         + "&deleted=" + withDeleted

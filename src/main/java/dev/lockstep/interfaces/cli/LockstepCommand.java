@@ -131,8 +131,8 @@ public final class LockstepCommand {
         }
     }
 
-    /// Builds the parser with only the requested command, because loading all commands takes longer than most
-    /// commands take to run. Loads all commands if the first argument is not the name of one.
+    /// Builds a parser that knows only the requested command, because loading all commands would take longer than
+    /// running most of them. If the first argument is not a command name, all commands are loaded.
     public static CommandLine commands(String[] arguments) {
         CommandLine line = new CommandLine(new LockstepCommand());
         for (Class<?> command : COMMANDS) {
@@ -159,8 +159,7 @@ public final class LockstepCommand {
             System.exit(ExitCode.WRONG_USAGE);
         }
         CommandLine line = commands(arguments);
-        // A file name may begin with @, so picocli must not treat such an argument as a file of further
-        // arguments.
+        // Turn off picocli's `@file` expansion, because a file name may begin with @.
         line.setExpandAtFiles(false);
         line.setParameterExceptionHandler((wrong, given) -> wrongUsage(wrong));
         line.setExecutionExceptionHandler((failure, command, parsed) -> {
@@ -171,7 +170,7 @@ public final class LockstepCommand {
         System.exit(line.execute(arguments));
     }
 
-    /// Reports an invalid command line: prints the error, a suggestion if there is one, and the command for help.
+    /// Reports an invalid command line: prints the error, a suggestion if there is one, and how to get help.
     private static int wrongUsage(CommandLine.ParameterException wrong) {
         CommandLine command = wrong.getCommandLine();
         String mistake =

@@ -80,8 +80,8 @@ final class ManPages {
                 .toList();
     }
 
-    /// Returns the header of a page. The header turns off hyphenation and justification, which would split
-    /// options and paths.
+    /// Returns the header of a page. The header turns off hyphenation and justification, so that options and
+    /// paths are not split across lines.
     private static String head(String name, String summary) {
         return ".TH %s 1 \"\" \"Lockstep %s\" \"Lockstep Manual\"\n.nh\n.ad l\n.SH NAME\n%s \\- %s\n"
                 .formatted(name.toUpperCase(Locale.ROOT), Build.VERSION, escaped(name), escaped(summary));

@@ -54,8 +54,7 @@ public final class DashboardCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec command;
 
-    /// @param secret the sign-in token. It is empty if other machines cannot reach the folder's dashboard,
-    ///     because no sign-in is needed in that case.
+    /// @param secret the sign-in token; empty if the dashboard is only reachable locally and so needs no sign-in
     private record Link(String folder, String page, String secret) {}
 
     @Override
@@ -86,8 +85,8 @@ public final class DashboardCommand implements Callable<Integer> {
         return code;
     }
 
-    /// Returns whether the link is probably meant for another person. Such a link covers the server's other
-    /// folders only if `--all-folders` is given.
+    /// Returns whether the sign-in link is probably meant for another person, because `--role` or `--name` was
+    /// given. Such a link is valid for only one folder, unless `--all-folders` is given too.
     private boolean isForSomebodyElse() {
         ParseResult typed = Objects.requireNonNull(command).commandLine().getParseResult();
         return typed.hasMatchedOption("--role") || typed.hasMatchedOption("--name");
@@ -106,8 +105,8 @@ public final class DashboardCommand implements Callable<Integer> {
             LogFormat.tell(String.valueOf(refused.getMessage()));
             return ExitCode.FAILED;
         }
-        // The status is requested only if the folder's path will be printed, so that a busy node does not delay
-        // the link of the first folder.
+        // Request the node's status only if the folder's path will be printed. Otherwise, a busy node would
+        // needlessly delay the first link.
         String folder = isForAll || !links.isEmpty() ? node.status().folder() : "";
         int query = link.indexOf('?');
         links.add(
@@ -117,8 +116,8 @@ public final class DashboardCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /// Builds a link that contains the secrets of all folders. The folder's own secret comes first, because a
-    /// node of an older version reads only the first secret.
+    /// Builds a sign-in link that contains the tokens of all folders. The token of `own` comes first, because
+    /// older nodes read only the first token.
     private static String address(Link own, List<Link> all) {
         return own.secret().isEmpty()
                 ? own.page()

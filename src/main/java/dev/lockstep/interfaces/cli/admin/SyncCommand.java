@@ -23,10 +23,11 @@ import picocli.CommandLine.Parameters;
 @Command(name = "sync", description = "Wait until all changes made in the node's folder so far are committed.")
 public final class SyncCommand implements Callable<Integer> {
     private static final Duration FIRST_ROUND = Duration.ofSeconds(5);
-    /// The minimum duration of another round. In a shorter round, the servers would not have time to respond.
+    /// With `--from-all`, no further request is sent if less than this time remains. The other servers could not
+    /// respond in less time.
     private static final Duration LAST_ROUND_MIN = Duration.ofMillis(500);
-    /// The extra time to wait for a response. After a request's own timeout, the node still checks which peers
-    /// are alive and waits for late replies.
+    /// How much longer the client waits than the timeout that it sends to the node. After that timeout, the node
+    /// still needs time to check which peers are alive and to collect late replies.
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
     /// The longest timeout that the API accepts for one request.
     private static final Duration ROUND_MAX = Duration.ofHours(1);
@@ -85,8 +86,8 @@ public final class SyncCommand implements Callable<Integer> {
         return api.run(isFromAll ? this::gather : this::commit);
     }
 
-    /// Implements `--from-all`. Sends requests whose timeouts double in each round, and prints the files that are
-    /// still pending after each round.
+    /// Implements `--from-all`. Repeats the request with a timeout that doubles each time. Between requests,
+    /// prints the files that are still pending.
     private int gather(ApiClient client) throws IOException {
         String uri = "/v1/gather/" + (path == null ? "" : PathArgument.uri(path, client));
         long deadline = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
@@ -162,7 +163,8 @@ public final class SyncCommand implements Callable<Integer> {
         return settled(report.done(), report.unsettled());
     }
 
-    /// Returns the end of the success message, which says which servers have the changes in their folders.
+    /// Returns the last part of the success message. That part names the servers that have written the changes to
+    /// disk.
     static String where(boolean isEverywhere, boolean isUp, SyncReport report) {
         List<String> skipped = new ArrayList<>(report.joining());
         if (isEverywhere) {

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
         + " list of files), and list any differences.")
 public final class VerifyCommand implements Callable<Integer> {
     private static final Duration STEP = Duration.ofSeconds(2);
-    /// The client's timeout is generous, because the node applies its own timeout to each step of the comparison,
-    /// based on the size of the folder.
+    /// The client's timeout. It is very long because the node enforces its own timeouts, which grow with the size
+    /// of the folder.
     private static final Duration ANSWER_MAX = Duration.ofHours(4);
 
     @Mixin
@@ -49,8 +49,7 @@ public final class VerifyCommand implements Callable<Integer> {
         });
     }
 
-    /// Runs a deep verification. Repeats the request, and prints the progress, until all nodes have read all
-    /// files.
+    /// Implements `--deep`. Polls the node and prints the progress until all nodes have read all their files.
     private static ApiClient.Answer deep(ApiClient client) throws IOException, InterruptedException {
         for (boolean isContinued = false; ; isContinued = true) {
             RequestBodies.Verify asked = new RequestBodies.Verify(true, isContinued, STEP.toMillis());

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         description = "Wait until this server's folder has all changes up to the given log index. Use the index that"
                 + " `lockstep sync` prints. The command lists any files that the server cannot write.")
 public final class WaitCommand implements Callable<Integer> {
-    /// The longest wait in one request. It is below the limit that the API sets for one request.
+    /// The maximum time that a single request waits. The value is below the API's limit for one request.
     private static final int STEP_SECONDS_MAX = 20;
 
     @Mixin

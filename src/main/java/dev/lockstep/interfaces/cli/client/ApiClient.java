@@ -70,7 +70,7 @@ public final class ApiClient {
             return bytes;
         }
 
-        /// Returns the revision of the file in the body, or an empty string if the response is not a file.
+        /// Returns the revision of the downloaded file, or an empty string if the response body is not a file.
         String revision() {
             return revision;
         }
@@ -81,7 +81,7 @@ public final class ApiClient {
 
         /// Parses the JSON body of a successful response.
         ///
-        /// @param type the record class that the node's handler sends
+        /// @param type the record class of the response
         public <T extends Record> T as(Class<T> type) throws IOException {
             return RecordJson.read(parse(this), type);
         }
@@ -92,8 +92,9 @@ public final class ApiClient {
             return body;
         }
 
-        /// Throws [Refused] if the response is an error. A timeout response that contains the report of a barrier
-        /// (such as `sync`) is treated as a success, so that the caller can print the report.
+        /// Throws [Refused] if the response is an error. The exception to this rule is a timeout (504) whose body
+        /// is a progress report, such as the report of `sync`. Such a response is accepted, so that the caller
+        /// can print the report.
         public void requireSuccess() throws Refused {
             boolean isReport = statusCode == HttpURLConnection.HTTP_GATEWAY_TIMEOUT
                     && tree(body).has("done");
@@ -102,7 +103,7 @@ public final class ApiClient {
             }
         }
 
-        /// Returns the exception for a response whose status code the command cannot handle.
+        /// Converts this response into an exception, for a status code that the caller does not expect.
         public Refused refusal() {
             return new Refused(statusCode, body);
         }
@@ -230,7 +231,7 @@ public final class ApiClient {
             throws IOException {
         String named = given != null ? given : System.getenv("LOCKSTEP_API");
         if (named != null) {
-            // A URL is accepted too, because nodes print their address as a URL and browsers show it as one.
+            // Accept a URL too, because users copy the address from the node's log or from a browser.
             return List.of(Candidate.named(Address.typed(URL.matcher(named).replaceAll(""), USUAL.getFirst())));
         }
         if (config != null) {
@@ -289,7 +290,7 @@ public final class ApiClient {
     }
 
     public Answer get(String path) throws IOException {
-        // A long poll for changes is idle waiting, so it gets no progress line.
+        // Show no progress line for a long poll, because the node is idle while the poll waits for changes.
         try (ProgressLine _ = path.startsWith("/v1/changes") ? null : new ProgressLine(this::work)) {
             return quietly(path);
         }
@@ -318,7 +319,7 @@ public final class ApiClient {
         return whole(send("GET", path, "", "", ANSWER_TIMEOUT));
     }
 
-    /// Returns a short summary of the work that the nodes still have to do, for a progress line.
+    /// Returns the text for a progress line: a short summary of each node's remaining work.
     public String work() {
         try {
             String left = quietly("/v1/cluster").as(ClusterView.class).nodes().stream()

@@ -45,8 +45,8 @@ public final class ApiOptions {
         return ApiClient.connect(api, data, selected());
     }
 
-    /// Returns a connection to the node that is selected at the time of this call. The selection does not change
-    /// if folders are later added to or removed from this server.
+    /// Returns a connection to the currently selected node. The connection keeps using that node even if folders
+    /// are later added to or removed from this server.
     public ApiClient.Connection connection() throws IOException {
         Path selected = selected();
         return () -> ApiClient.connect(api, data, selected);
@@ -61,7 +61,8 @@ public final class ApiOptions {
         return meant().orElse(first());
     }
 
-    /// Returns the configuration file of this server's first folder, or the value of `--config` if it was given.
+    /// Returns the value of `--config`, or else this server's main configuration file. The main file configures
+    /// the server's first folder.
     public Path first() {
         return config == null ? Candidate.usualConfiguration() : config;
     }
@@ -85,26 +86,27 @@ public final class ApiOptions {
         return meant.orElse(config);
     }
 
-    /// Returns the configuration file of the folder that the user selected. If the user selected no folder and
-    /// the server's first folder was removed, returns the file of the next folder.
+    /// Returns the configuration file of the folder that the user selected. If the user selected none and the
+    /// default (first) folder was removed, falls back to the next folder.
     private Optional<Path> meant() {
         return named().or(
                         () -> isFirstRemoved() ? Folders.files(first()).stream().findFirst() : Optional.empty());
     }
 
-    /// Returns whether the command defaults to the server's first folder although that folder was removed.
+    /// Returns true if the user selected no folder, and the default (first) folder has been removed from this
+    /// server.
     public boolean isFirstRemoved() {
         return !isOneNamed() && Folders.isVacant(first()) && named().isEmpty();
     }
 
-    /// Returns whether the user explicitly selected one folder or node. The command then ignores the server's
+    /// Returns whether the user explicitly selected one folder or node. If so, the command ignores the server's
     /// other folders.
     public boolean isOneNamed() {
         return api != null || data != null || folder != null || System.getenv("LOCKSTEP_API") != null;
     }
 
-    /// Returns the configuration file of the folder that contains the `--folder` value, a path argument or the
-    /// current directory.
+    /// Finds the folder that the user means, and returns its configuration file. The folder is determined from
+    /// `--folder`, from a path argument or from the current directory.
     private Optional<Path> named() {
         if (folder != null) {
             return Folders.containing(folder, first());
@@ -141,14 +143,14 @@ public final class ApiOptions {
                 .toList();
     }
 
-    /// Returns the options that result from passing only `--config`.
+    /// Returns options that are equivalent to `--config` with the given file.
     public static ApiOptions of(Path config) {
         ApiOptions options = new ApiOptions();
         options.config = config;
         return options;
     }
 
-    /// The part of a command that needs a node.
+    /// The body of a command, which runs with a client for one node.
     @FunctionalInterface
     public interface Work {
         int with(ApiClient client) throws IOException, InterruptedException;
@@ -158,7 +160,7 @@ public final class ApiOptions {
         return guarded(() -> work.with(connect()));
     }
 
-    /// The part of a command that needs all reachable nodes.
+    /// The body of a command, which runs with a client for each reachable node on this machine.
     @FunctionalInterface
     public interface WorkOnAll {
         int with(List<ApiClient> clients) throws IOException, InterruptedException;
@@ -205,8 +207,8 @@ public final class ApiOptions {
         return ExitCode.of(refused.statusCode());
     }
 
-    /// Reports a refused read request like [#refused], but suggests `--local` if the cluster has no majority.
-    /// Only commands that have this option call this method.
+    /// Reports a refused read request like [#refused], but suggests `--local` if the cluster has no majority. Use
+    /// this method only in commands that have the `--local` option.
     public static int unread(ApiClient.Refused refused) {
         if (refused.statusCode() != HttpURLConnection.HTTP_UNAVAILABLE) {
             return refused(refused);
@@ -221,8 +223,8 @@ public final class ApiOptions {
         return run(client -> print(client.post(path, asked, timeout), done));
     }
 
-    /// Prints the result of an action. If the node returned a text, such as a command to run on another server,
-    /// that text is printed. Otherwise `done` is printed.
+    /// Prints the success message `done`. If the response contains its own text, such as a command to run on
+    /// another server, that text is printed instead.
     public static int print(ApiClient.Answer answer, String done) throws IOException {
         try {
             Responses.Done result = answer.as(Responses.Done.class);

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// @param address the last known or the configured address of the node's API
 /// @param state the node's state directory, or null to accept any node at the address
 /// @param socket the Unix socket of the node's API, or null if only the address is known
-/// @param isNamed whether the user specified the address, in which case the owner of the port is not checked
-/// @param folder the folder that the node must have. It is set only if the machine has several folders, because
-///     the node of another folder may have taken the port.
+/// @param isNamed whether the user typed the address; if so, the owner of the port is not checked
+/// @param folder the folder that the node must replicate, or null to skip this check. The check is needed on a
+///     machine with several folders, where another folder's node may be using the port.
 public record Candidate(
         Address address,
         @Nullable Path state,
@@ -101,7 +101,8 @@ public record Candidate(
             PortOwner.requireTrusted(address);
         }
         ApiClient client = ApiClient.at(address);
-        // The node may have exited, and another node may have taken its port.
+        // Check that the right node answers. The expected node may have exited, and another node may be using the
+        // port.
         boolean isRight = client.answers() && (state == null || isAlive(state) || isMeant(client, state));
         return isRight && hasFolder(client) ? client : null;
     }
@@ -113,13 +114,13 @@ public record Candidate(
         return Folders.real(Path.of(client.status().folder())).equals(Folders.real(folder));
     }
 
-    /// Returns the reason why the node exited, if the node cannot run without an administrator's help.
+    /// Returns the error that the node saved when it last exited or failed to start, if there is one.
     Optional<String> lastWords() {
         return state == null ? Optional.empty() : ExitReason.of(state);
     }
 
     /// Returns whether the process in the node's pid file is still running. The result is false for a node in a
-    /// container, because its process has a different id outside the container.
+    /// container, because process ids inside a container differ from those on the host.
     private static boolean isAlive(Path state) {
         return ProcessHandle.of(pid(state)).map(ProcessHandle::isAlive).orElse(false);
     }

@@ -8,7 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/// Reads changes from a node in order. While no node responds, the stream retries, and it never skips a change.
+/// Reads changes from a node in order, and never skips a change. If the node does not respond, the stream keeps
+/// retrying.
 public final class ChangeStream {
     private static final int WAIT_SECONDS = 20;
 
@@ -16,7 +17,7 @@ public final class ChangeStream {
     private final String question;
     private String since;
 
-    /// @param index the log index up to which all changes have been delivered, including this page
+    /// @param index the log index that this page reaches; all changes up to that index have been delivered
     public record Page(String index, List<Received> changes) {}
 
     /// @param json the change exactly as the node sent it, for machine-readable output

@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /// Sends one HTTP/1.1 request to a node, over TCP or a Unix socket, and reads the response (RFC 9112). This class
-/// exists because the JDK's HTTP clients do not support Unix sockets. It is not thread-safe.
+/// exists because the JDK's HTTP clients do not support Unix sockets. Not thread-safe.
 final class HttpCall extends InputStream {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final int BUFFER_BYTES = 64 << 10;
@@ -31,7 +31,7 @@ final class HttpCall extends InputStream {
     /// The number of unread bytes in the response body, or in the current chunk if the body is chunked.
     private long restBytes;
     private boolean isChunked;
-    /// Whether the response body has no declared length and ends when the connection is closed.
+    /// True if the response has no declared length, so that its body ends when the connection closes.
     private boolean isOpenEnded;
 
     private String revision = "";
@@ -160,7 +160,7 @@ final class HttpCall extends InputStream {
         throw new IOException("the response is not valid HTTP");
     }
 
-    /// Refills the buffer. Returns false at the end of a response body that has no declared length.
+    /// Refills the buffer. Returns false if the body has no declared length and the connection has closed.
     private boolean fill() throws IOException {
         received.clear();
         int count = channel.read(received);

@@ -16,9 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and adds marks, which are names for points in time. The marks are stored in an ordinary file in the root
-/// of the folder, which users may edit. Each line has a name, a log index and the time at which the line was
-/// written.
+/// Reads and adds marks, which are names for points in time. The marks are stored in an ordinary, user-editable
+/// file in the root of the folder. Each line has a name, a log index and a creation time.
 public final class Marks {
     public static final String FILE = ".lockstepmarks";
     private static final Pattern LINE = Pattern.compile("(\\S+)\\s+(\\d{1,18})(\\s.*)?");
@@ -80,8 +79,8 @@ public final class Marks {
                 .findFirst();
     }
 
-    /// Adds a mark. Returns false if the file was changed concurrently, in which case the caller has to read the
-    /// marks again and retry.
+    /// Adds a mark. Returns false if the marks file was changed concurrently. The caller must then read the marks
+    /// again and retry.
     public boolean add(String name, String logIndex) throws IOException {
         lines.add(name + " " + logIndex + " " + Instant.now().truncatedTo(ChronoUnit.SECONDS));
         String condition = revision == null ? "If-None-Match: *\r\n" : "If-Match: \"" + revision + "\"\r\n";

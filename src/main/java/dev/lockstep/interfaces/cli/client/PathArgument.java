@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A command-line argument of the form `PATH` or `PATH@REV`. Individual bytes can be written as `\xNN`, which is
-/// how all commands print them. If a file name itself ends in something like `@1.2`, the user appends another
-/// `@`.
+/// A command-line argument of the form `PATH` or `PATH@REV`. The path may contain `\xNN` escapes, because the
+/// commands print unprintable bytes in that form. If a file name itself looks like `name@1.2`, the user appends
+/// `@` to show that there is no revision.
 ///
 /// @param uri the percent-encoded path, relative to the root of the folder
 /// @param revision the revision, or empty if the user gave none
@@ -60,7 +60,8 @@ public record PathArgument(String uri, Optional<String> revision) {
         return Character.toUpperCase(Character.forDigit(value, 16));
     }
 
-    /// Returns the query string that selects the revision and, if `isLocal` is set, requests a local read.
+    /// Returns the query string that selects the revision. If `isLocal` is set, the query also tells the node to
+    /// answer without consulting the cluster.
     public String query(boolean isLocal) {
         String asked = revision.map(value -> "revision=" + value).orElse("");
         String local = isLocal ? "consistency=local" : "";

@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Converts a path that the user typed into a path relative to the root of the folder. As with other shell
-/// commands, the path may be absolute or relative to the current directory. A relative path may also start at the
-/// root of the folder. For backward compatibility, that interpretation takes precedence if both paths exist.
+/// commands, the path may be absolute or relative to the current directory. The path may also be relative to the
+/// root of the folder. If a relative path exists in both locations, the root of the folder wins, for backward
+/// compatibility.
 public final class PathResolver {
     private static final Pattern FROM_HERE = Pattern.compile("\\.{0,2}(/|$)");
 
@@ -63,7 +64,7 @@ public final class PathResolver {
         return top;
     }
 
-    /// Normalizes a relative path. Returns null if `..` leads out of the directory in which the path starts.
+    /// Normalizes a relative path. Returns null if `..` climbs above the starting directory.
     private static @Nullable String plain(String typed) {
         List<String> names = new ArrayList<>();
         for (String name : typed.split("/", -1)) {
@@ -87,7 +88,8 @@ public final class PathResolver {
                 : parent.toRealPath().resolve(name);
     }
 
-    /// Returns the nearest directory at or above the path that has a folder marker, or null if there is none.
+    /// Returns the root of the replicated folder that contains the path, or null if there is none. A root is
+    /// recognized by its marker (see [FolderMarker]).
     private static @Nullable Path marked(Path path) {
         for (Path each = path; each != null; each = each.getParent()) {
             if (Files.isDirectory(each) && FolderMarker.isIn(each)) {
@@ -99,7 +101,8 @@ public final class PathResolver {
 
     /// Returns the path relative to the root of the folder, or null if the path is outside the folder.
     ///
-    /// @param marked the folder that contains the path, which may belong to another member on this machine
+    /// @param marked the root of the replicated folder that contains the path. In a demo, this may be the folder
+    ///     of another node of the same cluster.
     private static @Nullable String inside(Path path, @Nullable Path marked, Path folder) throws IOException {
         Path top = Files.exists(folder) ? folder.toRealPath() : folder;
         if (path.startsWith(top)) {
@@ -110,7 +113,7 @@ public final class PathResolver {
                 : null;
     }
 
-    /// Returns whether the path exists in the folder or has a history.
+    /// Returns whether the path exists in the folder, or appears in the folder's history.
     private static boolean isKnown(String path, Path folder, ApiClient client) throws IOException {
         if (Files.exists(folder.resolve(path))) {
             return true;

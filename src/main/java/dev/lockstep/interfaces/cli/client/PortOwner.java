@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/// Checks which user owns the process that listens at a node's address. While the node is down, any local user
-/// could bind its port and impersonate it.
+/// Checks which user owns the process that listens at a node's address. Without this check, any local user could
+/// bind the port of a stopped node and impersonate the node.
 final class PortOwner {
     private static final String SERVICE = "lockstep:";
     private static final int ID = 2;

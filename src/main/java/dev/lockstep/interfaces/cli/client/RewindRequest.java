@@ -15,10 +15,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Asks a node to plan a rewind, and then to carry out that plan.
+/// Asks a node for a preview of a rewind, and then asks the node to perform that rewind.
 ///
 /// @param path the percent-encoded path to rewind
-/// @param to the target, which is a log index, an ISO 8601 time or the word `deletion`
+/// @param to the point in time to revert to: a log index, an ISO 8601 time, or `deletion` for the state before
+///     the path was deleted
 /// @param node the node whose changes are reverted, or an empty string for all nodes
 public record RewindRequest(ApiClient client, String path, String to, String node, boolean isKeepingNew) {
     private static final Duration PLAN_TIMEOUT = Duration.ofHours(6);
@@ -30,8 +31,8 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
                 "/v1/rewind/" + path, new RequestBodies.Revert(to, node, isKeepingNew, true, null), PLAN_TIMEOUT);
     }
 
-    /// Carries out the rewind that the plan describes. Changes that were made after the plan was computed are
-    /// kept, however long the user took to confirm.
+    /// Performs the rewind that was previewed in `plan`. Changes made after the preview are not reverted, no
+    /// matter how long the user took to confirm.
     ///
     /// @param shown the path to show to the user, or an empty string for the whole folder
     public int make(Responses.Preview plan, String shown, boolean isJson) throws IOException {
@@ -80,7 +81,7 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
                 last.set(line);
             }
         } catch (IOException ended) {
-            // The error can be ignored, because the last line that was received reports how far the rewind got.
+            // Ignore the error. The last line that was received tells the caller how far the rewind got.
         }
         return Objects.requireNonNull(last.get());
     }

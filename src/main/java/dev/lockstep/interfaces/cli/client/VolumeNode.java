@@ -24,12 +24,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// Implements the node operations that volumes need, using the node's HTTP API. Each operation connects again,
-/// because the node may have restarted.
+/// Lets the volume code talk to a node through the HTTP API. Each operation opens a new connection, because the
+/// node may have restarted.
 public final class VolumeNode implements NodeApi {
     private static final Duration ASK_AGAIN = Duration.ofMillis(250);
-    /// The extra time to wait for a response. After a request's own timeout, the node still checks which peers
-    /// are alive and waits for late replies.
+    /// How much longer the client waits than the timeout that it sends to the node. After that timeout, the node
+    /// still needs time to check which peers are alive and to collect late replies.
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
     /// The maximum number of entries that a node returns in one response.
     private static final int PAGE = 10_000;

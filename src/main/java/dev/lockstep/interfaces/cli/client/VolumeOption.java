@@ -34,7 +34,7 @@ public final class VolumeOption {
 
     /// Finds a volume by its own name or by the name of its Kubernetes claim.
     ///
-    /// @param preferred the state to prefer if several volumes were created for claims with the same name
+    /// @param preferred the volume state to prefer if the claim name matches several volumes
     public static VolumeName meant(String typed, Volumes volumes, Volume.State preferred) throws IOException {
         VolumeName name = new VolumeName(typed);
         if (volumes.find(name).isPresent()) {

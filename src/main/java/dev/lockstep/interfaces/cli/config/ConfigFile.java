@@ -28,8 +28,8 @@ public record ConfigFile(Path path, Map<String, String> values) {
     public static final Path OF_MACHINE = Path.of("/etc/lockstep/lockstep.toml");
 
     private static final String QUOTES = "[\"'`\u00b4\u00ab\u00bb\u2018-\u201f]*";
-    /// Matches a line that is meant as a setting even if it is not valid TOML, so that the error can suggest a
-    /// correction.
+    /// Matches a line that looks like a setting, even if the line is not valid TOML. The match is used to suggest
+    /// a correction in the error message.
     private static final Pattern SETTING =
             Pattern.compile("(?U)\\s*(?<key>[a-z-]+)\\s*[=:]?\\s*" + QUOTES + "(?<value>.*?)" + QUOTES + "[\\s;,]*");
 
@@ -155,8 +155,8 @@ public record ConfigFile(Path path, Map<String, String> values) {
         }
     }
 
-    /// Sets a key in the text of a file. Replaces the line that sets the key, or else a commented-out line for
-    /// the key. If there is neither, appends a new line.
+    /// Sets a key in the text of a configuration file. If the key already has a line, that line is replaced.
+    /// Otherwise, a commented-out line for the key is replaced, or a new line is appended.
     private static String with(String text, String key, String value) {
         String line = key + " = \"" + Toml.tomlEscape(value) + "\"";
         for (String before : List.of("", "#")) {

@@ -33,8 +33,8 @@ public final class ExitReason {
         }
     }
 
-    /// Stores the stack trace of a programming error. The file is kept after the next start, so that the user can
-    /// attach it to a bug report.
+    /// Stores the stack trace of a programming error. The file survives restarts, so that the user can attach it
+    /// to a bug report.
     ///
     /// @return a one-line message that names the error and the file; if the file cannot be written, the message
     ///     includes the stack trace instead
@@ -64,7 +64,7 @@ public final class ExitReason {
         }
     }
 
-    /// Returns the stored reason, or an empty result if there is no reason or this user may not read it.
+    /// Returns the stored reason, or an empty result if none is stored or this user may not read the file.
     public static Optional<String> of(Path state) {
         try {
             return Optional.of(Files.readString(state.resolve(FILE)));

@@ -11,9 +11,9 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// An on/off switch that says whether the node of one folder should run. The state is stored in a file next to
-/// the folder's configuration file, so it survives a reboot and does not depend on the folder's disk.
-/// `lockstep folders` sets the switch, and `NodeGroup` starts or stops the node accordingly.
+/// An on/off switch that says whether the node of one folder should run. The switch is a small file next to the
+/// folder's configuration file. The switch therefore survives a reboot, and is readable even if the folder's disk
+/// is not mounted. `lockstep folders` sets the switch, and `NodeGroup` starts or stops the node accordingly.
 ///
 /// @param config the folder's configuration file
 public record FolderSwitch(Path config) {
@@ -58,7 +58,7 @@ public record FolderSwitch(Path config) {
         write(ON + Instant.now());
     }
 
-    /// Turns the switch on if it is off, so that a command that runs the node can start a stopped folder.
+    /// Turns the switch on if it is off. This lets `init`, `join` and `up` start a folder that was stopped.
     public void release() throws IOException {
         if (isOff()) {
             turnOn();
@@ -70,7 +70,7 @@ public record FolderSwitch(Path config) {
     }
 
     /// Returns a periodic task that interrupts the node's thread once the switch is off. The caller has to start
-    /// the task. This is for a node that runs without a `NodeGroup`.
+    /// the task. Only a node that is not supervised by a `NodeGroup` needs this task.
     public Periodic interrupting(Thread node, Consumer<Throwable> failed) {
         AtomicBoolean isDone = new AtomicBoolean();
         Periodic.Task read = () -> {
@@ -93,7 +93,7 @@ public record FolderSwitch(Path config) {
         files.place(staged, file());
     }
 
-    /// Returns the part of an error message that tells the user how to start this stopped folder.
+    /// Returns advice on how to start this stopped folder, for use in an error message.
     public String wayOut() {
         return "the folder was stopped; to start it, run: lockstep folders start " + Folders.name(config);
     }

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Finds the configuration files of all folders on one machine. The first folder uses the default configuration
-/// file, such as `lockstep.toml`. Each additional ("further") folder has a file in the directory `lockstep.d`
-/// next to it.
+/// file, such as `lockstep.toml`. Each additional ("further") folder has its own file in the sibling directory
+/// `lockstep.d`.
 public final class Folders {
     private static final String FURTHER = ".d";
     private static final String ENDING = ".toml";
@@ -27,7 +27,7 @@ public final class Folders {
         return directory(first).equals(config.getParent());
     }
 
-    /// Returns whether this configuration file is one of several on its machine.
+    /// Returns whether the machine has other folders besides the folder that `config` configures.
     public static boolean isOneOfSeveral(Path config) {
         String directory = String.valueOf(config.getParent());
         return !further(config).isEmpty()
@@ -60,8 +60,8 @@ public final class Folders {
                 : Stream.concat(Stream.of(first), further.stream()).toList();
     }
 
-    /// Returns whether the first folder was removed while other folders remain. In that case its configuration
-    /// file is empty.
+    /// Returns whether the first folder was removed while other folders remain. An empty main configuration file
+    /// indicates this state.
     public static boolean isVacant(Path first) {
         try {
             return Files.size(first) == 0 && !further(first).isEmpty();
@@ -70,7 +70,8 @@ public final class Folders {
         }
     }
 
-    /// Returns the folder that a file configures, or the path of the file itself if the file cannot be read.
+    /// Returns the folder path that is set in a configuration file. If the file cannot be read, returns `config`
+    /// itself.
     public static Path name(Path config) {
         try {
             return folder(ConfigFile.read(config)).orElse(config);
@@ -87,14 +88,15 @@ public final class Folders {
             try {
                 all.add(ConfigFile.read(file));
             } catch (InvalidConfiguration unreadable) {
-                // The error is reported when that node starts, and by `lockstep config check`.
+                // Skip the file. The error is reported when the file's node starts, and by
+                // `lockstep config check`.
             }
         }
         return all;
     }
 
-    /// Returns the configuration file of exactly this folder. An unreadable configuration file can be selected by
-    /// passing its own path as `folder`.
+    /// Returns the configuration file of the folder whose root is `folder`. To select a configuration file that
+    /// cannot be read, pass the path of that file as `folder`.
     public static Optional<Path> of(Path folder, Path first) {
         return files(first).stream()
                 .filter(file -> Files.exists(file) && real(name(file)).equals(real(folder)))
@@ -127,8 +129,8 @@ public final class Folders {
         }
     }
 
-    /// Returns the configuration file for a folder that is being set up. That is the file that already configures
-    /// the folder, or else an unused file.
+    /// Returns the configuration file for a folder that is being set up. If the folder already has a
+    /// configuration file, that file is returned. Otherwise, the result is an unused file name.
     static Path fileFor(Path folder, Path first) {
         List<ConfigFile> all = all(first);
         Optional<Path> named = all.stream()
@@ -147,8 +149,8 @@ public final class Folders {
         return file;
     }
 
-    /// Returns the default address with the lowest port, starting at the default port, that no other folder on
-    /// this machine uses for this setting.
+    /// Finds a port that no other folder on this machine uses for `setting`, counting up from the port of
+    /// `usual`. Returns `usual` with that port.
     ///
     /// @param own the configuration file of the folder that needs the address
     static Address free(Address usual, Setting<Address> setting, Path own, Path first) {

@@ -7,8 +7,8 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// The command-line options that limit the history, for a command that passes them on to the nodes that it
-/// starts.
+/// The history limits as command-line options, for a command that starts nodes and forwards these options to
+/// them.
 public final class HistoryOptions {
     private final SettingOptions options = new SettingOptions();
 

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// in `/etc/lockstep`.
 public final class InstalledService {
     public static final String START = "systemctl start lockstep";
-    /// The beginning of the last log line of a node that systemd will not restart, because an administrator has
-    /// to fix the cause first.
+    /// A node logs this text before it exits with an error that only an administrator can fix. systemd does not
+    /// restart the node after such an error.
     public static final String ENDED = "systemd will not restart the service automatically";
     private static final String UNIT = "lockstep.service";
     public static final String LIMITS = "choose another folder, or give the service write access. To give access, run"
@@ -34,8 +34,8 @@ public final class InstalledService {
     private static final int REFUSED = 77;
     private static final long ASK_AGAIN_MILLIS = 200;
 
-    /// How long to wait for the service to become active after its node has answered. This is enough for a small
-    /// folder to catch up.
+    /// How long to wait for systemd to report the service as active, once the node's API responds. A small folder
+    /// catches up within this time.
     private static final long CATCH_UP_SECONDS = 5;
 
     private static final Path SYSTEMD_RUNS = Path.of("/run/systemd/system");
@@ -43,8 +43,8 @@ public final class InstalledService {
 
     private InstalledService() {}
 
-    /// Returns whether the service is installed, is responsible for this configuration file, and may be started
-    /// by this user.
+    /// Returns whether the systemd service should run the node. This requires that the service is installed, that
+    /// the configuration file is in `/etc/lockstep`, and that the user is root.
     public static boolean runs(Path config) {
         return isThere() && isOfMachine(config) && isRoot();
     }
@@ -61,8 +61,8 @@ public final class InstalledService {
         return System.getProperty("user.name").equals("root");
     }
 
-    /// Returns a hint that tells the user how to start this machine's node. Returns null if there is neither a
-    /// configuration file nor an installed service.
+    /// Returns instructions for starting this machine's node. Returns null if there is neither a configuration
+    /// file nor an installed service.
     public static @Nullable String howToStart() {
         if (!isThere()) {
             return Files.exists(ConfigFile.usual()) ? "lockstep node" : null;
@@ -72,7 +72,7 @@ public final class InstalledService {
                 : "lockstep init, or the command that `lockstep invite` prints on a member";
     }
 
-    /// Returns a hint that tells the user how to stop the node of a configuration file.
+    /// Returns instructions for stopping the node that uses the given configuration file.
     public static String howToStop(Path config) {
         return isThere() && isOfMachine(config) ? "systemctl stop lockstep" : "press Ctrl-C in its terminal";
     }
@@ -82,8 +82,8 @@ public final class InstalledService {
         return Files.exists(SYSTEMD_RUNS) && ServiceNotifier.fromEnvironment().isListening();
     }
 
-    /// Checks that the service can write to the folder or, if the folder does not exist yet, to its parent
-    /// directory.
+    /// Checks that the service can write to the folder. If the folder does not exist yet, its parent directory is
+    /// checked instead.
     static void requireWritable(NodeConfig config) throws InvalidConfiguration {
         String refusal = refusal(config.folder());
         if (refusal != null) {
@@ -92,8 +92,8 @@ public final class InstalledService {
         }
     }
 
-    /// Tests whether the service can write to a folder. Creates a real file, as the user of the service and with
-    /// the same sandbox.
+    /// Tests whether the service can write to a folder. The test creates a real file, using the service's user
+    /// and systemd sandbox settings.
     ///
     /// @return the reason why the service cannot write there; null if it can, or if the test could not be run
     public static @Nullable String refusal(Path folder) {
@@ -132,7 +132,7 @@ public final class InstalledService {
         LogFormat.tell("starting the service; to see its log, run: journalctl -u lockstep");
         try {
             run("systemctl", "enable", UNIT);
-            // A running service is restarted, because it only reads the configuration files when it starts.
+            // Use `restart` rather than `start`, because a running service does not read new configuration files.
             if (!restartUntil(answers)
                     && !Folders.further(ConfigFile.OF_MACHINE).isEmpty()) {
                 awaitAnswer(config, answers);
@@ -143,9 +143,9 @@ public final class InstalledService {
         }
     }
 
-    /// Restarts the service, and waits until it is active or its new process has been answering for a few
-    /// seconds. The service only becomes active after the node has caught up, which can take hours. systemd
-    /// continues the start even if the `systemctl` process is terminated.
+    /// Restarts the service. Returns when the service is active, or a few seconds after the new process first
+    /// responds. The second condition is needed because the service is not active until the node has caught up,
+    /// and catching up can take hours. Terminating `systemctl` early does not cancel the start.
     ///
     /// @return true if the node answers but the service is not active yet
     private static boolean restartUntil(Polling.Attempt<Boolean, IOException> answers)
@@ -188,7 +188,8 @@ public final class InstalledService {
         }
     }
 
-    /// Returns the last message for the user that the node printed in the most recent run of the service.
+    /// Returns the node's last user-facing message in the most recent run of the service, as `journalctl` shows
+    /// it.
     private static Optional<String> lastLine() throws InterruptedException {
         tryToRun("journalctl", "--sync");
         String id = invocation();
@@ -205,12 +206,14 @@ public final class InstalledService {
         tryToRun("systemctl", "reset-failed", UNIT);
     }
 
-    /// Restarts the service, so that it drops an additional folder whose configuration file was removed.
+    /// Restarts the service. Call this after removing the configuration file of an additional folder, so that the
+    /// service stops running that folder.
     public static void restart() throws InterruptedException {
         tryToRun("systemctl", "restart", UNIT);
     }
 
-    /// Makes the user of the service the owner of the files that this process has written as root.
+    /// Changes the owner of the state directory and the folder's marker to the service user, because this process
+    /// created them as root.
     public static void own(NodeConfig config) throws IOException, InterruptedException {
         String user = run("systemctl", "show", "--property=User", "--value", UNIT);
         for (Path written : List.of(config.state(), config.folder().resolve(FolderMarker.NAME))) {

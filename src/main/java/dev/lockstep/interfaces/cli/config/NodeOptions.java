@@ -48,7 +48,7 @@ public final class NodeOptions {
         options.addTo(command, SettingsTable.ALL);
     }
 
-    /// Returns the options of a command line that has only `--config` with this file.
+    /// Returns options that are equivalent to `--config` with the given file.
     public static NodeOptions of(Path config) {
         NodeOptions named = new NodeOptions();
         named.config = config;
@@ -67,8 +67,9 @@ public final class NodeOptions {
         return config == null ? ConfigFile.usual() : config;
     }
 
-    /// Returns the configuration of an existing node. A configuration file is not needed if `peers` describes a
-    /// cluster on one machine, or if options and environment variables give the folder and the listen address.
+    /// Returns the configuration of an existing node. The configuration file may be missing in two cases: `peers`
+    /// lists the nodes of a single-machine cluster, or the folder and the listen address are given as options or
+    /// environment variables.
     public NodeConfig configured(@Nullable String peers) throws InvalidConfiguration {
         if (peers == null
                 && config == null
@@ -179,10 +180,10 @@ public final class NodeOptions {
     }
 
     /// Returns the configuration of a new node. If the machine already has a folder, the new node is set up as an
-    /// additional folder. If the node of this folder is already set up, it keeps all settings that the user does
-    /// not override.
+    /// additional folder. If this folder was set up before, its saved settings are kept unless the user overrides
+    /// them.
     ///
-    /// @param own finds the address at which the other servers reach this node, if no address is given
+    /// @param own detects this node's network address if the user has configured none
     public NodeConfig fresh(Finder own) throws InvalidConfiguration, IOException {
         settings.addEnvironment();
         addOptions();
@@ -210,8 +211,8 @@ public final class NodeOptions {
         var _ = ReloadableSettings.limits(settings);
         config.check(Machine.real());
         Optional<Secret> secret = config.secret();
-        // An existing member may have a secret file with only comments, because release 1.0.0 allowed that.
-        // Containers and Ansible run `up` at every start, so such a file must not stop the member.
+        // Release 1.0.0 accepted a secret file that contains only comments. Do not reject such a file on an
+        // existing member, because containers and Ansible run `lockstep up` at every start.
         if (secret.isPresent()
                 && !(secret.get().hasOnlyComments()
                         && Identity.read(config.state()).isPresent())) {
@@ -220,8 +221,8 @@ public final class NodeOptions {
         return config;
     }
 
-    /// Returns a configuration from [#fresh] with reloadable settings. They are read from the configuration file,
-    /// to which the command-line options must already have been saved.
+    /// Makes the settings of a configuration from [#fresh] reloadable. A reload reads the configuration file, so
+    /// the command-line options must already have been saved in that file.
     public NodeConfig following(NodeConfig used) throws InvalidConfiguration {
         return used.tunedBy(new ReloadableSettings(readAgain(Map.of()), file(), () -> readAgain(Map.of())));
     }
@@ -273,7 +274,7 @@ public final class NodeOptions {
         }
     }
 
-    /// Founds a cluster or joins one.
+    /// The setup step that creates a new cluster or joins an existing cluster.
     @FunctionalInterface
     public interface SettingUp {
         void run() throws StartRefused, IOException, InterruptedException;
@@ -303,7 +304,7 @@ public final class NodeOptions {
         }
     }
 
-    /// Returns the configuration file that has to be saved so that later starts use the same settings.
+    /// Returns the settings to save in the configuration file, so that later starts use the same values.
     public ConfigFile toKeep(NodeConfig used) throws InvalidConfiguration {
         Map<Setting<?>, Optional<?>> resolved = resolved(used);
         Map<String, String> values = new LinkedHashMap<>();
@@ -314,8 +315,8 @@ public final class NodeOptions {
         return new ConfigFile(file(), values);
     }
 
-    /// Returns the settings that are saved in resolved form, such as absolute paths, rather than as the user
-    /// wrote them. A setting with an empty value is not saved.
+    /// Returns the settings that are normalized before they are saved. For example, paths are made absolute. A
+    /// setting that maps to an empty `Optional` is not saved.
     private Map<Setting<?>, Optional<?>> resolved(NodeConfig used) throws InvalidConfiguration {
         boolean hasHttps = settings.has(SettingsTable.HTTPS);
         Map<Setting<?>, Optional<?>> resolved = new LinkedHashMap<>();

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /// The settings that a running node can read again. The rate limits are applied whenever the configuration file
-/// is saved. The other settings are applied only on an explicit reload, because a half-edited history limit could
-/// cause old versions to be pruned.
+/// is saved. The other settings are applied only by `lockstep reload`. Otherwise, saving a half-typed history
+/// limit could delete old versions.
 final class ReloadableSettings implements Tuning {
     private final Path file;
     private final Reading reading;
@@ -23,7 +23,7 @@ final class ReloadableSettings implements Tuning {
     private volatile Values values;
     private volatile RateLimits rates;
 
-    /// The mtime that the configuration file had when the rate limits were last read. Only the thread that calls
+    /// The mtime of the configuration file at the last read of the rate limits. Only the thread that calls
     /// [#rates] uses this field.
     private long savedMillis;
 
@@ -51,7 +51,7 @@ final class ReloadableSettings implements Tuning {
         Duration age = settings.get(SettingsTable.HISTORY_AGE);
         long count = settings.get(SettingsTable.HISTORY_COUNT);
         OptionalLong bytes = settings.get(SettingsTable.HISTORY_BYTES);
-        // A file that explicitly sets the default values must behave like a file without these settings.
+        // Writing the default history limits into the file must have the same effect as omitting them.
         boolean isCountAsFolder =
                 !settings.has(SettingsTable.HISTORY_COUNT) || (bytes.isEmpty() && count == Retention.COUNT_FLOOR);
         return new Retention(

@@ -9,7 +9,7 @@ import java.util.Locale;
 ///     derived from it
 /// @param usual the default value as a user would write it; empty if there is no default, or if the default
 ///     depends on the machine
-/// @param example the value in the commented-out line of a new configuration file
+/// @param example the sample value that a new configuration file shows in a commented-out line
 /// @param description the text for `--help`, for the manual and for the comment in a new configuration file
 public record Setting<T>(
         String key, TakesEffect takesEffect, String usual, String example, Parser<T> parser, String description) {

@@ -16,7 +16,8 @@ import java.util.regex.Matcher;
 /// wrong with it, and gives a correct example.
 ///
 /// @param origin the file, environment variable or option that the value comes from; empty for a default value
-/// @param isSaved whether later starts read the value again, possibly in another working directory
+/// @param isSaved true if the value comes from a file or the environment. The node reads such a value at every
+///     start, possibly in another working directory.
 record SettingValue(String text, String origin, boolean isSaved) {
     static SettingValue byDefault(String text) {
         return new SettingValue(text, "", false);
@@ -35,8 +36,8 @@ record SettingValue(String text, String origin, boolean isSaved) {
 
     /// Parses the value as `HOST:PORT`.
     ///
-    /// @param example supplies the missing part for the suggestion in the error message if the user gave only a
-    ///     host or only a port
+    /// @param example if the user gave only a host or only a port, the error message suggests the missing part
+    ///     from this address
     Address address(Address example) throws InvalidConfiguration {
         return parse(typed -> Address.typed(typed, example));
     }
@@ -54,8 +55,8 @@ record SettingValue(String text, String origin, boolean isSaved) {
     /// Parses the value as a path and makes it absolute.
     ///
     /// @return an empty result if the text is empty
-    /// @throws InvalidConfiguration if the path does not exist and contains shell syntax or invisible characters,
-    ///     or would depend on the working directory of later starts
+    /// @throws InvalidConfiguration if the path does not exist and is probably a mistake: it contains shell
+    ///     syntax or invisible characters, or it is a relative path in a saved setting
     Optional<Path> path() throws InvalidConfiguration {
         if (text.isEmpty()) {
             return Optional.empty();
@@ -88,7 +89,8 @@ record SettingValue(String text, String origin, boolean isSaved) {
         return Optional.of(path.toAbsolutePath().normalize());
     }
 
-    /// Returns whether all components of the path that contain an invisible character exist on disk.
+    /// Returns whether the invisible characters in the path are intentional. They count as intentional if the
+    /// path exists up to the last component that contains such a character.
     private static boolean isBelowExisting(Path path) {
         Path rest = path;
         while (rest != null
@@ -99,8 +101,8 @@ record SettingValue(String text, String origin, boolean isSaved) {
         return rest == null || Files.exists(rest);
     }
 
-    /// Like [#path], for a file that must be readable. The check opens the file, because `Files.isReadable`
-    /// ignores the Linux capabilities that let the service read files of other users.
+    /// Like [#path], for a file that must be readable. The check opens the file instead of calling
+    /// `Files.isReadable`, because that method ignores the Linux capabilities of the service.
     Optional<Path> readableFile() throws InvalidConfiguration {
         Path file = path().orElse(null);
         if (file == null) {

@@ -8,8 +8,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The values that the user has given for the settings of a node. Each source of values overrides the sources
-/// that were added before it.
+/// The values that the user has given for the settings of a node. The values come from the configuration file,
+/// the environment and the options. A source that is added later overrides the earlier sources.
 final class Settings {
     private final Map<Setting<?>, SettingValue> written = new LinkedHashMap<>();
 
@@ -54,8 +54,8 @@ final class Settings {
         return Optional.ofNullable(written.get(setting)).map(SettingValue::text);
     }
 
-    /// Returns the settings whose text differs in `other`, including the settings that are given on only one
-    /// side.
+    /// Returns the settings whose text differs between this object and `other`. A setting that only one of the
+    /// two contains counts as different.
     Stream<Setting<?>> differences(Settings other) {
         return SettingsTable.ALL.stream().filter(setting -> !text(setting).equals(other.text(setting)));
     }

@@ -22,7 +22,8 @@ import java.util.OptionalLong;
 /// To add a setting:
 ///
 /// 1. Add a constant below, and add it to [#ALL].
-/// 2. Read the value with `settings.get(SETTING)`, in one of the two ways that follow this list.
+/// 2. Choose when a change takes effect, and wire the value as the matching paragraph below describes. In all
+///    three cases, `settings.get(SETTING)` reads the value.
 /// 3. Run `./test GeneratedTextsTest`. It fails until the generated files are up to date, and prints the commands
 ///    that regenerate the manual pages and the packaged configuration file.
 ///
@@ -30,9 +31,18 @@ import java.util.OptionalLong;
 /// it to the node in `NodeConfig`. If the value is a path, also add it to `NodeOptions.resolved`, so that `init`
 /// and `join` save the absolute path.
 ///
-/// For a reloadable setting, choose [TakesEffect#ON_RELOAD] and add a component to `Tuning.Values`. Fill the
-/// component in [ReloadableSettings#values(Settings)], and give it a default in the constructor of
-/// `Tuning.Fixed`. The node must call `NodeConfig.tuned()` each time it needs the value.
+/// For a setting that can change while the node runs, normally choose [TakesEffect#ON_RELOAD]. The administrator
+/// triggers the reload with `lockstep reload` (or `systemctl reload lockstep`). Add a component to
+/// `Tuning.Values`. Fill the component in [ReloadableSettings#values(Settings)], and give it a default in the
+/// constructor of `Tuning.Fixed`. The node must call `NodeConfig.tuned()` each time it needs the value.
+///
+/// Choose [TakesEffect#ON_SAVE] if a change should apply as soon as the file is saved, without a command. Do so
+/// only if a half-typed value cannot cause lasting harm. The two rate limits qualify, but a history limit does
+/// not, because it deletes old versions. The constant alone does not make the node watch the file.
+/// `NodeLinks.round()` polls [ReloadableSettings#rates()], and that method reads the file again whenever its
+/// mtime has changed. To use this mechanism, add a component to `RateLimits`, and give it a default in
+/// `RateLimits.NONE`. Fill the component in [ReloadableSettings#limits(Settings)], and apply it in
+/// `NodeLinks.round()`. `lockstep reload` applies `ON_SAVE` settings, too.
 public final class SettingsTable {
     static final Address LOCAL_API = new Address("127.0.0.1", 9001);
     private static final Address PUBLIC_API = new Address("0.0.0.0", 9443);

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 
 /// Reads a hand-written TOML file: the configuration of a node, or the hooks.
 public final class TomlFile {
-    /// Matches a TOML string or comment as the group `kept` (TOML 1.0, "String"), or else a single non-ASCII
-    /// character.
+    /// Matches either a whole TOML string or comment, or a single non-ASCII character outside of strings and
+    /// comments. The group `kept` captures the string or comment (see "String" in the TOML 1.0 specification).
     private static final Pattern TOKEN =
             Pattern.compile("(?<kept>\"{3}(?:[^\"\\\\]++|\\\\(?s:.)|\"(?!\"\"))*+\"{3,5}|'{3}(?s:.*?)'{3,5}"
                     + "|\"(?:[^\"\\\\\\n]++|\\\\.)*+\"|'[^'\\n]*+'|#.*+)|[^\\x00-\\x7f]");
@@ -30,9 +30,9 @@ public final class TomlFile {
         return new SavedText(text, saved.isUtf8());
     }
 
-    /// Rejects non-ASCII values in a file that is not UTF-8. The encoding of such a file is guessed, and a wrong
-    /// guess would create a folder with a wrong name. The file is accepted if one of these values is an existing
-    /// path, because that confirms the guess.
+    /// Rejects non-ASCII values in a file that is not UTF-8. The encoding of such a file has to be guessed, and a
+    /// wrong guess could create a folder with a garbled name. However, if one of the non-ASCII values is an
+    /// existing path, the guess is confirmed and the file is accepted.
     public static void requireCertain(Path path, SavedText saved, Collection<String> values)
             throws InvalidConfiguration {
         List<String> doubtful = values.stream()

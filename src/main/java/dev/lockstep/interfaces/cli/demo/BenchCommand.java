@@ -214,8 +214,9 @@ public final class BenchCommand implements Callable<Integer> {
         return one.get(0);
     }
 
-    /// Prints two timings. The baseline copies the files once for each receiving node, without Lockstep. The
-    /// second timing copies them into the first node's folder, and waits until all other nodes have them.
+    /// Copies the files twice, and prints both durations. The first run is the baseline: a plain local copy for
+    /// each receiving node. The second run copies the files into the first node's folder, and waits until all
+    /// other nodes have them.
     private static void copies(LocalNodes cluster, Path alone, Path sources, List<Path> names, String what)
             throws IOException, InterruptedException {
         long start = System.nanoTime();

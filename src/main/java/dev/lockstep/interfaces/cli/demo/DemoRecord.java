@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
-/// Manages two small files in the demo's `.lockstep` directory, which the shell scripts also read. `cluster`
-/// holds the number of nodes and their ports. `demo.pid` holds the pid of the running demo.
+/// Reads and writes two small files in the demo's `.lockstep` directory. The shell scripts read these files too.
+/// `cluster` holds the number of nodes and their ports. `demo.pid` holds the pid of the running demo.
 final class DemoRecord {
     private static final String CLUSTER = "cluster";
     private static final String PID = "demo.pid";
@@ -69,8 +69,7 @@ final class DemoRecord {
         try {
             Files.deleteIfExists(data.resolve(".lockstep").resolve(PID));
         } catch (IOException left) {
-            // A stale pid file is harmless, because everything that reads it checks that the process is still
-            // running.
+            // A stale pid file is harmless, because every reader checks whether the process is still running.
         }
     }
 }

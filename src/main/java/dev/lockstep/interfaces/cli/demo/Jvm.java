@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the command line that starts Lockstep in another process, with the same JVM and class path. Nodes and
-/// short-lived commands each have their own JVM options and ahead-of-time cache, which the build creates.
+/// short-lived commands use different JVM options and different ahead-of-time caches. The caches are created at
+/// build time.
 enum Jvm {
     NODE("node"),
     COMMAND("command");

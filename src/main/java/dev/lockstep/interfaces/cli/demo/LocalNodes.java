@@ -23,8 +23,8 @@ import java.util.stream.IntStream;
 /// Runs the nodes of a cluster on this machine, one process each, with all folders in one parent directory. Nodes
 /// are numbered from 1. Any thread may call [#stop()], but all other methods must be called from a single thread.
 final class LocalNodes {
-    /// The timeout for a node's start. It is generous because three nodes without an ahead-of-time cache take a
-    /// minute to start on a very busy machine.
+    /// How long to wait for a node to start. On a very busy machine, three nodes without an ahead-of-time cache
+    /// can take a minute.
     private static final long READY_SECONDS = 300;
 
     private static final long STOP_SECONDS = 10;
@@ -139,8 +139,8 @@ final class LocalNodes {
         return unready == 0;
     }
 
-    /// Waits until all nodes are ready. The timeout does not apply to a node whose API responds, but the wait
-    /// ends as soon as any node exits.
+    /// Waits until all nodes are ready, or until any node exits. The timeout applies only to nodes whose API does
+    /// not respond.
     ///
     /// @return 0 if all nodes are ready, otherwise the number of a node that has exited or does not respond
     private int awaitReady() throws InterruptedException {

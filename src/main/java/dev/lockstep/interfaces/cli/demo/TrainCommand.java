@@ -105,7 +105,7 @@ public final class TrainCommand implements Callable<Integer> {
         trainServers(Files.createDirectory(home.resolve("servers")));
     }
 
-    /// Exercises the code that only real servers use: keys, configuration files and joining a cluster.
+    /// Exercises code that a single-machine demo does not use: keys, configuration files and joining a cluster.
     private void trainServers(Path home) throws IOException, StartRefused, InterruptedException {
         NodeConfig first = configured(home, "first");
         try (Joining joining = new Joining(first.home(), first.address(), first.bound())) {
@@ -133,7 +133,7 @@ public final class TrainCommand implements Callable<Integer> {
     }
 
     /// Writes a configuration file and reads it back, as a real server does. Environment variables are
-    /// deliberately ignored, because they might name a real folder.
+    /// deliberately ignored, because they might point to a production folder.
     private static NodeConfig configured(Path home, String name) throws IOException, InvalidConfiguration {
         Path file = home.resolve(name + ".toml");
         new ConfigFile(
@@ -152,8 +152,8 @@ public final class TrainCommand implements Callable<Integer> {
                 new Tuning.Fixed(Retention.DEFAULT));
     }
 
-    /// Creates the separate, smaller cache for short-lived commands. Loading the cache for nodes would take
-    /// longer than most commands run.
+    /// Creates a separate, smaller ahead-of-time cache for short-lived commands. The cache for nodes takes longer
+    /// to load than most commands take to run.
     private static void trainCommand(Path config) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(Jvm.COMMAND.training());
         command.addAll(List.of("status", "--config", config.toString()));
@@ -208,7 +208,7 @@ public final class TrainCommand implements Callable<Integer> {
     }
 
     /// Copies a directory of files into the first node's folder, and waits until all nodes have them.
-    /// Medium-sized files exercise the transfer of file contents outside the log.
+    /// Medium-sized files are too large for the Raft log, so they exercise the separate file transfer.
     private void copyMany(String directory, int count, int words) throws IOException, InterruptedException {
         // The first half of the files is moved into the folder, so the node finds them by listing the directory.
         // The second half is written in place, so the node receives inotify events.

@@ -94,8 +94,8 @@ public final class ConflictsCommand implements Callable<Integer> {
             return api.run(this::settle);
         }
 
-        /// Settles the conflicts in rounds. The conflicts are listed again after each round, because settling one
-        /// conflict copy can change the revision of a file that has further copies.
+        /// Resolves the conflicts in rounds, and lists the conflicts again after each round. A file can have
+        /// several conflict copies, and resolving one copy can change the file's revision.
         private int settle(ApiClient client) throws IOException, InterruptedException {
             String top = path == null ? "" : PathResolver.find(path, Path.of(""), client);
             client.requireKnown(node);
@@ -124,8 +124,7 @@ public final class ConflictsCommand implements Callable<Integer> {
                     .toList();
         }
 
-        /// Tries to settle each conflict once, and returns an error message for each conflict that was not
-        /// settled.
+        /// Tries once to resolve each conflict, and returns an error message for each failure.
         private List<String> round(List<Conflict> conflicts, ApiClient client)
                 throws IOException, InterruptedException {
             List<Callable<Optional<String>>> calls = new ArrayList<>();

@@ -35,8 +35,8 @@ import tools.jackson.databind.node.ObjectNode;
         description = "Permanently remove the old versions of a file or directory from all members. The command first"
                 + " shows what it would erase. Current files are never changed.")
 public final class EraseCommand implements Callable<Integer> {
-    /// How long to wait for pending changes to be committed, such as a deletion that the user made just before
-    /// running this command.
+    /// How long to wait for pending changes to be committed. For example, the user may have deleted the file just
+    /// before running this command.
     private static final Duration SYNC_MAX = Duration.ofSeconds(5);
 
     private static final Duration ANSWER_MAX = Duration.ofHours(1);

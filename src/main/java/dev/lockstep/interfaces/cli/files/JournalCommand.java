@@ -29,8 +29,8 @@ public final class JournalCommand implements Callable<Integer> {
             List.of("created", "edited", "moved", "attributes", "conflict", "deleted", "forgotten", "erased");
 
     private static final int PAGE = 1_000;
-    /// The number of preceding rows into which a deletion may be merged. This limits how many concurrent
-    /// directory deletions are recognized.
+    /// How many rows to look back for the deletion of a file's parent directory. The two deletions are then shown
+    /// as one row. This works for up to this many directories that are deleted concurrently.
     private static final int JOINED_MAX = 10;
 
     @Mixin
@@ -122,8 +122,8 @@ public final class JournalCommand implements Callable<Integer> {
         System.out.print(table);
     }
 
-    /// Adds a row for a change. The deletions of a directory's entries are merged into the row for the deletion
-    /// of the directory. Within one commit, the entries may be listed before the directory.
+    /// Adds a row for a change. A deleted directory and its deleted contents are merged into one row. The merge
+    /// works in either order, because a commit may list the contents before the directory.
     private void add(List<Row> rows, ChangeStream.Received change) {
         Row row = new Row(change);
         if (!isJson) {

@@ -123,8 +123,8 @@ public final class ListCommand implements Callable<Integer> {
         return text.toString();
     }
 
-    /// Formats the deleted files. Sizes and times are shown only on a terminal or with `--long`, because scripts
-    /// match the short form. A node of an older version sends only the paths.
+    /// Formats the deleted files. Sizes and times are shown only on a terminal or with `--long`, because existing
+    /// scripts parse the output without these columns. A node of an older version sends only the paths.
     private String deleted(Listing listing) {
         StringBuilder text = new StringBuilder();
         if ((isLong || Screen.OUT.isTerminal()) && !listing.deletedFiles().isEmpty()) {

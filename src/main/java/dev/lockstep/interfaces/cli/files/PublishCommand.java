@@ -96,8 +96,8 @@ public final class PublishCommand implements Callable<Integer> {
                     folder.relativize(release) + ": " + made.files() + (made.files() == 1 ? " file" : " files"));
         }
         if (releases.isDirectory()) {
-            // A server can replace the directory with the symlink in one step only if it already has the files of
-            // the release, so wait until they are replicated.
+            // Wait until the release has been replicated. A server that lacks the release's files cannot replace
+            // the old directory with the symlink in one step.
             var _ = client.sync(ANSWER_MAX);
         }
         releases.publish(release);

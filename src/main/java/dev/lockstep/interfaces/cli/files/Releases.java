@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The releases of a published directory. A symlink points to the current release. Next to the symlink, a
-/// directory holds one copy for each release, named after the time of its creation. The names sort in the order
+/// The releases of a published directory. A symlink points to the current release. The releases are stored in a
+/// directory next to the symlink, and each release is named after its creation time. The names sort in the order
 /// of creation, even if the clocks of the servers differ.
 ///
 /// @param link the symlink to the current release
@@ -52,7 +52,7 @@ record Releases(Path link, InstantSource clock) {
         return link.resolveSibling(link.getFileName() + ".releases");
     }
 
-    /// Copies a directory as a new release, and removes the copy if that fails.
+    /// Copies a directory into a new release. If copying fails, the partial copy is removed.
     Made copy(Path from) throws IOException, InterruptedException {
         if (!Files.isDirectory(from)) {
             throw new Refused(from + " is not a directory");
@@ -82,8 +82,8 @@ record Releases(Path link, InstantSource clock) {
         }
     }
 
-    /// Returns the time for the name of the next release: the current time, or one second after the latest
-    /// release if that is later.
+    /// Returns the timestamp that names the next release. This is normally the current time, but always at least
+    /// one second after the latest release.
     private Instant next() throws IOException {
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         Instant last = Instant.MIN;
@@ -145,7 +145,8 @@ record Releases(Path link, InstantSource clock) {
         Files.deleteIfExists(next);
         Files.createSymbolicLink(next, link.resolveSibling("").relativize(release));
         if (isDirectory()) {
-            // The directory must sort before the new release, even if its modification time is later.
+            // Name the old directory so that it sorts before the new release, even if its modification time is
+            // later.
             Instant changed = Files.getLastModifiedTime(link).toInstant();
             Instant published = time(release);
             Instant until = published != null && changed.isAfter(published) ? published : changed;

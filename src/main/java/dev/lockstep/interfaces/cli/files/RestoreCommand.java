@@ -85,8 +85,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
     /// Restores everything that was in a deleted directory.
     ///
-    /// @param refusal the error from the attempt to restore the path as a file. It is reported if there is no
-    ///     directory to restore either.
+    /// @param refusal the error from the earlier attempt to restore the path as a file; printed if the path was
+    ///     not a directory either
     private int directory(ApiClient client, String path, String uri, ApiClient.Refused refusal) throws IOException {
         RewindRequest request = new RewindRequest(client, uri, "deletion", "", false);
         ApiClient.Answer planned = request.plan();

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Formats the plan of a rewind for display.
+/// Formats the preview of a rewind: the files that would be restored, reverted, moved or deleted.
 ///
 /// @param path the path as the user typed it, or an empty string for the whole folder
 /// @param node the node whose changes are reverted, or null for all nodes
@@ -91,8 +91,8 @@ record RewindText(String path, @Nullable String node) {
                 .stripTrailing();
     }
 
-    /// Returns whether the sample paths cover everything. This is the case if there are fewer than three and all
-    /// are directories, because a directory includes everything in it.
+    /// Returns whether the example paths cover all affected files, so that no "..." is needed. This is true if
+    /// there are fewer than three examples and all are directories.
     private static boolean isWhole(List<String> some) {
         return some.size() < 3 && some.stream().allMatch(one -> one.endsWith("/"));
     }

@@ -110,8 +110,8 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    /// Parses the response. Returns an empty record if the resource is restricted to administrators, or if the
-    /// node runs an older version that does not have the resource.
+    /// Parses the response. Returns an empty record if the API route is restricted to administrators, or if the
+    /// node is too old to have the route.
     private static <T extends Record> T ifOffered(ApiClient.Answer answer, Class<T> type) throws IOException {
         boolean isOffered = answer.statusCode() != HttpURLConnection.HTTP_FORBIDDEN
                 && answer.statusCode() != HttpURLConnection.HTTP_NOT_FOUND;

@@ -40,7 +40,7 @@ final class Findings {
         this.asRoot = asRoot;
     }
 
-    /// Assigns all following findings to the given folder.
+    /// Starts the section for a folder. All findings that are added afterwards belong to that folder.
     void begin(Path next) {
         folder = next.toString();
     }

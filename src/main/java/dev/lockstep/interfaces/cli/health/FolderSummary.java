@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 
 /// A one-line summary of the state of one folder on this server.
 ///
-/// @param state `running`, `stopped`, or `down` if the folder's node should be running but its status is
-///     unavailable
+/// @param state `running`, `stopped` or `down`. `down` means that the node should be running but does not report
+///     its status.
 /// @param code  the exit status of `status --check` for this folder alone
 public record FolderSummary(Path folder, String state, int code, String text) {
     /// Queries the node that the given configuration file describes, and summarizes its state.
@@ -29,8 +29,8 @@ public record FolderSummary(Path folder, String state, int code, String text) {
         }
     }
 
-    /// Returns the verdict's title, followed by each node that needs attention later. The nodes are added because
-    /// the verdict does not mention some problems, such as a failing hook.
+    /// Returns the headline of `lockstep status`, followed by each node that has a non-urgent problem. The nodes
+    /// are listed because the headline omits some problems, such as a failing hook.
     private static String text(ClusterView cluster) {
         return cluster.verdict().title()
                 + cluster.nodes().stream()

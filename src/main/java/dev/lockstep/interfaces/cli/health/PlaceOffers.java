@@ -13,11 +13,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// Suggests the directories that other members have added with `lockstep place` and this server has not, each
-/// with the command that adds it here. This class mounts nothing. The paths come from other servers, so they are
-/// untrusted text.
+/// Lists the directories that were added with `lockstep place` on other members but not on this server. For each
+/// directory, suggests the command that adds it on this server. This class mounts nothing. The paths come from
+/// other servers, so they are untrusted text.
 public final class PlaceOffers {
-    /// How long a newly started node is given to receive the first report from another member.
+    /// How long to wait for a newly started node to receive its first status report from another member.
     private static final Duration START_MAX = Duration.ofSeconds(5);
 
     private static final Duration ASK_AGAIN = Duration.ofMillis(250);
@@ -36,8 +36,8 @@ public final class PlaceOffers {
         return new PlaceOffers(node, node.cluster());
     }
 
-    /// Prints the suggestions for a node that has just been started. If they cannot be fetched, only a message is
-    /// printed, and the command and the node keep running.
+    /// Prints the suggestions for a node that has just been started. A failure to fetch the suggestions is
+    /// printed, but does not stop the command or the node.
     public static void afterStart(ApiClient node) throws InterruptedException {
         try {
             Polling.every(ASK_AGAIN)
@@ -50,8 +50,8 @@ public final class PlaceOffers {
         }
     }
 
-    /// Returns whether another member has reported, or this node is the only member. Returns false if the member
-    /// list is still empty, as it may be just after the node has joined.
+    /// Returns true if a status report from another member has arrived, or if this node is the only member.
+    /// Returns false while the member list is empty. The list can be empty just after the node has joined.
     private boolean hasHeardOthers() {
         int members = cluster.nodes().size();
         return members > 0 && members - unheard().size() >= Math.min(members, 2);
@@ -64,8 +64,8 @@ public final class PlaceOffers {
                 .toList();
     }
 
-    /// Prints the suggestions, followed by the members that have not reported and so may have added more
-    /// directories.
+    /// Prints the suggestions. Also names the members that have sent no status report, because their directories
+    /// may be missing from the suggestions.
     public void tell() {
         tellOffers();
         if (!unheard().isEmpty()) {

@@ -65,7 +65,8 @@ final class StatusCheck {
         return place.directory() + " is not replicated: " + place.reason();
     }
 
-    /// Returns the shell command that mounts the added directory again after it has stopped being replicated.
+    /// Returns the `lockstep place` command that repairs the bind mount of a directory that is no longer
+    /// replicated.
     static String repairCommand(LoosePlace place) {
         return "sudo lockstep place " + ShellWord.of(place.directory());
     }

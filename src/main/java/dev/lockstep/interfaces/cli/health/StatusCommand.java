@@ -88,7 +88,8 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private int printJson(ApiClient client) throws IOException {
-        // Request the cluster view first, because that makes the node ask the other members for their versions.
+        // Request `/v1/cluster` first. That request makes the node fetch the other members' versions for the
+        // status.
         ApiClient.Answer cluster = client.get("/v1/cluster");
         ApiClient.Answer response = client.get("/v1/status");
         try {

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// Formats the output of `lockstep status`: the overall verdict with the recommended steps, a table of the
-/// members, and the entries that have problems.
+/// Formats the output of `lockstep status`: a summary of the cluster's health with advice, a table of the
+/// members, and the files that have problems.
 final class StatusText {
     private static final int PATHS_SHOWN = 10;
     private static final List<String> HEAD = List.of("NODE", "ROLE", "PLACED", "STATE");
@@ -38,8 +38,8 @@ final class StatusText {
         return of(cluster, statuses, HEAD);
     }
 
-    /// Formats the output of `status --wide`, whose table has the same columns and column order as in the first
-    /// release.
+    /// Formats the output of `status --wide`. For compatibility with scripts, this table keeps the columns of
+    /// release 1.0 in their original order.
     static String wide(ClusterView cluster, Map<String, NodeStatus> statuses) {
         return of(cluster, statuses, WIDE_HEAD);
     }
@@ -215,7 +215,8 @@ final class StatusText {
         appendCheck(text, node, status.selfCheck());
     }
 
-    /// Returns one line for each pending path. Paths with a known reason for the delay come first.
+    /// Returns one line for each path with an uncommitted local change. Paths with a known reason for the delay
+    /// come first.
     private static List<String> pending(NodeStatus status) {
         Map<String, String> lines = new LinkedHashMap<>();
         status.waiting().forEach(one -> lines.put(one.path(), one.path() + " " + one.reason()));
@@ -223,7 +224,8 @@ final class StatusText {
         return List.copyOf(lines.values());
     }
 
-    /// Appends the result of the node's self-check, but only if the check has found damage, which is rare.
+    /// Appends the result of the node's background integrity check. Appends nothing if the check has found no
+    /// damage.
     private static void appendCheck(StringBuilder text, String node, SelfCheck.State check) {
         long repaired = check.repaired();
         int left = check.differences().size();

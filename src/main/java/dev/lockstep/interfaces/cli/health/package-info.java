@@ -1,5 +1,6 @@
 /// Implements `lockstep status` and `lockstep doctor`. These commands read the state of a node and of its
-/// machine. They produce a verdict, a list of findings with remedies, and an exit status for monitoring systems.
+/// machine. They produce a summary of the cluster's health, a list of findings with remedies, and an exit status
+/// for monitoring systems.
 ///
 /// May use `api.json`, `cli.client`, `cli.config`, `cli.text`, `members.setup`, `members.survey`, `node.checks`,
 /// `node.config`, `node.status`, `overview`, `state` and `verify`.

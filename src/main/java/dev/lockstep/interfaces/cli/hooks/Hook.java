@@ -27,8 +27,8 @@ import org.tomlj.TomlTable;
 
 /// A command that this server runs after files have changed.
 ///
-/// @param folder    the folder whose changes trigger the hook; null for the folder that `lockstep hooks` selects,
-///     which is usually the server's first folder
+/// @param folder the folder whose changes trigger the hook; null for the default folder, usually the first folder
+///     of the server
 /// @param paths     the patterns of the watched paths, in `.lockstepignore` syntax; empty to watch all paths
 /// @param run       the shell command, which is run with `sh -c`
 /// @param isAtStart whether to run the command once when the hook is new, without waiting for a change
@@ -52,9 +52,9 @@ public record Hook(
 
     /// Reads the hooks from a file. The file must be writable only by root or by the current user.
     ///
-    /// @param mounted maps each replicated directory of this server to its path inside the folder; used to
-    ///     correct patterns that were written as absolute paths
-    /// @param warn    receives one warning for each value that is wrong but does not make the file invalid
+    /// @param mounted maps the absolute path of each replicated directory to its path inside the folder. The map
+    ///     is used to suggest a correction if a pattern is an absolute path.
+    /// @param warn receives a warning for each non-fatal mistake in the file
     /// @throws InvalidConfiguration if the file is invalid; the one-line message gives the mistake and a correct
     ///     example
     static List<Hook> read(Path file, Map<Path, String> mounted, Consumer<String> warn) throws InvalidConfiguration {

@@ -87,8 +87,8 @@ final class HookCommand {
                 .waitFor();
     }
 
-    /// Stops a running command when this program shuts down. systemd signals only this program, not its children,
-    /// so that daemons that were started by earlier commands keep running.
+    /// Stops the running hook command when the hook service shuts down. systemd does not do this: it is
+    /// configured to signal only the main process, so that daemons started by earlier hooks keep running.
     private static void stop(Process process) {
         try {
             signal("TERM", process);
@@ -96,7 +96,7 @@ final class HookCommand {
                 signal("KILL", process);
             }
         } catch (IOException | InterruptedException left) {
-            // The program is shutting down, so there is no other way to stop the command.
+            // Ignore the failure. The hook service is exiting, and has no other way to stop the command.
         }
     }
 

@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /// Finds mistakes in a hook's `paths` setting that would prevent the hook from running.
 ///
-/// @param mounted maps each replicated directory of this server to its path inside the folder; used to correct
-///     patterns that were written as absolute paths
+/// @param mounted maps the absolute path of each replicated directory to its path inside the folder. The map is
+///     used to suggest a correction if a pattern is an absolute path.
 record HookPaths(Map<Path, String> mounted) {
     /// Returns one warning for each mistake in the patterns.
     List<String> problems(List<String> patterns) {

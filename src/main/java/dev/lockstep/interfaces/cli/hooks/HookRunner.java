@@ -20,29 +20,28 @@ import tools.jackson.databind.JsonNode;
 /// Runs one hook at least once after every matching change, until the thread is interrupted. Each runner needs
 /// its own thread.
 ///
-/// The runner is a client of the API and long-polls `Changes`, which reports a change once the change has been
-/// written to this node's folder, or after 10 s at the latest. Changes are debounced (200 ms of quiet, at most 5
-/// s), and each batch causes one run of [HookCommand].
+/// The runner long-polls the API route `/v1/changes`. The node reports a change as soon as the change is written
+/// to the folder, or after 10 s at the latest. Changes are collected into a batch until none has arrived for 200
+/// ms, but for at most 5 s. Each batch causes one run of [HookCommand].
 ///
 /// The log index in [HookState] advances past a change only after a successful run, so no change is missed after
 /// a restart. A failed run is retried with a backoff from 1 s to 5 minutes. If there are more than 100,000
-/// changes, or if the journal no longer has them, the command does not get a list of changes. A hook that
-/// triggers itself more than 10 times a minute is paused for 5 minutes.
+/// changes, or if the node's journal no longer lists the changes, the command does not get a list of changes. A
+/// hook that triggers itself more than 10 times a minute is paused for 5 minutes.
 public final class HookRunner {
     private static final long QUIET_MILLIS = 200;
 
     private static final long GATHERING_NANOS_MAX = Duration.ofSeconds(5).toNanos();
     private static final int RETRY_SECONDS_MAX = 300;
     private static final int PLACING_SECONDS_MAX = 20;
-    /// The maximum number of runs per minute that may be triggered by the hook's own changes.
+    /// How many times per minute a hook may trigger itself before it is paused.
     private static final int OWN_RUNS_MAX = 10;
 
     private static final Duration PAUSE = Duration.ofMinutes(5);
     /// The maximum number of changes that are passed to one run. If there are more, the command gets no list and
     /// has to process all files.
     private static final int CHANGES_MAX = 100_000;
-    /// While no change matches the hook, its progress is still saved each time the log index has advanced this
-    /// far.
+    /// Even if no change matches the hook, the hook's position in the log is saved after this many log entries.
     private static final long SAVE_EVERY_INDEXES = 1_000;
 
     private final Hook hook;
@@ -51,8 +50,9 @@ public final class HookRunner {
     private final String path;
     private final Deque<Instant> ownRuns = new ArrayDeque<>();
     private final List<ChangeStream.Received> changes = new ArrayList<>();
-    /// Whether the next run has to process all files instead of a list of changes. This is also true after a
-    /// restart if the last run failed, and for the first run of a hook with `at-start`.
+    /// True if the next run gets no list of changes, and so has to process all files. This happens if the list is
+    /// too long or no longer available, after a restart that follows a failed run, and on the first run of an
+    /// `at-start` hook.
     private boolean isAll;
 
     private Instant lastEnded = Instant.EPOCH;
@@ -77,7 +77,7 @@ public final class HookRunner {
 
     /// @param since the log index or time to start from if there is no saved state; null to start from the
     ///     present
-    /// @param begun called as soon as the hook is guaranteed to run for every later change
+    /// @param begun called once the starting point is fixed, so that no later change can be missed
     public void run(@Nullable String since, Runnable begun) throws IOException, InterruptedException {
         HookState before = stateFile == null ? null : HookState.read(stateFile);
         if (before == null) {
@@ -88,8 +88,8 @@ public final class HookRunner {
                 save(before);
             }
         } else {
-            // If the last run failed, process all files, because the saved state does not list that run's
-            // changes.
+            // If the last run failed, the next run must process all files, because the list of changes was not
+            // saved.
             isAll = before.failed() != null;
         }
         state = before;
@@ -123,8 +123,8 @@ public final class HookRunner {
         return new ChangeStream(connection, path, hook.paths(), false, since);
     }
 
-    /// Returns the current log index, after waiting up to 20 s for the changes up to that index to be written to
-    /// the folder. Files that a program keeps open may still be outdated.
+    /// Returns the current log index. First waits up to 20 s until the folder contains all changes up to that
+    /// index. A file that a program keeps open may still be outdated.
     private String now() throws IOException, InterruptedException {
         String index = Long.toString(connection
                 .patiently("/v1/changes")
@@ -135,8 +135,8 @@ public final class HookRunner {
         return index;
     }
 
-    /// Collects a batch of changes: waits for the first change, and then until no more changes arrive for a
-    /// moment. Returns the log index that the batch reaches.
+    /// Collects a batch of changes. Waits for the first change, and then keeps collecting until there is a short
+    /// pause. Returns the log index at the end of the batch.
     ///
     /// @param seconds how long to wait for the first change
     private String gather(ChangeStream stream, int seconds) throws IOException, InterruptedException {
@@ -205,7 +205,8 @@ public final class HookRunner {
         }
     }
 
-    /// Rate-limits a hook that is triggered by its own changes, and would otherwise run in an endless loop.
+    /// Pauses a hook that keeps triggering itself by changing its own watched files. Such a hook would otherwise
+    /// run in an endless loop.
     private void pauseIfOwn(String node) throws IOException, InterruptedException {
         HookState.Ran last = state.ran();
         boolean isOwn = last != null

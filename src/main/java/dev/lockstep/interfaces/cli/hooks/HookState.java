@@ -13,7 +13,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// The progress of one hook. It is stored durably, so that the hook resumes from this state after a crash.
 ///
-/// @param index  the log index up to which all changes have been handled
+/// @param index the hook has run successfully for all matching changes up to this log index
 /// @param ran    the log index and time of the last run; null if the hook has never run
 /// @param result the human-readable result of the last run
 /// @param failed the time since which the hook has been failing; null if it is not failing

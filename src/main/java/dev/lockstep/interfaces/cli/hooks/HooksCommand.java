@@ -84,15 +84,16 @@ public final class HooksCommand implements Callable<Integer> {
         }
     }
 
-    /// Maps each folder of this server, and each directory added with `lockstep place`, to its path inside the
-    /// folder.
+    /// Maps absolute paths to paths inside a folder. The keys are the roots of this server's folders, and the
+    /// directories that were added with `lockstep place`.
     private Map<Path, String> mounted() {
         Map<Path, String> mounted = new LinkedHashMap<>();
         Folders.all(api.first()).forEach(one -> Folders.folder(one).ifPresent(top -> mounted.put(top, "")));
         for (Places.Mount place : Places.ofMachine().all()) {
             mounted.put(place.directory(), "/" + place.point().getFileName());
         }
-        // If a directory's absolute path equals its path inside the folder, a pattern with that path is correct.
+        // Skip a directory such as `/sites` that is also `/sites` inside the folder. A pattern with that path
+        // needs no correction.
         mounted.entrySet().removeIf(one -> one.getKey().toString().equals(one.getValue()));
         return mounted;
     }
@@ -104,7 +105,8 @@ public final class HooksCommand implements Callable<Integer> {
         Map<ApiClient.Connection, List<Hook>> byNode = new LinkedHashMap<>();
         if (!api.isFirstRemoved()) {
             nodes.put(api.configuration(), api.connection());
-            // The default node gets reports even if it has no hooks, so that it clears failures reported earlier.
+            // Report to the default node even if it has no hooks. The empty report clears any hook failures that
+            // the node still shows.
             byNode.put(nodes.get(api.configuration()), new ArrayList<>());
         }
         for (Hook hook : hooks) {
@@ -156,8 +158,8 @@ public final class HooksCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /// Runs the hooks until an error occurs. Reports readiness to systemd as soon as no later change can be
-    /// missed.
+    /// Runs the hooks until an error occurs. Tells systemd that the service is ready once every hook has a
+    /// starting point, so that no later change can be missed.
     private int run(Map<ApiClient.Connection, List<Hook>> byNode)
             throws IOException, InvalidConfiguration, InterruptedException {
         if (Folders.containing(file, api.first()).isPresent()) {
@@ -240,7 +242,7 @@ public final class HooksCommand implements Callable<Integer> {
         try {
             node.open().post("/v1/hooks", new RequestBodies.HookReport(failing), REPORT_MAX);
         } catch (IOException silent) {
-            // A failed report is ignored, because the next report follows within 10 seconds.
+            // Ignore the error, because the next report is sent within 10 seconds.
         }
     }
 }

@@ -16,11 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Finds the entries below a directory that the cluster has but this server lacks. The node would propose to
-/// delete these entries once it has accepted a different disk at that directory.
+/// Finds the files below a directory that exist in the cluster but not on this server. Once the node accepts a
+/// new mount at that directory, the node treats the missing files as deleted, and deletes them on all servers.
 ///
-/// @param waiting     the paths that the node has not written to the folder yet. The node will fetch these paths
-///     rather than delete them. Its status lists at most 100 of them, so any others are counted as missing
+/// @param waiting the paths that the node has not written to the folder yet. The node will fetch these paths
+///     rather than delete them. The node reports at most 100 such paths, so any further paths are counted as
+///     missing.
 /// @param placedIndex the log index up to which every commit has been written to the folder
 record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
     private static final int PAGE = 1_000;
@@ -30,7 +31,7 @@ record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
     }
 
     /// @param directory a path inside the folder, in the API's notation
-    /// @param copies    the local directories whose combined content will become the content of `directory`
+    /// @param copies the local directories that will be merged into `directory`
     /// @return the paths of the missing files, symlinks and empty directories
     List<String> below(String directory, List<Path> copies) throws IOException {
         List<String> missing = new ArrayList<>();
@@ -52,16 +53,17 @@ record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
         return missing;
     }
 
-    /// Returns whether the node has yet to write the entry to the folder. For a new directory, `waiting` contains
-    /// only the directory itself, so newer entries below it also count as waiting.
+    /// Returns whether the node still has to write the entry to the folder. For a new directory, `waiting` lists
+    /// only the directory and not its contents. A recently committed entry below such a directory therefore
+    /// counts as waiting, too.
     private boolean isWaiting(String path, Listing.ListedEntry entry) {
         return waiting.contains(path)
                 || (Revision.parse(entry.revision()).logIndex() > placedIndex
                         && waiting.stream().anyMatch(above -> path.startsWith(above + "/")));
     }
 
-    /// Resolves `name` in `directory` through a URI, which is the only way to build a `Path` whose name is not
-    /// valid UTF-8.
+    /// Resolves `name` in `directory`. Uses a URI, because there is no other way to build a `Path` whose name is
+    /// not valid UTF-8.
     private static Path child(Path directory, String name) {
         String above = directory.toUri().toString();
         return Path.of(URI.create(above + (above.endsWith("/") ? "" : "/") + PathArgument.encode(name)));

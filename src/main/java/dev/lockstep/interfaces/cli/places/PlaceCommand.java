@@ -33,8 +33,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Bind-mounts a directory into the folder, or unmounts it. The node treats the new mount as an unknown disk and
-/// does not touch it until this command has copied the files and told the node to accept the mount.
+/// Bind-mounts a directory into the folder, or unmounts it. The node does not touch a new mount at first, because
+/// the mount looks like an unknown disk. This command copies the files, and then tells the node to accept the
+/// mount.
 @Command(
         name = "place",
         description = "Replicate a directory that is outside the folder, without moving it. The directory is"
@@ -121,8 +122,8 @@ public final class PlaceCommand implements Callable<Integer> {
         });
     }
 
-    /// Prints the directories that only other servers have added. They go to standard error, so that scripts that
-    /// read standard output see only this server's directories. An unreachable node is not an error.
+    /// Prints the directories that only other servers have added. The list goes to standard error, so that
+    /// scripts that read standard output see only this server's directories. An unreachable node is not an error.
     private void tellOffers() throws InterruptedException {
         for (ApiOptions folder : api.ofAllFolders()) {
             try {
@@ -195,12 +196,12 @@ public final class PlaceCommand implements Callable<Integer> {
         boolean wasMounted = isSame(real, mount.point());
         try (SecondMount bare = SecondMount.of(mount.folder())) {
             Path hidden = hidden(mount, bare);
-            // If the directory was renamed or replaced, the old directory is still mounted, and the node has kept
-            // the old directory up to date.
+            // The user may have renamed or replaced the directory. The bind mount then still refers to the old
+            // directory, so the old directory has the cluster's current files.
             boolean hasFormer = !wasMounted && known(real).isPresent() && isCovered(mount, hidden);
             Path theirs = hasFormer ? mount.point() : hidden;
-            // Ignore --theirs when resuming an interrupted run. Some of the cluster's files may already have been
-            // moved into the directory, and they must not be mistaken for files that exist only on this server.
+            // Ignore --theirs when resuming an interrupted run. That run may already have moved some of the
+            // cluster's files into the directory, and --theirs would move them aside as local-only files.
             Precedence precedence =
                     isOurs ? Precedence.OURS : isTheirs && !wasMounted ? Precedence.THEIRS : Precedence.LOG;
             if (!wasMounted) {
@@ -229,7 +230,7 @@ public final class PlaceCommand implements Callable<Integer> {
         return real.resolveSibling(real.getFileName() + ".before-lockstep");
     }
 
-    /// Returns the path of the folder's underlying directory that is hidden by the mount.
+    /// Returns a path to the directory underneath the mount point. The mount normally hides that directory.
     private static Path hidden(Places.Mount mount, SecondMount bare) {
         return bare.path().resolve(mount.folder().relativize(mount.point()));
     }
@@ -242,16 +243,17 @@ public final class PlaceCommand implements Callable<Integer> {
         return Files.exists(one) && Files.exists(other) && Files.isSameFile(one, other);
     }
 
-    /// Unmounts everything at the mount point. This takes a loop, because earlier versions stacked mounts.
+    /// Unmounts everything at the mount point. A loop is needed, because older Lockstep versions could stack
+    /// several mounts on one mount point.
     private static void uncover(Places.Mount mount, Path hidden) throws IOException, InterruptedException {
         while (isCovered(mount, hidden)) {
             InstalledService.run("umount", "--lazy", mount.point().toString());
         }
     }
 
-    /// Unmounts the old directory that is still at the mount point, and then copies its files to the new
-    /// directory. The unmount comes first, because the node keeps writing to the old directory while it is
-    /// mounted.
+    /// Switches from a replaced directory to its replacement. Unmounts the old directory, and then copies its
+    /// files into the new directory. The unmount comes first, because the node keeps writing to the old directory
+    /// until then.
     private static void takeFormer(
             Places.Mount mount, Path hidden, Precedence precedence, PlaceNode node, DiskPermissions rights)
             throws IOException, InterruptedException {
@@ -279,8 +281,8 @@ public final class PlaceCommand implements Callable<Integer> {
         return Files.exists(directory) && !isEmpty(directory);
     }
 
-    /// Checks that the merge is allowed, before anything is changed. If the directory is missing on one side, it
-    /// is then created with the owner and permissions that it has on the other side.
+    /// Checks that the merge is allowed, before anything is changed. Then creates the local directory or the
+    /// mount point if either is missing, with the owner and permissions of the existing counterpart.
     private void prepare(TreeMerge merge) throws IOException {
         boolean hasOurs = Files.exists(merge.ours());
         boolean hasTheirs = Files.exists(merge.theirs());
@@ -317,8 +319,9 @@ public final class PlaceCommand implements Callable<Integer> {
                 .toList();
     }
 
-    /// Refuses a merge that would let more users read the files. That can happen in two ways: the files get a
-    /// second path with different parent directories, and they get the permissions of the winning side.
+    /// Refuses a merge that would let more users read the files. This can happen for two reasons. First, the bind
+    /// mount makes the files reachable through other parent directories. Second, the merge can replace strict
+    /// permissions with the looser permissions of the preferred copy.
     private void requireNothingOpened(TreeMerge merge, boolean hasOurs, boolean hasTheirs) throws IOException {
         Path winner = hasOurs && (isOurs || !hasTheirs) ? merge.ours() : merge.theirs();
         if (hasOurs) {
@@ -340,7 +343,8 @@ public final class PlaceCommand implements Callable<Integer> {
         }
     }
 
-    /// Refuses the merge if a parent directory of `from` blocks users who could read the files through `to`.
+    /// Refuses the merge if the files are protected only by a restrictive parent directory of `from`. The path
+    /// `to` would bypass that protection.
     ///
     /// @param winner the directory whose permissions both paths will have
     private static void requireNoBarrier(Path from, Path to, Path winner, DiskPermissions rights) throws IOException {
@@ -390,8 +394,8 @@ public final class PlaceCommand implements Callable<Integer> {
                 try (SecondMount kept = SecondMount.of(files)) {
                     uncover(mount, hidden);
                     Files.createDirectories(mount.point());
-                    // Prefer the original path, because disks that are mounted below the directory are only
-                    // visible there.
+                    // Prefer the original path to the temporary bind mount. The bind mount is not recursive, so
+                    // it does not show disks that are mounted below the directory.
                     Path from = isSame(kept.path(), real) ? real : kept.path();
                     new TreeMerge(from, mount.point(), aside(real), rights).run(Precedence.LOG);
                 }

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 /// from the cluster, the user has to consent first. Not thread-safe.
 final class PlaceNode {
     private static final Duration SYNC_MAX = Duration.ofMinutes(10);
-    /// The longest time until the node retries files that it could not write while the directory was not mounted.
+    /// The node's maximum retry delay for files that it could not write while the directory was unmounted.
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
 
     private static final Duration ASK_AGAIN = Duration.ofMillis(100);
@@ -51,9 +51,9 @@ final class PlaceNode {
         return client.post("/v1/sync", scan, SYNC_MAX).as(SyncReport.class);
     }
 
-    /// Lists the cluster's entries below the mount point that none of the `copies` contains, and asks the user
-    /// whether they may be deleted. Nothing is asked unless the node has halted deletions: as long as the disk
-    /// that the node knows is mounted, a missing entry is just a pending change.
+    /// Asks the user to confirm the deletion of files that the cluster has below the mount point, but that are in
+    /// none of the `copies`. The user is asked only if the node has halted deletions, as it does when the mount
+    /// changes. While the original mount is in place, a missing file is just an ordinary pending change.
     ///
     /// @throws IOException if the user does not agree
     void requireComplete(Places.Mount place, List<Path> copies) throws IOException {
@@ -88,8 +88,8 @@ final class PlaceNode {
 
     /// Tells the node to accept and replicate the directory that is currently mounted at the mount point.
     void accept(Places.Mount place) throws IOException, InterruptedException {
-        // This call also waits for a scan, in which the node detects the new mount. It cannot accept the mount
-        // earlier.
+        // This call also waits until the node has scanned the folder. The node can accept the new mount only
+        // after a scan has detected it.
         requireComplete(place, List.of(place.point()));
         client.post("/v1/disks/" + PathArgument.encode(name(place)), new RequestBodies.Empty(), SYNC_MAX)
                 .as(Responses.Done.class);

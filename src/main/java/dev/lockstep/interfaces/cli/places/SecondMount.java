@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A temporary, non-recursive bind mount of a directory. It gives access to files that are hidden by mounts below
-/// the directory, and it remains usable after the directory is unmounted from its original path.
+/// A temporary, non-recursive bind mount of a directory. The temporary mount exposes files that other mounts
+/// below the directory hide. It also remains usable after the directory is unmounted from its original path.
 record SecondMount(Path path) implements AutoCloseable {
     static SecondMount of(Path directory) throws IOException, InterruptedException {
         Path path = Files.createTempDirectory("lockstep-place").toRealPath();

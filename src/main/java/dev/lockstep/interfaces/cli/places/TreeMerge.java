@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 ///
 /// @param theirs the directory with the cluster's files
 /// @param ours   the local directory, which receives the cluster's files
-/// @param aside  the directory to which displaced files are moved
+/// @param aside the backup directory for files that the merge replaces or removes
 record TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
     /// The name of a private staging directory. A copied file gets its final permissions there, before any other
     /// user can open it.
@@ -46,8 +46,8 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
         }
     }
 
-    /// Returns the relative paths at which the merge would make private files readable by more users, because the
-    /// permissions of the winning side are less strict.
+    /// Returns the relative paths of private files and directories that the merge would make readable by more
+    /// users. This happens if the preferred copy has looser permissions.
     List<Path> opened(Precedence precedence) throws IOException {
         List<Path> opened = new ArrayList<>();
         if (precedence != Precedence.THEIRS) {
@@ -56,9 +56,9 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
         return opened;
     }
 
-    /// Adds the paths below `directory` that would become readable by more users to `opened`. A local file is not
-    /// added if the cluster has an identical file with wider permissions, because its content is readable
-    /// already.
+    /// Collects in `opened` the paths below `directory` that would become readable by more users. A local file is
+    /// skipped if the cluster has an identical file with looser permissions, because other users can already read
+    /// that content.
     ///
     /// @return whether the directory contains entries that exist only in `ours`
     private boolean findOpened(Path directory, boolean isOurs, List<Path> opened) throws IOException {
@@ -85,8 +85,8 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
 
     /// Performs the merge. It is safe to run the merge again after an interruption.
     ///
-    /// @param precedence which side wins; with [Precedence#THEIRS], files that exist only in `ours` are also
-    ///     moved aside
+    /// @param precedence which copy is kept if the two copies differ. With [Precedence#THEIRS], files that exist
+    ///     only in `ours` are also moved to `aside`.
     void run(Precedence precedence) throws IOException, InterruptedException {
         merge(Path.of(""), precedence, precedence != Precedence.OURS);
     }
@@ -99,8 +99,8 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
             }
         }
         if (takesAttributes) {
-            // Set the directory's permissions first, because they may be the only protection of the incoming
-            // files.
+            // Set the directory's permissions before copying, because the copied files may rely on those
+            // permissions to stay private.
             takeAttributes(theirs.resolve(directory), ours.resolve(directory));
         }
         for (Path name : list(theirs, directory)) {
@@ -113,7 +113,8 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
             } else if (precedence != Precedence.OURS || !exists(to)) {
                 copy(name, precedence);
             } else if (!isSame(from, to)) {
-                // Keep the cluster's losing file, because this may be its only copy.
+                // The local file wins. Back up the cluster's version, because no other copy of that version may
+                // exist.
                 moveAside(theirs, name);
             }
         }
@@ -164,8 +165,8 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
     void takeAttributes(Path from, Path to) throws IOException {
         take(from, to, "unix:uid", "unix:gid");
         if (!Files.isSymbolicLink(from)) {
-            // In a file with an ACL, the group bits of the mode are the ACL's mask. If the ACL could not be
-            // copied, those bits would grant access to the whole group, so the mode is not copied either.
+            // Copy the mode only if the ACL was copied. In a file with an ACL, the group bits of the mode are the
+            // ACL's mask. Without the ACL, those bits would grant access to the whole group.
             boolean hasSameLists = rights.copy(from, to);
             take(from, to, "lastModifiedTime");
             if (hasSameLists) {

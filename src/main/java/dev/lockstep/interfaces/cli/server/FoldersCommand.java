@@ -40,12 +40,12 @@ public final class FoldersCommand implements Callable<Integer> {
     private static final String CONFIG =
             "The main configuration file, which belongs to the first folder that was set up on this server.";
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
-    /// The timeout for stopping or starting a node. It is long because a stopping node first waits until all data
-    /// that programs have written is on disk.
+    /// The timeout for stopping or starting a node. The timeout is long because a node flushes all written data
+    /// to disk before it stops.
     private static final Duration WAIT_MAX = Duration.ofSeconds(90);
 
-    /// The time within which a running `lockstep node` process notices a change of the [FolderSwitch], even on a
-    /// busy machine.
+    /// The maximum time that a running `lockstep node` process needs to notice a changed [FolderSwitch], even on
+    /// a busy machine.
     private static final Duration UNSUPERVISED_MAX = Duration.ofSeconds(15);
 
     @Option(names = "--config", description = CONFIG)
@@ -190,7 +190,8 @@ public final class FoldersCommand implements Callable<Integer> {
                 return done("is already running");
             }
             NodeConfig config = configured(file);
-            // Wait until the old node has stopped. Otherwise, its responses would be mistaken for the new node's.
+            // Wait until the old node has stopped. Otherwise, a response from the old node could be mistaken for
+            // a successful start.
             if (wanted.isOff()) {
                 var _ = stop(file);
             }
@@ -285,8 +286,8 @@ public final class FoldersCommand implements Callable<Integer> {
             }
         }
 
-        /// Deletes the folder's configuration. The first folder's file is only emptied if other folders remain,
-        /// because the service needs that file to exist.
+        /// Deletes the folder's configuration file. If the file is the main configuration file and other folders
+        /// remain, the file is emptied instead, because the service needs that file to exist.
         private void forget(Path file) throws IOException, InterruptedException {
             boolean isLast = existing(first).equals(List.of(file));
             if (isLast) {

@@ -29,8 +29,8 @@ final class IdleHeap {
         }
     }
 
-    /// Runs a full collection with temporarily lowered free-heap ratios. The ratios from `node.options` are
-    /// restored afterwards, so that the heap grows in a single step under load.
+    /// Runs a full garbage collection with lower free-heap ratios, so that the JVM releases memory. Afterwards
+    /// restores the ratios from the JVM options file `node.options`, so that the heap grows quickly under load.
     private static void shrink() {
         HotSpotDiagnosticMXBean machine = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         String least = machine.getVMOption("MinHeapFreeRatio").getValue();

@@ -184,9 +184,9 @@ public final class JoinCommand implements Callable<Integer> {
         }
     }
 
-    /// Builds the new node's configuration. If the listen address does not belong to this machine, it is assumed
-    /// to be the address of a router that forwards the port. The inviting member verifies that the address is
-    /// reachable.
+    /// Builds the new node's configuration. If the listen address does not belong to this machine, the method
+    /// assumes that a router with that address forwards the port. The inviting member verifies that the address
+    /// is reachable.
     private NodeConfig configuration(Address asked) throws InvalidConfiguration, IOException {
         NodeConfig config = options.fresh(() -> OwnAddress.towards(asked));
         return config.address().equals(config.listen()) && OwnAddress.isForeign(config.listen())
@@ -196,7 +196,8 @@ public final class JoinCommand implements Callable<Integer> {
 
     private record Admitted(StoreId store, NodeConfig config) {}
 
-    /// @return the admitted node's store and configuration; empty if the user did not confirm the join
+    /// @return the new member's store id (its identity in the cluster) and configuration; empty if the user did
+    ///     not confirm
     private Optional<Admitted> join(NodeConfig config, Address asked, Invitation invitation)
             throws StartRefused, IOException, InterruptedException {
         try (Joining joining = new Joining(config.home(), config.address(), config.bound())) {
@@ -212,7 +213,8 @@ public final class JoinCommand implements Callable<Integer> {
         }
     }
 
-    /// Joins the cluster, and returns the configuration with the address at which the cluster reached this node.
+    /// Joins the cluster. Returns the configuration, updated with the address at which the cluster could reach
+    /// this node.
     private NodeConfig enter(Joining.Invited invited, NodeConfig config)
             throws StartRefused, IOException, InterruptedException {
         AtomicReference<Address> reached = new AtomicReference<>(config.address());
@@ -244,8 +246,8 @@ public final class JoinCommand implements Callable<Integer> {
                 String line =
                         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.ISO_8859_1)).readLine();
                 byte[] saved = Objects.requireNonNullElse(line, "").getBytes(StandardCharsets.ISO_8859_1);
-                // In big-endian UTF-16, `readLine` leaves the zero byte of the line terminator behind, so drop
-                // it.
+                // In big-endian UTF-16, the line terminator starts with a zero byte. `readLine` returns that byte
+                // as part of the line, so drop it.
                 int size = saved.length > 0 && saved[saved.length - 1] == 0 ? saved.length & ~1 : saved.length;
                 given = SavedText.of(Bytes.wrap(saved).slice(0, size)).text();
             }
@@ -317,7 +319,8 @@ public final class JoinCommand implements Callable<Integer> {
         return isAgreed || Consent.ask("Join?");
     }
 
-    /// Prints the progress until this node has become a voter or, if it is a reader, has caught up.
+    /// Prints the progress until this node has become a voter. A reader never votes, so for a reader the method
+    /// returns once the node has caught up.
     private void tellProgress(ApiClient node, StoreId self) throws IOException, InterruptedException {
         String before = "";
         while (!hasJoined(node, self)) {
@@ -363,8 +366,8 @@ public final class JoinCommand implements Callable<Integer> {
         return isReader ? members.hasJoined() : isVoter(members, self);
     }
 
-    /// Returns whether this node's store is a voter. Stores are compared instead of node names, because the
-    /// member list is stale until the node has caught up, and may still show an earlier voter with the same name.
+    /// Returns whether this node is a voter. The node is identified by its unique store id, not by its name.
+    /// Until the node has caught up, its member list may still show a former voter with the same name.
     static boolean isVoter(Responses.Roster roster, StoreId self) {
         return roster.members().stream().anyMatch(member -> member.store().equals(self.value()) && member.votes());
     }

@@ -73,7 +73,7 @@ public final class LeaveCommand implements Callable<Integer> {
                 return status;
             }
         } catch (IOException ended) {
-            // The node may exit because of its removal before it has sent the response.
+            // A removed node exits, and may do so before it has sent the response.
             if (!awaitEnd(config)) {
                 throw ended;
             }

@@ -58,15 +58,16 @@ final class NodeGroup {
         int code =
                 runners.values().stream().mapToInt(runner -> runner.code).max().orElse(ExitCode.OK);
         if (code == ExitCode.OK) {
-            // Without this message, systemd would report a failed start if all folders are stopped.
+            // Notify systemd even though no node runs. Otherwise, systemd would report a failed start when all
+            // folders are stopped.
             ServiceNotifier.fromEnvironment().send("READY=1");
         }
         return code;
     }
 
-    /// Starts or stops a folder's node if its [FolderSwitch] has changed. The node of a configuration file that
-    /// appears after startup is not started until its switch is turned on, because `init` or `join` may still be
-    /// setting the node up.
+    /// Starts or stops a folder's node if its [FolderSwitch] has changed. A configuration file that appears after
+    /// startup is ignored until its switch is turned on, because `init` or `join` may still be setting up that
+    /// folder.
     private void follow(Path file, boolean isAtStart) {
         String setting = new FolderSwitch(file).setting();
         Runner runner = runners.get(file);
@@ -106,8 +107,8 @@ final class NodeGroup {
         private volatile boolean isStopped;
         private volatile boolean hasEnded;
 
-        /// Whether the service's startup is still waiting for this node. It does not wait for a node that has
-        /// failed.
+        /// True until this node has started or failed. The service reports readiness to systemd only when this
+        /// flag is false for all nodes.
         private volatile boolean isAwaited = true;
 
         private volatile int code = ExitCode.OK;
@@ -136,8 +137,7 @@ final class NodeGroup {
             ended.release();
         }
 
-        /// Marks this node as started, and returns whether the service's startup is no longer waiting for any
-        /// node.
+        /// Marks this node as started. Returns true if every node has either started or failed.
         private boolean started() {
             isAwaited = false;
             return runners.values().stream().noneMatch(runner -> runner.isAwaited);

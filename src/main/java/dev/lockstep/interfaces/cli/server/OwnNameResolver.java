@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 /// Answers [InetAddress#getLocalHost()] without a long wait for DNS. Libraries call that method only to name the
 /// process. Without this resolver, a server whose name is not in DNS would wait ten seconds at every start.
 ///
-/// Java caches the answer for all lookups of the machine's name, including the lookup of the node's own address.
-/// The resolver therefore returns the real result if it arrives within 100 ms, and otherwise the machine's
-/// network address.
+/// The answer must still be usable, because Java caches it for all lookups of the host name, including the lookup
+/// of the node's own address. The resolver therefore returns the DNS result if it arrives within 100 ms.
+/// Otherwise, the resolver returns the machine's network address.
 public final class OwnNameResolver extends InetAddressResolverProvider {
     private static final Duration LOOKUP_MAX = Duration.ofMillis(100);
 

@@ -48,7 +48,7 @@ public final class RenewKeyCommand implements Callable<Integer> {
         });
     }
 
-    /// Asks the node to begin the key renewal, and returns the id of its new store.
+    /// Asks the node to begin the key renewal. Returns the node's new store id, which identifies the new key.
     private static String begin(ApiClient client) throws IOException {
         try {
             return client.post("/v1/members/renew", new RequestBodies.Empty(), ORDER_TIMEOUT)

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
 /// Sends readiness, watchdog and status notifications for a node to systemd, and logs changes of the node's
-/// state. Also publishes each status on the [FolderRegistry]. [ServiceStart] decides when the node counts as
-/// started.
+/// state. Also stores the node's latest status in the [FolderRegistry]. [ServiceStart] decides when the node
+/// counts as started.
 final class ServiceReport {
     /// The interval between reports. It must be well below the `WatchdogSec=` of the systemd unit.
     private static final Duration EVERY = Duration.ofSeconds(5);
@@ -29,7 +29,8 @@ final class ServiceReport {
     private final BooleanSupplier started;
     private boolean isServiceReady;
 
-    /// @param started polled once this node has started; returns true when all nodes of the process have started
+    /// @param started polled after this node has started. It returns true when all nodes of the process have
+    ///     started.
     ServiceReport(Node node, FolderRegistry board, BooleanSupplier started) {
         this.board = board;
         this.node = node;

@@ -3,9 +3,9 @@ package dev.lockstep.interfaces.cli.server;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/// Decides when a node counts as started for systemd: when the node is ready, or when it has had no majority for
-/// 10 s. Without the second rule, `systemctl start` and the boot of one server would wait indefinitely for the
-/// other servers. Not thread-safe.
+/// Decides when to tell systemd that a node has started. That happens when the node is ready, or after 10 s
+/// without a quorum. Without the 10 s limit, `systemctl start` and the boot of one server would wait indefinitely
+/// for the other servers. Not thread-safe.
 final class ServiceStart {
     private static final long NO_MAJORITY_NANOS = Duration.ofSeconds(10).toNanos();
 

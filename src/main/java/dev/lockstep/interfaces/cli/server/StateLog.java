@@ -13,8 +13,8 @@ final class StateLog {
     private boolean wasSilent;
     private boolean isHalted;
 
-    /// Records the node's current state. Call this method every few seconds. A majority that is missing in only
-    /// one call is assumed to be a leader election, and is not logged.
+    /// Records the node's current state. Call this method every few seconds. A lost majority is logged only if
+    /// two consecutive calls report it, because a leader election causes a brief loss too.
     ///
     /// @param halted the reason why deletions are halted; null if they are not halted
     void see(boolean hasMajorityNow, @Nullable String halted) {

@@ -108,8 +108,8 @@ public final class UpCommand implements Callable<Integer> {
             while (invited.isPresent() && !join(joining, invited.get())) {
                 invited = search(joining, seeds, secret);
             }
-            // If the process is killed before this line, the next `up` finds the state directory and writes the
-            // settings.
+            // It is safe if the process is killed before the settings are saved. The next `lockstep up` finds the
+            // state directory and saves the settings.
             boolean _ = options.toKeep(config).write();
             LogFormat.tell(config.node() + (invited.isEmpty() ? " has founded the cluster" : " is admitted")
                     + "; settings are in " + options.file());

@@ -20,7 +20,7 @@ public final class Amount {
 
     /// Parses a duration and returns it in seconds.
     ///
-    /// @param bare the unit, in seconds, of a number that has no unit, or 0 if a unit is required
+    /// @param bare the default unit in seconds, used if the text has no unit; 0 if a unit is required
     public static long seconds(String text, long bare) {
         if (text.strip().endsWith("M")) {
             throw new IllegalArgumentException(
@@ -41,7 +41,7 @@ public final class Amount {
 
     /// Parses a size and returns it in bytes. Units are powers of 1024, even if they are written as `G` or `GB`.
     ///
-    /// @param bare the unit, in bytes, of a number that has no unit
+    /// @param bare the default unit in bytes, used if the text has no unit
     public static long bytes(String text, long bare) {
         return parse(text, "a size", "500M, 10G or 1T", unit -> switch (unit) {
             case "" -> bare;
@@ -84,8 +84,7 @@ public final class Amount {
         long factor = matcher.matches() ? factors.applyAsLong(matcher.group(3).toLowerCase(Locale.ROOT)) : 0;
         String fraction = factor == 0 ? null : matcher.group(2);
         if (factor == 0 || (fraction != null && (fraction.length() == 3 || factor == 1))) {
-            // A fraction of exactly three digits is rejected, because its separator could be a thousands
-            // separator.
+            // Reject a number such as `1.500`, because the dot or comma could also be a thousands separator.
             throw new IllegalArgumentException("not " + what + ": " + text + "; write it like " + examples);
         }
         String digits = matcher.group(1).replaceAll("\\D", "") + (fraction == null ? "" : "." + fraction);

@@ -4,8 +4,7 @@ import java.io.Console;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Asks the user for confirmation. Commands that have the option `--yes` use this class when the option is not
-/// given.
+/// Asks the user for confirmation. Commands use this class unless the user has passed `--yes`.
 public final class Consent {
     private Consent() {}
 
@@ -15,7 +14,8 @@ public final class Consent {
     }
 
     private static Optional<Console> terminal() {
-        // Without a terminal, Java 25 returns null, but earlier versions return a console that is not a terminal.
+        // Without a terminal, `System.console()` returns null in Java 25. Earlier Java versions can return a
+        // console anyway, so also check `isTerminal`.
         return Optional.ofNullable(System.console()).filter(Console::isTerminal);
     }
 

@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Wraps standard output or standard error so that printed text cannot control the terminal. Otherwise anyone who
 /// can name a file, a mark or a hook could send escape sequences to the administrator's screen. Control
-/// characters other than line breaks and tabs are printed as `\xNN`. Raw bytes are written unchanged, which
-/// `lockstep cat` needs.
+/// characters other than line breaks and tabs are printed as `\xNN`. Raw bytes are written unchanged, so that
+/// `lockstep cat` can output binary files.
 public final class EscapingStream extends PrintStream {
-    /// The placeholder that the program uses for ESC in its own escape sequences. It is an unpaired surrogate, so
-    /// it cannot occur in decoded text.
+    /// Lockstep writes this placeholder instead of ESC in its own escape sequences, and the stream converts it to
+    /// ESC. The placeholder is an unpaired surrogate, so it cannot occur in decoded text.
     static final char ESCAPE = '\udb7f';
 
     EscapingStream(PrintStream out) {
@@ -42,8 +42,8 @@ public final class EscapingStream extends PrintStream {
             } else if (!Character.isISOControl(point) || point == '\n' || point == '\t') {
                 plain.appendCodePoint(point);
             } else {
-                // JSON output contains the control characters above the space unescaped. They get a JSON escape
-                // here, so that the output remains valid JSON.
+                // The JSON writer does not escape DEL and the C1 control characters. Use JSON's escape syntax for
+                // them, so that JSON output remains valid.
                 plain.append(point < ' ' ? "\\x" : "\\u00")
                         .append(HexFormat.of().toHexDigits((byte) point));
             }

@@ -16,9 +16,10 @@ public final class ExitCode {
     /// The command timed out. Commands also exit with this status if the cluster has no majority.
     public static final int NOT_IN_TIME = 4;
     public static final int NOT_FOUND = 5;
-    /// The current revision is not the expected one.
+    /// The request conflicts with the current state. For example, a file does not have the expected revision.
     public static final int CONFLICT = 6;
-    /// The node cannot run without an administrator's help: neither the service nor a container restarts it.
+    /// The node cannot run until an administrator fixes the cause. Neither systemd nor the container restarts the
+    /// node after this status.
     public static final int NEEDS_OPERATOR = 7;
     /// The cluster has a problem that needs attention but is not urgent. Only commands run with `--check` use
     /// this status.
@@ -37,7 +38,8 @@ public final class ExitCode {
     }
 
     public static int of(ClusterView cluster) {
-        // The tone (severity) of each member is included because, unlike the verdict, it reflects failing hooks.
+        // A "tone" is a severity level. Check each member's tone too, because the cluster's overall tone ignores
+        // failing hooks.
         List<String> tones = new ArrayList<>(List.of(cluster.verdict().tone()));
         cluster.nodes().forEach(node -> tones.add(node.tone()));
         return tones.contains("now") ? NOW : tones.contains("later") ? LATER : OK;

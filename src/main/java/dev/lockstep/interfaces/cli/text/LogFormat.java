@@ -8,7 +8,7 @@ public final class LogFormat {
     public static final String TEXT = "text";
     static final String JSON = "json";
     public static final String PREFIX = "lockstep: ";
-    /// The prefix of the single line that a command prints if it had nothing to do. Scripts match this text.
+    /// A command that had nothing to do prints one line that starts with this prefix. Scripts match this text.
     public static final String UNCHANGED = "nothing changed: ";
     /// The system property from which `logback.xml` reads the format.
     private static final String PROPERTY = "lockstep.log.format";

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Shows the progress of an operation in a single terminal line, once the operation has taken two seconds.
-/// Closing this object erases the line.
+/// Shows the progress of an operation in a single terminal line. The line appears only after two seconds. Closing
+/// this object erases the line.
 public final class ProgressLine implements AutoCloseable {
     private static final Duration AFTER = Duration.ofSeconds(2);
     private static final Duration EVERY = Duration.ofSeconds(1);

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/// Detects whether standard output or standard error is a terminal, and colours text if it is. When the output is
-/// not a terminal, commands print plain text in columns that remain stable between releases.
+/// Detects whether standard output or standard error is a terminal, and colours the text on a terminal. When the
+/// output is not a terminal, commands print plain text in columns that remain stable between releases.
 public enum Screen {
     OUT(1),
     ERR(2);
@@ -35,7 +35,7 @@ public enum Screen {
             this.code = code;
         }
 
-        /// @param tone the severity, as the API reports it in the field `tone`
+        /// @param tone the severity, from the API's JSON field `tone`
         public static Colour ofTone(String tone) {
             return switch (tone) {
                 case "ok" -> GREEN;
@@ -80,7 +80,7 @@ public enum Screen {
                 : text;
     }
 
-    /// Returns the width of the terminal. It runs `stty`, because Java has no API for the terminal size.
+    /// Returns the width of the terminal. The method runs `stty`, because Java has no API for the terminal size.
     static int columns() {
         try {
             Process stty = new ProcessBuilder("stty", "-F", "/dev/tty", "size").start();

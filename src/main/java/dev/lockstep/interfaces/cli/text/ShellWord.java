@@ -8,8 +8,9 @@ import java.util.regex.Pattern;
 /// shell.
 public final class ShellWord {
     private static final Pattern PLAIN = Pattern.compile("[\\w/.:+-]+");
-    /// Matches text that is safe in single quotes. It excludes characters that are invisible or change the text
-    /// direction, and the backslash, which fish interprets even inside single quotes.
+    /// Matches text that is safe in single quotes. Invisible characters and characters that change the text
+    /// direction are excluded. The backslash is excluded too, because the fish shell interprets it even inside
+    /// single quotes.
     private static final Pattern VISIBLE = Pattern.compile("[ \\p{L}\\p{M}\\p{N}\\p{P}\\p{S}&&[^\\\\]]*");
 
     private ShellWord() {}
@@ -21,8 +22,8 @@ public final class ShellWord {
         if (VISIBLE.matcher(text).matches()) {
             return "'" + text.replace("'", "'\\''") + "'";
         }
-        // Use the ANSI-C quoting of bash(1). Quotes are hex-escaped too, so the word cannot end early in a shell
-        // that does not support this syntax.
+        // Use the ANSI-C quoting of bash(1). Quote characters are hex-escaped too. A shell without this syntax
+        // therefore cannot mistake one for the end of the word.
         StringBuilder word = new StringBuilder("$'");
         for (byte one : text.getBytes(StandardCharsets.UTF_8)) {
             String letter = Character.toString(Byte.toUnsignedInt(one));

@@ -14,8 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// Implements the node operations that the Kubernetes driver needs, using the HTTP API of the node in the same
-/// pod.
+/// Lets the Kubernetes driver talk to the Lockstep node in the same pod, through the HTTP API.
 record KubernetesNode(ApiClient.Connection connection, Path folder, Path state) implements PodNode {
     private static final Duration ORDER_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration COMMIT_PATIENCE = Duration.ofSeconds(20);

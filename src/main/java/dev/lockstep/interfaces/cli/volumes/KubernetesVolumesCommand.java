@@ -42,8 +42,8 @@ final class KubernetesVolumesCommand implements Callable<Integer> {
         return ApiOptions.guarded(this::serve);
     }
 
-    /// Connects to the node in this pod. A failure is wrapped in another exception, because the usual advice,
-    /// such as running `lockstep init`, would be wrong in a pod.
+    /// Connects to the node in this pod. A connection error is wrapped to hide its advice (such as "run
+    /// `lockstep init`"), because that advice is wrong in a pod.
     private static ApiClient connect() throws PodNode.NotRunning {
         try {
             return ApiClient.connect(null, null, PRIVATE.resolve("lockstep.toml"));

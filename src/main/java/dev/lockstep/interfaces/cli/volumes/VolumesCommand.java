@@ -98,8 +98,8 @@ public final class VolumesCommand implements Callable<Integer> {
         return sizes;
     }
 
-    /// Adds up the files of a directory on the client side, because a listing has no totals for a large
-    /// directory.
+    /// Counts the files of a directory and sums their sizes. The client has to do this for a large directory,
+    /// because the node then omits the totals.
     private static Size counted(String path, ApiClient client) throws IOException {
         long files = 0;
         long bytes = 0;

@@ -90,8 +90,8 @@ final class CandidateTest {
     @Test
     void clientFallsBackToTcpIfSocketIsMissingOrStale() throws IOException {
         assertThat(whoAnswers()).isEqualTo("tcp");
-        // Create a stale socket file, as a killed node leaves behind. No thread calls accept() here, because a
-        // channel with a blocked thread would not close immediately.
+        // Create a stale socket file, like the file that a killed node leaves behind. Do not call accept(),
+        // because a thread that blocks in accept() would delay closing the channel.
         ServerSocketChannel.open(StandardProtocolFamily.UNIX)
                 .bind(UnixDomainSocketAddress.of(ApiSocket.in(state)))
                 .close();

@@ -76,7 +76,8 @@ final class HttpCallTest {
         assertThat(request.get()).startsWith("GET /v1/status HTTP/1.1\r\nHost: localhost\r\n");
     }
 
-    /// Callers retry a request after a timeout, so they would never stop if an interrupt looked like a timeout.
+    /// Callers retry after a timeout. If an interrupt were reported as a timeout, an interrupted caller would
+    /// retry forever.
     @Test
     void interruptIsNotReportedAsATimeout() {
         Thread.currentThread().interrupt();

@@ -100,7 +100,8 @@ class PathResolverTest {
         "shared/docs, ./a/b, docs/a/b",
         "shared/docs, ../a/b, a/b",
         "shared/docs, docs/c, docs/c",
-        // If a path is ambiguous, a current or deleted file relative to the root of the folder takes precedence.
+        // An ambiguous path is resolved from the root of the folder, even if the file at that location was
+        // deleted.
         "shared/docs, a/b, a/b",
         "shared/docs, gone, gone",
         "node2/docs, a/b, a/b",
@@ -131,14 +132,14 @@ class PathResolverTest {
         assertThat(PathResolver.find("a", home, client)).isEqualTo("a");
     }
 
-    /// With the current directory as a prefix, this path would be too long for any system call.
+    /// The path has the maximum length, so prepending the current directory would exceed the system's limit.
     @Test
     void pathOfMaximumLengthIsResolvedFromTheFolderRoot() throws Exception {
         String longest = "\u6587".repeat(85).concat("/").repeat(16).substring(0, 16 * 86 - 1);
         assertThat(PathResolver.find(longest, home, client)).isEqualTo(longest);
     }
 
-    /// `lockstep ls` prints bytes that are not valid UTF-8 in this form, and users paste it into other commands.
+    /// `lockstep ls` prints invalid UTF-8 bytes as `\xNN`, and users paste such paths into other commands.
     @Test
     void escapedBytesInAPathArePreserved() throws Exception {
         assertThat(PathResolver.find("docs/\\xff", home.resolve("shared"), client))

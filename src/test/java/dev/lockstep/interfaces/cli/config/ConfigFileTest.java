@@ -62,7 +62,7 @@ class ConfigFileTest {
     void savingThroughASymlinkPreservesOwnerAndPermissions() throws Exception {
         Path real = Files.writeString(directory.resolve("real"), "id = \"old\"\n");
         Files.setPosixFilePermissions(real, PosixFilePermissions.fromString("rw-r-----"));
-        // This only succeeds as root. For other users, the test runs with the original owner.
+        // Only root can change the owner. For other users, the test continues with the original owner.
         boolean _ = isDone("chown", "1234:5678", real);
         Map<String, Object> before = Files.readAttributes(real, "unix:uid,gid,mode");
         Path link = Files.createSymbolicLink(directory.resolve("lockstep.toml"), real.getFileName());
@@ -73,7 +73,7 @@ class ConfigFileTest {
         assertThat(Files.readAttributes(real, "unix:uid,gid,mode")).isEqualTo(before);
     }
 
-    /// `docker run -v` bind-mounts a file like this. Such a file cannot be replaced by a rename.
+    /// `docker run -v` can bind-mount a single file. A bind-mounted file cannot be replaced by a rename.
     @Test
     void bindMountedFileIsOverwrittenInPlace() throws Exception {
         Path outside = Files.writeString(directory.resolve("outside"), "id = \"old\"\n");

@@ -86,8 +86,8 @@ class SettingsTest {
         assertThat(Files.readString(file)).startsWith("# Gr\u00fc\u00dfe\n");
     }
 
-    /// The encoding cannot be guessed reliably, because the same bytes mean different letters in other code
-    /// pages.
+    /// If the file is not UTF-8, the intended path is uncertain, because the same bytes mean different letters in
+    /// different code pages.
     @Test
     void latin1FileWithANonexistentAccentedPathIsRejected() throws Exception {
         Files.write(file, right().replace("B\u00fcro", "M\u00fcll").getBytes(StandardCharsets.ISO_8859_1));

@@ -74,8 +74,8 @@ final class HookRunnerIT {
         awaitRuns(2);
     }
 
-    /// The service reports that it has started at this point, and the caller relies on no later change being
-    /// missed.
+    /// Once the hook service has reported readiness, no later change may be missed. The hook's starting log index
+    /// must therefore already be on disk.
     @Test
     void hookSavesTheLogIndexBeforeReportingReadiness() throws Exception {
         Hook hook = new Hook("hook", List.of(), "true", false, Duration.ofMinutes(1));
@@ -161,7 +161,7 @@ final class HookRunnerIT {
                 .orElseThrow();
     }
 
-    /// This exit status tells systemd not to restart the service in a loop.
+    /// The exit status `NEEDS_OPERATOR` tells systemd not to restart the service in a loop.
     @Test
     void hooksFileInsideTheReplicatedFolderIsAFatalError() throws IOException {
         Path file = Files.writeString(home.resolve("hooks.toml"), "[hook]\nrun = \"true\"\n");

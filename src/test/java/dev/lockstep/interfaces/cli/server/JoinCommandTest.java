@@ -17,7 +17,8 @@ final class JoinCommandTest {
                 Responses.Roster.class);
     }
 
-    /// While a node is catching up, its member list still contains the server that the node replaces.
+    /// A new node can replace an old server with the same name. Until the new node has caught up, its member list
+    /// still shows the old server.
     @Test
     void joiningNodeIsNotMistakenForAPredecessorWithTheSameName() {
         assertThat(JoinCommand.isVoter(members("11aa", true), SELF)).isFalse();

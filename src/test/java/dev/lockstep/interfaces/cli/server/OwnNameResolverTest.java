@@ -8,8 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class OwnNameResolverTest {
-    /// If an address has no host name attached, asking for its name makes Java wait for a reverse DNS lookup. The
-    /// test uses `toString`, which never makes a lookup.
+    /// If an `InetAddress` has no host name attached, `getHostName` blocks on a reverse DNS lookup. The test
+    /// reads the name with `toString`, because that method never makes a lookup.
     @Test
     void fallbackAddressIncludesTheHostNameIfDnsFails() throws Exception {
         List<InetAddress> found = OwnNameResolver.promptly("web1", () -> {

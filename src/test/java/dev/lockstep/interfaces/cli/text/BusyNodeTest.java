@@ -112,8 +112,8 @@ final class BusyNodeTest {
         assertThat(said()).contains(REASON).doesNotContain("Exception");
     }
 
-    /// Responses have missing or unknown fields if the node runs an older or newer version, or if the caller is a
-    /// guest.
+    /// A response can have missing or unknown fields if the node runs an older or newer version, or if the user
+    /// has only limited permissions.
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -173,8 +173,8 @@ final class BusyNodeTest {
         assertThat(said()).isEqualTo("lockstep: the node responded with HTTP status 503\n");
     }
 
-    /// The hooks file is rejected because it is inside the folder. The command learns the folder's path only from
-    /// a successful response, so the rejection proves that the command retried.
+    /// The command is expected to reject the hooks file for being inside the folder. That rejection proves that
+    /// the command retried, because only a successful response reveals the folder's path.
     @Test
     void hooksCommandRetriesUntilTheBusyNodeResponds() throws IOException {
         Files.writeString(home.resolve("hooks.toml"), "[reload]\nrun = \"true\"\n");

@@ -68,8 +68,8 @@ class ExitCodeTest {
         }
     }
 
-    /// Covers three cases of what is on the unmounted disk: the parent directory of the folder, both the folder
-    /// and the state directory, or only the folder.
+    /// Covers three layouts. The unmounted disk holds (1) the folder's parent directory, (2) both the folder and
+    /// the state directory, or (3) only the folder.
     @Test
     void unmountedDiskIsARetryableFailure() throws Exception {
         NodeConfig config = config("folder");
@@ -101,8 +101,8 @@ class ExitCodeTest {
                 .containsOnly(code);
     }
 
-    /// This status is used with `--check`. A failing hook affects only the tone of its own server, not the
-    /// verdict for the cluster.
+    /// Tests the exit status of `--check`. The status must reflect each server's severity ("tone") as well as the
+    /// cluster's, because a failing hook raises only the severity of one server.
     @ParameterizedTest
     @CsvSource({"ok, ok, 0", "busy, off, 0", "later, off, 8", "ok, later, 8", "now, off, 9"})
     void clusterHealthDeterminesTheExitStatus(String verdict, String ofOneServer, int code) {
