@@ -142,8 +142,8 @@ public final class Catalog implements AutoCloseable {
         @Nullable
         RelativePath path(EntryId id);
 
-        /// Returns the path of a name in a directory as an [EntryPath], which is the form of a path in a proposed
-        /// change.
+        /// Returns the path of a name in a directory as an [EntryPath], which is the form of a path in a
+        /// proposed change.
         ///
         /// @param parent an existing directory, or the root
         default EntryPath entryPath(EntryId parent, Name name) {
@@ -194,8 +194,8 @@ public final class Catalog implements AutoCloseable {
         /// ignore rule matches. Returns false once the history record of the release has expired.
         boolean isReleased(EntryId id);
 
-        /// Returns the entries along a path, starting below the root and ending before the first name that does
-        /// not exist.
+        /// Returns the entries along a path, starting below the root and ending before the first name that
+        /// does not exist.
         default List<Entry> along(RelativePath path) {
             List<Entry> entries = new ArrayList<>();
             for (Name name : path.names()) {
@@ -209,16 +209,16 @@ public final class Catalog implements AutoCloseable {
             return entries;
         }
 
-        /// Returns the history records of a path, newest first. The result includes the current file or symlink
-        /// at the path, and earlier files and symlinks that were deleted at the path. It also includes versions
-        /// that never entered the tree (`DROPPED` and `UNDONE`).
+        /// Returns the history records of a path, newest first. The result includes the current file or
+        /// symlink at the path, and earlier files and symlinks that were deleted at the path. It also
+        /// includes versions that never entered the tree (`DROPPED` and `UNDONE`).
         ///
         /// @param limit the maximum number of records. The records of the earliest deleted entries are omitted
         ///     first
         List<HistoryRecord> history(RelativePath path, int limit);
 
-        /// Like [#history], but also includes files that were renamed away from the path. This method is slow, so
-        /// call it inside [Catalog#walk], which does not block commits.
+        /// Like [#history], but also includes files that were renamed away from the path. This method is
+        /// slow, so call it inside [Catalog#walk], which does not block commits.
         NameHistory versions(RelativePath path);
 
         /// Returns the newest history record of an existing file or symlink.
@@ -232,8 +232,8 @@ public final class Catalog implements AutoCloseable {
                     .orElse(Provenance.NONE);
         }
 
-        /// Returns the history record of the removal of a file or symlink from the catalog, or empty if there is
-        /// no such record or the record has expired.
+        /// Returns the history record of the removal of a file or symlink from the catalog, or empty if
+        /// there is no such record or the record has expired.
         Optional<HistoryRecord> end(EntryId id);
 
         /// Searches the [#versions] of a path for a revision. Returns the history record of the revision, or
@@ -249,12 +249,12 @@ public final class Catalog implements AutoCloseable {
         /// Returns the first page of the history records that were superseded after a log index.
         List<HistoryRecord> supersededSince(long logIndex, int limit);
 
-        /// Calls the action once for each file or symlink that has old versions. The action receives the history
-        /// records of these versions, oldest first.
+        /// Calls the action once for each file or symlink that has old versions. The action receives the
+        /// history records of these versions, oldest first.
         void forEachHistory(Consumer<List<HistoryRecord>> action);
 
-        /// Returns the history records of the entry that was most recently deleted at a path, oldest first. The
-        /// path must be a result of [#deletedBelow].
+        /// Returns the history records of the entry that was most recently deleted at a path, oldest first.
+        /// The path must be a result of [#deletedBelow].
         List<HistoryRecord> lastDeleted(RelativePath path);
 
         /// Returns whether a deletion is the most recent deletion at its path.
@@ -283,16 +283,16 @@ public final class Catalog implements AutoCloseable {
         /// Returns the number of records in the journal.
         long journalLines();
 
-        /// Returns the log index after which the journal has a record of every change, unless a user has erased
-        /// the record.
+        /// Returns the log index after which the journal has a record of every change, unless a user has
+        /// erased the record.
         long journalSince();
 
         /// Returns the oldest log index for which the tree can be reconstructed. Between this index and
         /// [#journalSince], the intermediate versions of frequently saved files are missing.
         long oldestMoment();
 
-        /// Returns the time of the newest deletion that the history no longer knows because of its limit on the
-        /// total number of records. Returns 0 if the limit has not removed any deletion.
+        /// Returns the time of the newest deletion that the history no longer knows because of its limit on
+        /// the total number of records. Returns 0 if the limit has not removed any deletion.
         long forgottenDeletionMillis();
 
         PeakSizes peaks();
@@ -309,18 +309,19 @@ public final class Catalog implements AutoCloseable {
 
         /// Returns the tree as it would be without the changes after a log index.
         ///
-        /// @param since a log index of at least [#oldestMoment], or at least [#journalSince] if `node` is given
-        /// @param node if not null, only the changes of this node are undone. An entry that another node changed
-        ///     later keeps its current state
+        /// @param since a log index of at least [#oldestMoment], or at least [#journalSince] if `node` is
+        ///     given
+        /// @param node if not null, only the changes of this node are undone. An entry that another node
+        ///     changed later keeps its current state
         /// @param scope temporary storage for the differences from the current tree
         CatalogAsOf before(long since, @Nullable NodeId node, Workspace.Scope scope);
 
-        /// Returns the ids of a node's former state directories that have been replaced. The node may not rejoin
-        /// the cluster with any of these state directories.
+        /// Returns the ids of a node's former state directories that have been replaced. The node may not
+        /// rejoin the cluster with any of these state directories.
         Set<StoreId> lostStores(NodeId node);
 
-        /// Returns when an invitation expires, in milliseconds since 1970, or empty if it is unknown or already
-        /// used.
+        /// Returns when an invitation expires, in milliseconds since 1970, or empty if it is unknown or
+        /// already used.
         Optional<Long> invitedUntil(Digest secret);
 
         /// Returns the id of the state directory with which a node was most recently admitted to the cluster.
@@ -577,8 +578,8 @@ public final class Catalog implements AutoCloseable {
             return appliedIndex;
         }
 
-        /// Writes the state to a snapshot file for [#install]. The caller has to fsync the file. Any thread may
-        /// call this.
+        /// Writes the state to a snapshot file for [#install]. The caller has to fsync the file. Any thread
+        /// may call this.
         public void writeTo(Path file) throws IOException {
             SnapshotFile.write(file, pin);
         }

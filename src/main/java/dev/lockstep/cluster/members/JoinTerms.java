@@ -79,10 +79,11 @@ public record JoinTerms(Duty duty, Precedence precedence) {
     /// Returns the reason why this node may not change files, or empty if it may change them.
     public Optional<String> refusal(NodeId node) {
         return switch (duty) {
-            case WITNESS -> Optional.of(node + " is a witness and has no folder: make this change on one of the"
-                    + " servers");
-            case READER -> Optional.of(node + " is a reader and only receives changes: make this change on one of the"
-                    + " servers");
+            case WITNESS ->
+                Optional.of(node + " is a witness and has no folder: make this change on one of the" + " servers");
+            case READER ->
+                Optional.of(
+                        node + " is a reader and only receives changes: make this change on one of the" + " servers");
             case SERVER, WRITING_READER -> Optional.empty();
         };
     }

@@ -62,7 +62,8 @@ public final class KeyFile {
 
     private static DamagedFile damaged(Path file) {
         return new DamagedFile(
-                file, "this node cannot authenticate itself; run this on a healthy server: lockstep members replace"
+                file,
+                "this node cannot authenticate itself; run this on a healthy server: lockstep members replace"
                         + " NODE");
     }
 

@@ -210,7 +210,7 @@ public final class Members implements FoundingAnswers.MemberView {
         String reader = writes ? " --reader --writes" : " --reader";
         String role = witness().equals(Optional.of(node)) ? " --witness" : isReader(node) ? reader : "";
         Optional<String> advice = Optional.of("local changes on the reader " + node + " will be reverted; to replicate"
-                + " them instead, add --writes to the join command")
+                        + " them instead, add --writes to the join command")
                 .filter(_ -> isReader(node) && !writes);
         List<String> losses = member(node).isPresent() || lostStores(node).isEmpty()
                 ? remove(

@@ -55,8 +55,8 @@ public record RunRecord(
         }
 
         /// Whether both ids may describe the same mount. For ids from different mount namespaces, such as two
-        /// containers, only the devices are compared. A remount at the same path is only detected reliably if the
-        /// kernel provides unique mount ids, because ordinary mount ids are reused.
+        /// containers, only the devices are compared. A remount at the same path is only detected reliably if
+        /// the kernel provides unique mount ids, because ordinary mount ids are reused.
         boolean isSame(MountId other) {
             boolean areUnique = mount.contains("+") && other.mount.contains("+");
             List<String> own = tableAndMount(areUnique);

@@ -75,8 +75,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
     @FunctionalInterface
     interface OtherHolders {
-        /// @return those of the given contents that this server must keep, because no other server is guaranteed
-        ///     to keep them
+        /// @return those of the given contents that this server must keep, because no other server is
+        ///     guaranteed to keep them
         Set<Digest> keptHere(List<Digest> contents);
     }
 
@@ -226,8 +226,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
             this.scope = scope;
         }
 
-        /// @param wantedBytes the space that should be free afterwards, in addition to the space that is always
-        ///     kept free
+        /// @param wantedBytes the space that should be free afterwards, in addition to the space that is
+        ///     always kept free
         /// @return whether any content was pruned
         boolean run(long wantedBytes) throws IOException {
             // `allowed` is the configured limits plus the size of the folder. `kept` equals `allowed`, except
@@ -263,8 +263,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
                     });
         }
 
-        /// Prunes the lowest-ranked contents until the history is within both the configured limits (`kept`) and
-        /// the limits of the disk (`fitting`).
+        /// Prunes the lowest-ranked contents until the history is within both the configured limits (`kept`)
+        /// and the limits of the disk (`fitting`).
         ///
         /// @return the lowest rank among the remaining contents, or [Long#MAX_VALUE] if none remains
         private long shrink(Retention kept, Retention fitting) throws IOException {
@@ -289,9 +289,9 @@ final class Pruner implements AvailableSpace.Reclaimer {
             return leastWorth[0];
         }
 
-        /// Returns whether the content is the last version of a file, and no other server is guaranteed to keep a
-        /// copy. To save requests, this method also asks the peers about the next candidates, and caches the
-        /// answers.
+        /// Returns whether the content is the last version of a file, and no other server is guaranteed to
+        /// keep a copy. To save requests, this method also asks the peers about the next candidates, and
+        /// caches the answers.
         private boolean isLastCopy(Evictable one) {
             Digest content = one.content().digest();
             if (RetentionRank.isLastVersion(one.worth()) && !lastCopies.containsKey(content)) {
@@ -307,9 +307,9 @@ final class Pruner implements AvailableSpace.Reclaimer {
             return RetentionRank.isLastVersion(one.worth()) && lastCopies.getOrDefault(content, false);
         }
 
-        /// Prunes a candidate if the history still exceeds the limits. A candidate that is too young is kept, but
-        /// is subtracted from the size of the history anyway. Otherwise, a higher-ranked content would be pruned
-        /// instead.
+        /// Prunes a candidate if the history still exceeds the limits. A candidate that is too young is
+        /// kept, but is subtracted from the size of the history anyway. Otherwise, a higher-ranked content
+        /// would be pruned instead.
         ///
         /// @return false if the history is already within the limits
         private boolean thinOut(Evictable one, Retention bounds) throws IOException {
@@ -378,8 +378,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
             return age.apply(one.sinceNanos());
         }
 
-        /// Returns whether a content was already older than [#FRESH] when this pruning run began. Contents that
-        /// arrived during the run have not been ranked, and must not be pruned by rank.
+        /// Returns whether a content was already older than [#FRESH] when this pruning run began. Contents
+        /// that arrived during the run have not been ranked, and must not be pruned by rank.
         private boolean isSettled(OldContent one) {
             return age(one).minus(age.apply(begunNanos)).compareTo(FRESH) > 0;
         }

@@ -157,8 +157,8 @@ public final class Redundancy {
         private final Shortfall shortfall;
         private final long firstIndex = parts.catalog().appliedIndex();
         /// Superseded versions that are still in this node's folder. They are checked again in each call of
-        /// [#round], because an application may overwrite such a file before Lockstep has moved the file to the
-        /// history.
+        /// [#round], because an application may overwrite such a file before Lockstep has moved the file to
+        /// the history.
         private final Map<EntryId, HistoryRecord> unreplaced = new LinkedHashMap<>();
 
         private @Nullable HistoryRecord last;
@@ -167,8 +167,8 @@ public final class Redundancy {
         private long latestMillis;
 
         private long againNanos = parts.clock().getAsLong() + PASS_EVERY_NANOS;
-        /// Contents whose copy on this node was found damaged. This node fetches them again, even if rendezvous
-        /// hashing would select another server.
+        /// Contents whose copy on this node was found damaged. This node fetches them again, even if
+        /// rendezvous hashing would select another server.
         private Set<Digest> damaged = Set.of();
         /// All history records that were superseded up to this log index have been read.
         private long readIndex = -1;
@@ -181,8 +181,8 @@ public final class Redundancy {
 
         private final UnplacedContents current;
 
-        /// @param isAlone whether this server starts over without the other servers, because it has just started
-        ///     or has regained free space
+        /// @param isAlone whether this server starts over without the other servers, because it has just
+        ///     started or has regained free space
         Pass(Keepers keepers, boolean isAlone) {
             this.keepers = keepers;
             this.isAlone = isAlone;
@@ -220,8 +220,8 @@ public final class Redundancy {
 
         // --- old contents ---
 
-        /// Reads the next batch of history records. Reading restarts at the oldest record every ten minutes, and
-        /// whenever a damaged content is found.
+        /// Reads the next batch of history records. Reading restarts at the oldest record every ten minutes,
+        /// and whenever a damaged content is found.
         ///
         /// @return whether more records are waiting
         private boolean read() throws IOException, InterruptedException {
@@ -302,10 +302,10 @@ public final class Redundancy {
             }
         }
 
-        /// Queues an old content that this node does not have. After a start, this node may have lost the content
-        /// without the other servers noticing. This is assumed for the records that existed at the start, and for
-        /// the records that arrive within a minute. The latter matter if the disk was restored from a backup,
-        /// because the node then receives old records again.
+        /// Queues an old content that this node does not have. After a start, this node may have lost the
+        /// content without the other servers noticing. This is assumed for the records that existed at the
+        /// start, and for the records that arrive within a minute. The latter matter if the disk was
+        /// restored from a backup, because the node then receives old records again.
         private void addLacking(Content.File file, HistoryRecord line, long nowNanos) {
             boolean isEarlier = line.superseded().orElseThrow().by().logIndex() <= firstIndex
                     || nowNanos - beganNanos < LASTING_NANOS;

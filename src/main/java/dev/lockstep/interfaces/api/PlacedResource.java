@@ -59,8 +59,7 @@ final class PlacedResource {
             call.error(
                     HttpServletResponse.SC_GATEWAY_TIMEOUT,
                     call.clearance().isGuest()
-                            ? "the folder does not contain all changes up to log index "
-                                    + index
+                            ? "the folder does not contain all changes up to log index " + index
                             : missing.get());
         }
     }

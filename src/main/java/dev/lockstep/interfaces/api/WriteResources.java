@@ -188,9 +188,8 @@ final class WriteResources {
             case WriteResult.Stale(RelativePath path, Optional<Revision> current) ->
                 call.error(
                         HttpServletResponse.SC_PRECONDITION_FAILED,
-                        current.map(revision ->
-                                        path + " has revision " + revision + ", but the request expected a different"
-                                                + " revision or no file")
+                        current.map(revision -> path + " has revision " + revision
+                                        + ", but the request expected a different" + " revision or no file")
                                 .orElse(path + " does not exist, but the request expected an existing file"));
             case WriteResult.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
             case WriteResult.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);

@@ -38,9 +38,7 @@ final class CompleteCommand implements Callable<Integer> {
 
     private static final int NAMES_MAX = 1_000;
 
-    @Parameters(
-            paramLabel = "WORD",
-            description = "The arguments typed so far, including the incomplete last word.")
+    @Parameters(paramLabel = "WORD", description = "The arguments typed so far, including the incomplete last word.")
     private List<String> words = new ArrayList<>();
 
     @Override

@@ -163,8 +163,9 @@ public final class LastRun {
         } catch (IOException failure) {
             // The previous sync point remains recorded, so the node only has to check more files after a power
             // loss.
-            log.atWarn().addKeyValue("cause", failure.toString()).log("the sync to disk could not be recorded in the"
-                    + " state directory");
+            log.atWarn()
+                    .addKeyValue("cause", failure.toString())
+                    .log("the sync to disk could not be recorded in the" + " state directory");
         }
     }
 
@@ -174,8 +175,9 @@ public final class LastRun {
         try {
             record.write(files, home.state());
         } catch (IOException failure) {
-            log.atError().addKeyValue("cause", failure.toString()).log("the disk failure could not be recorded in the"
-                    + " state directory");
+            log.atError()
+                    .addKeyValue("cause", failure.toString())
+                    .log("the disk failure could not be recorded in the" + " state directory");
         }
     }
 

@@ -58,8 +58,9 @@ final class VolumeRecords {
                 return;
             }
         }
-        throw new VolumeRefused(VolumeRefused.Reason.NOT_READY, "the volume " + name + " could not be updated because"
-                + " of too many concurrent changes; try again");
+        throw new VolumeRefused(
+                VolumeRefused.Reason.NOT_READY,
+                "the volume " + name + " could not be updated because" + " of too many concurrent changes; try again");
     }
 
     Optional<Recorded> read(VolumeName name, Reading reading) throws IOException {

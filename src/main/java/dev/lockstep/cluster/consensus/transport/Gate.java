@@ -153,8 +153,10 @@ public final class Gate implements ServerInterceptor {
         String meantFor = headers.get(MEANT_FOR);
         if (meantFor != null && !meantFor.equals(self.store().value())) {
             return refuse(
-                    call, caller, "this address belongs to " + self.node() + ", but the call is meant for the node"
-                            + " with id " + meantFor);
+                    call,
+                    caller,
+                    "this address belongs to " + self.node() + ", but the call is meant for the node" + " with id "
+                            + meantFor);
         }
         Optional<String> misfit = misfit(headers);
         if (misfit.isPresent()) {

@@ -199,8 +199,9 @@ public final class Bootstrap {
             }
         }
         return Optional.of("waiting: no existing cluster was found. A new cluster needs " + VoterSlots.VOTERS
-                + " machines, but --with " + listed.text() + " lists fewer. To create a smaller cluster, use `lockstep"
-                + " init`")
+                        + " machines, but --with " + listed.text()
+                        + " lists fewer. To create a smaller cluster, use `lockstep"
+                        + " init`")
                 .filter(_ -> all.size() < VoterSlots.VOTERS);
     }
 

@@ -109,9 +109,10 @@ public final class Joining implements AutoCloseable {
 
     private void requireBlank() throws StartRefused {
         if (own.identity().isPresent()) {
-            throw new StartRefused(home.node() + " belongs to cluster " + own.identity().get().cluster() + " already."
-                    + " Start the node with `systemctl start lockstep` or `lockstep node`. If the node was removed"
-                    + " from that cluster and should join again, first run: rm -r " + home.state());
+            throw new StartRefused(
+                    home.node() + " belongs to cluster " + own.identity().get().cluster() + " already."
+                            + " Start the node with `systemctl start lockstep` or `lockstep node`. If the node was removed"
+                            + " from that cluster and should join again, first run: rm -r " + home.state());
         }
         if (own.marker().isPresent()) {
             throw new StartRefused("the folder " + home.folder() + " belongs to cluster "

@@ -181,9 +181,8 @@ public final class LinkSurvey {
             if (next.equals(Optional.of(voter.node()))) {
                 log.atInfo()
                         .addKeyValue("node", voter.node())
-                        .log(
-                                "transferring leadership to the administrator's chosen server, or to a server with"
-                                        + " lower latency to the majority");
+                        .log("transferring leadership to the administrator's chosen server, or to a server with"
+                                + " lower latency to the majority");
                 // If the transfer fails, a later round retries it.
                 var _ = consensus.transferLeadership(voter);
             }

@@ -109,9 +109,7 @@ public final class AccessCommand implements Callable<Integer> {
         @Parameters(paramLabel = "NAME", description = "Name of the credential.")
         private String name = "";
 
-        @Option(
-                names = "--all-folders",
-                description = "Revoke the credential for all folders of this server.")
+        @Option(names = "--all-folders", description = "Revoke the credential for all folders of this server.")
         private boolean isForAll;
 
         @Override

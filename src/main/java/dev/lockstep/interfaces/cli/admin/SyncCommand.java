@@ -144,12 +144,12 @@ public final class SyncCommand implements Callable<Integer> {
             System.out.println("committed up to log index " + report.index() + where(isEverywhere, isUp, report));
         }
         for (String server : report.absent()) {
-            System.err.println("lockstep: " + server
-                    + " does not answer. It will get the changes when it is back online");
+            System.err.println(
+                    "lockstep: " + server + " does not answer. It will get the changes when it is back online");
         }
         for (String server : report.joining()) {
-            System.err.println("lockstep: " + server
-                    + " is still joining the cluster, so this command did not wait for it");
+            System.err.println(
+                    "lockstep: " + server + " is still joining the cluster, so this command did not wait for it");
         }
         for (PathProblem file : report.changing()) {
             System.err.println("lockstep: " + (file.path().isEmpty() ? "a file" : file.path())

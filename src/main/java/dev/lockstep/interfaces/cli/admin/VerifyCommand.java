@@ -17,8 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "verify", description = "Check that all nodes have the same files and the same catalog (the replicated"
-        + " list of files), and list any differences.")
+@Command(
+        name = "verify",
+        description = "Check that all nodes have the same files and the same catalog (the replicated"
+                + " list of files), and list any differences.")
 public final class VerifyCommand implements Callable<Integer> {
     private static final Duration STEP = Duration.ofSeconds(2);
     /// The client's timeout. It is very long because the node enforces its own timeouts, which grow with the size

@@ -239,9 +239,8 @@ public final class ApiClient {
         }
         List<Candidate> announced = Candidate.announced(data == null ? Path.of("data") : data);
         if (data != null && announced.isEmpty()) {
-            throw new IOException(
-                    "no demo nodes have run in " + data.toAbsolutePath().normalize()
-                            + ". Use the same --data directory as for `lockstep demo`");
+            throw new IOException("no demo nodes have run in "
+                    + data.toAbsolutePath().normalize() + ". Use the same --data directory as for `lockstep demo`");
         }
         Path usual = Candidate.usualConfiguration();
         boolean isNamed = System.getenv("LOCKSTEP_CONFIG") != null;

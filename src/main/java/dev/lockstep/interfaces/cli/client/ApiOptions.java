@@ -24,7 +24,8 @@ public final class ApiOptions {
             description = "API address of the node to contact, as HOST:PORT (default: a node on this machine).")
     private @Nullable String api;
 
-    @Option(names = "--data",
+    @Option(
+            names = "--data",
             description = "Contact the `lockstep demo` cluster that uses this data directory (default: data).")
     private @Nullable Path data;
 
@@ -80,8 +81,9 @@ public final class ApiOptions {
                     .flatMap(file -> Folders.folder(file).stream())
                     .toList();
             throw new PathResolver.Outside(folder + " is not a folder of this server"
-                    + (known.isEmpty() ? "; specify the node with --api, --data or --config"
-                    : "; the folders of this server are " + known));
+                    + (known.isEmpty()
+                            ? "; specify the node with --api, --data or --config"
+                            : "; the folders of this server are " + known));
         }
         return meant.orElse(config);
     }

@@ -50,9 +50,8 @@ public final class VolumeOption {
         List<VolumeName> names =
                 (fitting.isEmpty() ? all : fitting).stream().map(Volume::name).toList();
         if (names.size() > 1) {
-            throw new IllegalArgumentException(
-                    "several volumes were created for Kubernetes claims named " + typed
-                            + "; specify one of these volumes: " + names);
+            throw new IllegalArgumentException("several volumes were created for Kubernetes claims named " + typed
+                    + "; specify one of these volumes: " + names);
         }
         return names.stream().findFirst().orElseThrow(() -> VolumeRefused.unknown(name));
     }

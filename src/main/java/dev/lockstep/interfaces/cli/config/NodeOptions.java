@@ -92,8 +92,8 @@ public final class NodeOptions {
                     .tunedBy(new Tuning.Fixed(ReloadableSettings.values(settings)));
         }
         if (!settings.has(SettingsTable.LISTEN)) {
-            throw new InvalidConfiguration("no listen address is configured. Add listen = \""
-                    + OwnAddress.EXAMPLE + "\" to " + file() + ", or pass --listen " + OwnAddress.EXAMPLE);
+            throw new InvalidConfiguration("no listen address is configured. Add listen = \"" + OwnAddress.EXAMPLE
+                    + "\" to " + file() + ", or pass --listen " + OwnAddress.EXAMPLE);
         }
         Address own = settings.get(SettingsTable.LISTEN);
         return member(home, own, http(), new ReloadableSettings(settings, file(), () -> readAgain(options.given())));

@@ -40,9 +40,7 @@ public final class BenchCommand implements Callable<Integer> {
                     + " ${DEFAULT-VALUE}).")
     private int edits = 1000;
 
-    @Option(
-            names = "--files",
-            description = "Number of small files in the bulk copy test (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--files", description = "Number of small files in the bulk copy test (default: ${DEFAULT-VALUE}).")
     private int files = 10_000;
 
     @Option(

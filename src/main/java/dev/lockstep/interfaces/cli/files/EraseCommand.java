@@ -64,7 +64,8 @@ public final class EraseCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean isAgreed;
 
-    @Option(names = "--json",
+    @Option(
+            names = "--json",
             description = "Print what would be erased as JSON. With --yes, the JSON also includes the result.")
     private boolean isJson;
 

@@ -35,7 +35,8 @@ public final class ListCommand implements Callable<Integer> {
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
     private String path = "";
 
-    @Option(names = "--deleted",
+    @Option(
+            names = "--deleted",
             description = "Also list the restorable deleted files in the directory and its subdirectories.")
     private boolean isDeleted;
 

@@ -17,7 +17,10 @@ record RewindText(String path, @Nullable String node) {
         BACK(Responses.Preview::back, "comes back", "come back", ""),
         OLDER(Responses.Preview::older, "is reverted", "are reverted", ""),
         MOVED(Responses.Preview::moved, "moves back", "move back", ""),
-        GONE(Responses.Preview::gone, "is deleted", "are deleted",
+        GONE(
+                Responses.Preview::gone,
+                "is deleted",
+                "are deleted",
                 "created after that time; add --keep-new to keep them"),
         LOST(
                 Responses.Preview::lost,
@@ -59,8 +62,8 @@ record RewindText(String path, @Nullable String node) {
                                 : where + " has no changes by " + node + " to revert since log index " + moment
                         : node == null
                                 ? where + " would be reverted to log index " + moment + ":"
-                                : where + " would lose the changes that " + node + " has made since log index "
-                                        + moment + ":");
+                                : where + " would lose the changes that " + node + " has made since log index " + moment
+                                        + ":");
         for (Section part : Section.values()) {
             int files = part.files.applyAsInt(plan);
             int directories = plan.directories().getOrDefault(part.key(), 0);

@@ -41,7 +41,8 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print the status of one node as JSON, as the API returns it.")
     private boolean isJson;
 
-    @Option(names = "--wide",
+    @Option(
+            names = "--wide",
             description = "Also show each node's lag, pending changes, number of files and directories, and address.")
     private boolean isWide;
 

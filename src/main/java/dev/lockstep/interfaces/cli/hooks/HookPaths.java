@@ -33,8 +33,8 @@ record HookPaths(Map<Path, String> mounted) {
             return nothing(pattern, "paths are relative to the top of the folder, and cannot contain ..");
         }
         if (pattern.equals(IgnoreRules.FILE.toString()) || pattern.equals("/" + IgnoreRules.FILE)) {
-            return nothing(pattern,
-                    "patterns never match .lockstepignore itself; omit the paths setting to watch all files");
+            return nothing(
+                    pattern, "patterns never match .lockstepignore itself; omit the paths setting to watch all files");
         }
         if (pattern.startsWith("./")) {
             return Optional.of("the path " + pattern + " matches nothing; write \"" + pattern.substring(1) + "\"");

@@ -222,8 +222,7 @@ public final class HookRunner {
         }
         ownRuns.add(Instant.now());
         if (ownRuns.size() > OWN_RUNS_MAX) {
-            String text =
-                    "paused for 5 minutes: the hook seems to trigger itself by changing its own watched files";
+            String text = "paused for 5 minutes: the hook seems to trigger itself by changing its own watched files";
             System.out.println(hook.name() + ": " + text);
             save(new HookState(state.index(), last, text, Instant.now()));
             Thread.sleep(PAUSE);

@@ -72,7 +72,8 @@ public final class PlaceCommand implements Callable<Integer> {
                     + " become the newest version.")
     private boolean isOurs;
 
-    @Option(names = "--open",
+    @Option(
+            names = "--open",
             description = "Continue even if adding the directory makes some files readable by more users.")
     private boolean isOpen;
 

@@ -256,8 +256,8 @@ public final class FoldersCommand implements Callable<Integer> {
             Path kept = file.resolveSibling(file.getFileName() + ".removed");
             Files.copy(file, kept, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
             forget(file);
-            return done("is removed from Lockstep, but its files are kept. The folder's history is in "
-                    + config.state() + ", and its configuration is saved in " + kept);
+            return done("is removed from Lockstep, but its files are kept. The folder's history is in " + config.state()
+                    + ", and its configuration is saved in " + kept);
         }
 
         /// Refuses to remove a folder that still contains a directory added with `lockstep place`. Deleting the

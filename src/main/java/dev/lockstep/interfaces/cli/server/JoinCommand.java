@@ -289,19 +289,21 @@ public final class JoinCommand implements Callable<Integer> {
                 config.folder(),
                 plan.same(),
                 plan.onlyHere(),
-                precedence == Precedence.THEIRS ? "these files are moved out of the folder"
+                precedence == Precedence.THEIRS
+                        ? "these files are moved out of the folder"
                         : "these files are copied to all other nodes",
                 plan.ignored() == 0
                         ? ""
                         : String.format(
-                                Locale.ROOT, "  %,10d  ignored by the cluster: these files are left unchanged%n",
-                                        plan.ignored()),
+                                Locale.ROOT,
+                                "  %,10d  ignored by the cluster: these files are left unchanged%n",
+                                plan.ignored()),
                 plan.different(),
                 switch (precedence) {
                     case LOG -> "the local file becomes a conflict copy next to the cluster's file";
                     case OURS -> "the local file replaces the cluster's file; the replaced file is kept in the history";
-                    case THEIRS -> "the cluster's file replaces the local file; the replaced file is moved out of"
-                            + " the folder";
+                    case THEIRS ->
+                        "the cluster's file replaces the local file; the replaced file is moved out of" + " the folder";
                 },
                 plan.missing(),
                 0);

@@ -35,8 +35,9 @@ record RepeatedSetup(NodeOptions options, NodeConfig config, Identity identity) 
             LogFormat.tell((isChanged ? changed + "; " : "") + member + ", and is being started");
             NodeRun.asInstalled(options, config, _ -> {});
         } else if (isChanged) {
-            LogFormat.tell(
-                    changed + (isStale ? "; the new settings take effect at the node's next start"
+            LogFormat.tell(changed
+                    + (isStale
+                            ? "; the new settings take effect at the node's next start"
                             : "; the new settings apply now"));
         } else {
             LogFormat.tell(LogFormat.UNCHANGED + member + (isRunning ? ", and is running" : ""));

@@ -79,8 +79,8 @@ final class ServiceReport {
         if (progress != null && progress.isIncomplete() && status.hasQuorum()) {
             return status.folder() + ": catching up, " + new CatchUpText(progress).line();
         }
-        String leader = status.leader() == null ? "no leader, so changes cannot be committed" : "leader "
-                + status.leader();
+        String leader =
+                status.leader() == null ? "no leader, so changes cannot be committed" : "leader " + status.leader();
         return status.folder() + ": " + status.entries() + " entries, " + leader
                 + (status.inSync()
                         ? ", in sync"

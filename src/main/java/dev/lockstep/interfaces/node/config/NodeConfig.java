@@ -242,9 +242,8 @@ public record NodeConfig(
                         what + " has port 0: specify a fixed port, so that the other nodes can connect");
             }
             if (!seen.add(canonical(peer.getValue()))) {
-                throw new InvalidConfiguration(
-                        "--peers assigns the address " + peer.getValue() + " to two nodes: give every node its own"
-                                + " port");
+                throw new InvalidConfiguration("--peers assigns the address " + peer.getValue()
+                        + " to two nodes: give every node its own" + " port");
             }
         }
         if (seen.contains(canonical(http))) {

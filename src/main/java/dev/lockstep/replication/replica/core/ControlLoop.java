@@ -16,8 +16,8 @@ public interface ControlLoop extends Executor, AutoCloseable {
     interface Factory {
         /// Creates a control loop.
         ///
-        /// @param work runs between the tasks, and returns the maximum number of nanoseconds until it has to run
-        ///     again
+        /// @param work runs between the tasks, and returns the maximum number of nanoseconds until it has to
+        ///     run again
         /// @param failed receives an unexpected exception, which stops the loop
         ControlLoop make(LongSupplier work, Consumer<Throwable> failed);
     }

@@ -204,11 +204,11 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
         }
 
         /// Returns all pending changes in the order in which they should be tried. The result includes the
-        /// entries for which the reconciliation plan has no step. Call this after the steps that need no ordering
-        /// have run.
+        /// entries for which the reconciliation plan has no step. Call this after the steps that need no
+        /// ordering have run.
         ///
-        /// @param lacksContent checks whether a file in an ordered directory still has to be downloaded. If so,
-        ///     the other changes in the same [OrderPass.Batch] wait too
+        /// @param lacksContent checks whether a file in an ordered directory still has to be downloaded. If
+        ///     so, the other changes in the same [OrderPass.Batch] wait too
         List<OrderPass.Turn<Lacking>> sort(Function<PendingChange<Lacking>, Optional<HoldReason>> lacksContent) {
             // A file in a directory that is being deleted can only delay changes in ordered directories. Add such
             // files only if one of those changes is pending.
@@ -273,8 +273,8 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             return slow;
         }
 
-        /// Returns whether the change may be applied to the folder now. If not, remembers why the change is held
-        /// back.
+        /// Returns whether the change may be applied to the folder now. If not, remembers why the change is
+        /// held back.
         boolean admit(OrderPass.Turn<Lacking> turn) {
             if (Objects.requireNonNull(order).decide(turn) instanceof OrderVerdict.Hold hold) {
                 hold(turn, hold);
@@ -283,7 +283,8 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             return true;
         }
 
-        /// Marks an entry as still pending, because writing it has failed or needs a further reconciliation step.
+        /// Marks an entry as still pending, because writing it has failed or needs a further reconciliation
+        /// step.
         void failed(OrderPass.Turn<Lacking> turn, HoldReason reason) {
             hold(turn, Objects.requireNonNull(order).failed(turn, reason));
         }

@@ -124,9 +124,11 @@ public final class AfterPowerLoss {
         /// A program wrote the content. The file stays in the folder and is proposed as an edit.
         EDIT,
         /// The content may be replaced, because it is part of a revision, is empty, or has been copied to the
-        /// history. This value is also used for an entirely unknown file, although such a file is never replaced.
+        /// history. This value is also used for an entirely unknown file, although such a file is never
+        /// replaced.
         REPLACED,
-        /// The content is unknown and could not be copied to the history. It is kept as a conflict copy instead.
+        /// The content is unknown and could not be copied to the history. It is kept as a conflict copy
+        /// instead.
         CONFLICT_COPY
     }
 

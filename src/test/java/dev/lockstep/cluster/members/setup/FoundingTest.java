@@ -474,8 +474,10 @@ final class FoundingTest {
                         new Peers(listed),
                         new Address("127.0.0.1", 0)));
         assertThat(scene.refusal("node3"))
-                .contains("stranger is not a member of the peers' cluster", "[node1, node2, node3]", "correct --id or"
-                        + " --peers");
+                .contains(
+                        "stranger is not a member of the peers' cluster",
+                        "[node1, node2, node3]",
+                        "correct --id or" + " --peers");
     }
 
     @Test

@@ -40,7 +40,8 @@ final class MomentTest {
     @Test
     void errorForAnInvalidTimeShowsAValidExample() {
         for (String typed : new String[] {"", "soon", "25:00", "2 fortnights", "-5"}) {
-            assertThatThrownBy(() -> Moment.parse(typed, NOW)).hasMessageContaining("write it like 184221 (a log index), 13:00");
+            assertThatThrownBy(() -> Moment.parse(typed, NOW))
+                    .hasMessageContaining("write it like 184221 (a log index), 13:00");
         }
     }
 }

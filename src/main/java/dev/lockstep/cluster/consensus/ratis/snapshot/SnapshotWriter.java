@@ -113,8 +113,9 @@ public final class SnapshotWriter {
             FailPoint.SNAPSHOT_NAMED.reach();
             written = new SingleFileSnapshotInfo(new FileInfo(target, digest), applied);
         } catch (IOException failure) {
-            log.atWarn().addKeyValue("cause", failure.toString()).log("the snapshot could not be written, so the Raft"
-                    + " log is not compacted");
+            log.atWarn()
+                    .addKeyValue("cause", failure.toString())
+                    .log("the snapshot could not be written, so the Raft" + " log is not compacted");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } finally {
