@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Handles the requests that manage API credentials, and signs browsers in.
+/// Serves the requests that create, list and remove API credentials, and the sign-in requests of browsers.
 final class AccessResources {
     private final FolderPage own;
     private final Access access;
@@ -85,10 +85,11 @@ final class AccessResources {
         call.json(Map.of("folders", folders));
     }
 
-    /// Signs a browser in with a one-time link and redirects it to the dashboard. The redirect is relative,
-    /// because a proxy may serve the dashboard under a URL prefix. The link may also contain secrets for other
-    /// folders. Each folder accepts only the secrets that it issued, so a combined link grants no more than the
-    /// separate links would.
+    /// Signs a browser in with a one-time link, and redirects the browser to the dashboard. The redirect is
+    /// relative, because a proxy may serve the dashboard under a URL prefix.
+    ///
+    /// One link may combine the sign-in secrets of several folders on this server. Each folder accepts only its
+    /// own secrets, so a combined link grants no more access than separate links would.
     void signIn(ApiCall call) throws IOException {
         HttpServletRequest request = call.request();
         HttpServletResponse response = call.response();
@@ -108,7 +109,7 @@ final class AccessResources {
         response.setHeader("Location", "./");
     }
 
-    /// Sets a session cookie if the folder of `access` accepts one of the links, and returns whether it did.
+    /// Sets a session cookie if `access` accepts one of the sign-in links. Returns true if the cookie was set.
     private static boolean signIn(Access access, List<String> links, HttpServletResponse response) {
         Optional<String> session =
                 links.stream().flatMap(link -> access.signIn(link).stream()).findFirst();

@@ -73,8 +73,8 @@ final class AdminResources {
         call.perform(() -> node.acceptDisk(call.path()));
     }
 
-    /// Fetches the missing files again. Deletions remain halted until the next scan, so the response waits up to
-    /// 5 seconds for that scan.
+    /// Restores the files that are missing from this node's folder. The node keeps reporting these files as
+    /// missing until its next scan, so the response waits up to 5 seconds for that scan.
     void restoreMissing(ApiCall call) throws IOException, InterruptedException {
         call.perform(() -> {
             node.restoreMissing();
@@ -114,7 +114,7 @@ final class AdminResources {
 
     void useOwnerNumbers(ApiCall call) throws IOException, InterruptedException {
         call.report(() -> {
-            // Refresh the versions of the members, because a member may have just been upgraded.
+            // Ask the members which Lockstep version they run, because a member may have just been upgraded.
             var _ = overview.viewWithoutReasons();
             boolean isNew = node.editing().owners().agree();
             if (!call.body(RequestBodies.UseNumbers.class).convert()) {

@@ -101,13 +101,14 @@ public final class ApiServer implements AutoCloseable {
         HttpConfiguration configuration = new HttpConfiguration();
         configuration.setSendServerVersion(false);
         configuration.setSendDateHeader(false);
-        // Disable form parsing. `curl --data-binary` labels every file as a form, so reading a request parameter
-        // would consume the body of the upload.
+        // Disable form parsing. `curl --data-binary` sends every file with the content type of an HTML form. With
+        // form parsing, reading a request parameter would therefore consume the uploaded file.
         configuration.setFormEncodedMethods();
         configuration.setRequestHeaderSize(HEADER_BYTES_MAX);
-        // The header cache would use 100 KB for each connection that sends more than one request.
+        // Disable Jetty's header cache, which would use 100 KB for each connection that is reused.
         configuration.setHeaderCacheSize(0);
-        // File names are not always valid in a URI. PathParameter decodes the paths from the raw request instead.
+        // Relax Jetty's URI checks, because they reject some valid file names. PathParameter decodes and
+        // validates the path instead.
         configuration.setUriCompliance(UriCompliance.UNSAFE);
         ServerConnector connector =
                 listen(server, address, new ServerConnector(server, 1, 1, new CountingConnections(configuration)));
@@ -179,7 +180,8 @@ public final class ApiServer implements AutoCloseable {
     private static ServerConnector secure(Server server, HttpConfiguration plain, HttpsConfig https) {
         SslContextFactory.Server tls = new RenewingTls(https);
         HttpConfiguration configuration = new HttpConfiguration(plain);
-        // Clients may connect by IP address, which the certificate does not have to contain.
+        // Disable the SNI host check, because clients may connect by an IP address that is not in the
+        // certificate.
         configuration.addCustomizer(new SecureRequestCustomizer(false));
         return new ServerConnector(
                 server, 1, 1, AbstractConnectionFactory.getFactories(tls, new CountingConnections(configuration)));
@@ -190,8 +192,8 @@ public final class ApiServer implements AutoCloseable {
         return new Address(connector.getHost(), Math.max(0, connector.getLocalPort()));
     }
 
-    /// Responds to errors of the HTTP server and to unexpected exceptions with a status and a short reason. The
-    /// response contains no internal details.
+    /// Sends the error response if Jetty rejects a request or a handler throws an unexpected exception. The
+    /// response contains a status and a short reason, but no internal details.
     private static final class PlainErrors implements Request.Handler {
         @Override
         public boolean handle(Request request, Response response, Callback callback) {

@@ -23,10 +23,12 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Dispatches each request to its [Route], after the [Authorizer] and the [AdmissionControl] have accepted it.
+/// Dispatches each request to its [Route], after the [Authorizer] and the [AdmissionControl] have accepted the
+/// request.
 ///
-/// Only PUT, DELETE, and POST with a JSON content type can change anything. This protects against cross-site
-/// request forgery, because browsers do not send such requests to another origin without a preflight request.
+/// A request can change data only if it is a PUT, a DELETE, or a POST with a JSON content type. This rule
+/// protects against cross-site request forgery, because browsers do not send such requests to another origin
+/// without a preflight request.
 final class ApiServlet extends HttpServlet {
     private static final int BODY_BYTES_MAX = 64 << 10;
     private static final Pattern JSON_TYPE = Pattern.compile("(?i)application/json\\s*(;.*)?");
@@ -84,7 +86,7 @@ final class ApiServlet extends HttpServlet {
     }
 
     /// Replaces the response with an error. If part of the response has already been sent, this method aborts the
-    /// response instead, so that the client cannot mistake it for a complete response.
+    /// response instead, so that the client cannot mistake the partial response for a complete one.
     private static void fail(HttpServletResponse response, int status, String reason) throws IOException {
         if (response.isCommitted()) {
             throw new IOException(reason);
@@ -97,8 +99,8 @@ final class ApiServlet extends HttpServlet {
         ApiCall.error(response, status, reason);
     }
 
-    /// Returns the route of the request. An unknown URL or method also gets a route and is authorized like any
-    /// other request, so that unauthenticated clients cannot discover which routes exist.
+    /// Returns the route of the request. For an unknown URL or method, returns a placeholder route that is
+    /// authorized like a real route. Unauthenticated clients therefore cannot discover which routes exist.
     private Route route(HttpServletRequest request) throws IOException {
         String uri = request.getRequestURI();
         String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 final class ChangeResources {
     private static final int LIMIT = 1_000;
     static final int LIMIT_MAX = 10_000;
-    /// The longest time that a request may wait for changes. It is shorter than the idle timeout of a connection.
+    /// The longest time that a request may wait for changes. This limit is shorter than the idle timeout of a
+    /// connection.
     static final int WAIT_SECONDS_MAX = 50;
 
     private final Node node;
@@ -84,9 +85,10 @@ final class ChangeResources {
         }
     }
 
-    /// Waits for changes after a log index. The long poll uses at most the default limit. A client that asked for
-    /// more changes then has to acquire a turn from the admission control, and the query is repeated with the
-    /// full limit.
+    /// Waits until there are changes after `index` (a long poll), and returns them.
+    ///
+    /// To save memory, the waiting query returns at most [#LIMIT] changes. If the client asked for more, this
+    /// method then acquires a permit for a large response and repeats the query with the client's limit.
     private Answer after(ApiCall call, long index, ChangeFilter filter) throws IOException, InterruptedException {
         boolean isAgreed = call.isSet("agreed");
         int limit = (int) call.number("limit", LIMIT, 1, LIMIT_MAX);
@@ -132,7 +134,8 @@ final class ChangeResources {
             return Optional.empty();
         }
         if (from != null && (path == null || !isLeft)) {
-            // The caller may see only one side of the move, so report the move as a deletion or a creation.
+            // The caller may see either the old path or the new path, but not both. The move is therefore
+            // reported as a deletion or a creation.
             what = path == null ? "deleted" : "created";
             path = path == null ? from : path;
             from = null;

@@ -12,8 +12,8 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.internal.HttpConnection;
 
 /// Creates HTTP connections that reject a request with too many header fields. Jetty limits only the total size
-/// of the headers. A 4-byte field uses over 100 bytes of heap, and a slow client could hold that memory for as
-/// long as it delays the rest of the request.
+/// of the headers. A header field of 4 bytes uses over 100 bytes of heap, and a slow client could keep that
+/// memory allocated by delaying the rest of its request.
 final class CountingConnections extends HttpConnectionFactory {
     static final int FIELDS_MAX = 100;
 

@@ -26,8 +26,8 @@ final class EraseResources {
         this.changes = node.queries().changes();
     }
 
-    /// Responds with the erasure plan, or starts the erasure. The response does not wait for the members to
-    /// finish. Clients follow the progress in the node's status.
+    /// Responds with a preview of the versions that would be erased, or starts the erasure. The response does not
+    /// wait until all members have erased their copies. Clients can follow that progress in the node's status.
     void erase(ApiCall call) throws IOException, InterruptedException {
         RelativePath path = call.path();
         RequestBodies.Erase asked = call.body(RequestBodies.Erase.class);

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// Sends the content of a file, either completely or as one byte range (RFC 9110, section 14). The file is sent
 /// as a download or for display in the browser.
 final class FileResponse {
-    /// The media types, by file extension, that are safe to display inline. Browsers do not run scripts from such
-    /// files with the origin of this node.
+    /// The media types, by file extension, that are safe to display inline. A file of these types cannot make a
+    /// browser run scripts in the origin of the dashboard.
     private static final Map<String, String> DISPLAYED = Map.ofEntries(
             Map.entry("pdf", "application/pdf"),
             Map.entry("png", "image/png"),
@@ -40,7 +40,8 @@ final class FileResponse {
 
     private FileResponse() {}
 
-    /// Sends the file. The conditional headers are evaluated first, because they do not require reading the file.
+    /// Sends the file. The conditional headers are evaluated first, because the file does not have to be read if
+    /// a condition fails.
     static void send(FileRevision file, ApiCall call) throws IOException {
         String tag = ETags.of(file.revision());
         call.response().setHeader("ETag", tag);
@@ -81,8 +82,8 @@ final class FileResponse {
         response.setContentType(type == null ? "application/octet-stream" : type);
         response.setHeader("Content-Disposition", type == null ? "attachment" : "inline");
         if (type != null) {
-            // Allow framing, because the dashboard shows the file in a frame and a browser's viewer is itself a
-            // page.
+            // Allow the dashboard to show the file in a frame. Browsers treat their built-in file viewer as a web
+            // page, so the default policy would block the viewer.
             response.setHeader("Content-Security-Policy", "frame-ancestors 'self'");
         }
         response.setHeader("Accept-Ranges", "bytes");

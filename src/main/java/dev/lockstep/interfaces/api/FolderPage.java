@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// The addresses and the access control of one folder's dashboard. The dashboards of the other folders in this
-/// process use it to link to this folder and to sign browsers in.
+/// The addresses and the access control of one folder's dashboard. One process can serve several folders, each
+/// with its own dashboard. The other dashboards use this record to link to this folder and to sign browsers in to
+/// it.
 ///
 /// @param plain supplies the bound loopback address
 /// @param secure supplies the bound HTTPS address for other machines, if HTTPS is configured
@@ -17,7 +18,7 @@ record FolderPage(String folder, Access access, Supplier<Address> plain, Supplie
 
     /// Returns the URL at which browsers reach this dashboard.
     ///
-    /// @param host the host name of this node, which is used if the address is bound to all interfaces
+    /// @param host the host name to put into the URL if the server listens on all interfaces
     String home(String host) {
         return secure.get()
                         .map(bound -> "https://"
@@ -26,16 +27,16 @@ record FolderPage(String folder, Access access, Supplier<Address> plain, Supplie
                 + "/";
     }
 
-    /// Returns the URL of this dashboard for a browser that has sent `request` to the dashboard `asked`. The URL
-    /// has the same scheme as the request.
+    /// Returns the URL with which another folder's dashboard, `asked`, links to this dashboard. The URL has the
+    /// same scheme as `request`, which the browser has sent to `asked`.
     Optional<String> url(HttpServletRequest request, FolderPage asked) {
         return bound(request)
                 .map(bound -> request.getScheme() + "://"
                         + (sharesHost(request, asked) ? request.getServerName() + ":" + bound.port() : bound) + "/");
     }
 
-    /// Returns whether the browser reaches this dashboard and `asked` under the same host name, and therefore
-    /// sends the same cookies to both.
+    /// Returns whether the browser uses the same host name for this dashboard and for the dashboard `asked`. If
+    /// so, the browser sends the same cookies to both dashboards.
     boolean sharesHost(HttpServletRequest request, FolderPage asked) {
         return bound(request)
                 .map(Address::host)

@@ -11,9 +11,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A registry of the folders of this process, with the latest status (for the metrics) and the dashboard address
-/// of each folder. Each node publishes its own status here, so that a node that hangs or is shutting down cannot
-/// block requests to another node. Thread-safe.
+/// A registry of the folders that this process replicates, with one node for each folder. The registry stores the
+/// dashboard address of each folder, and the latest status for the metrics. Each node publishes its own status
+/// here, so that a hanging node cannot block requests to another node. Thread-safe.
 public final class FolderRegistry {
     /// A node is reported as down if its latest status is older than this.
     private static final Duration AGE_MAX = Duration.ofSeconds(30);
@@ -67,8 +67,11 @@ public final class FolderRegistry {
         return List.copyOf(pages.values());
     }
 
-    /// Returns the state of all folders if `asked` belongs to the first running folder, and an empty list
-    /// otherwise. This ensures that each metric series is exported on only one port.
+    /// Returns the folders for which a node exports per-folder metrics. The node of the first running folder gets
+    /// all folders, and every other node gets an empty list. Each metric series is therefore exported on only one
+    /// port.
+    ///
+    /// @param asked the status of the node that received the request for metrics
     List<Row> rows(NodeStatus asked) {
         Map<String, Row> rows = new LinkedHashMap<>();
         for (Listed one : configured.get()) {

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the requests that read a path in the folder: file contents, archives, listings and histories. Reads
-/// are linearizable by default, and local with `?consistency=local`. In both cases the response names the log
-/// index at which the data was read.
+/// are linearizable by default. With `?consistency=local`, a read uses this node's own state, which may be stale.
+/// Every successful response contains the log index at which the data was read.
 final class HistoryResources {
     private final FolderHistory history;
     private final Archives archives;
@@ -55,7 +55,7 @@ final class HistoryResources {
                 .map(text -> PointInTimeParameter.logIndex(changes, "at", text).orElse(-1));
     }
 
-    /// Returns a successful result. For any other result, sends an error response and returns null.
+    /// Returns the result if the read succeeded. Otherwise sends an error response and returns null.
     static <T> ReadResult.@Nullable Found<T> found(ReadResult<T> looked, ApiCall call) throws IOException {
         switch (looked) {
             case ReadResult.Found<T> found -> {

@@ -33,8 +33,8 @@ import java.util.regex.Pattern;
 /// @param key the PEM file that contains the unencrypted private key in PKCS #8 format
 /// @param keys a key store with the key and the certificates from the two files
 public record HttpsConfig(Address address, Path certificate, Path key, KeyStore keys) {
-    /// The `KeyStore` API requires a password. It does not affect security, because the key store exists only in
-    /// memory.
+    /// The `KeyStore` API requires a password. The password does not affect security, because the key store
+    /// exists only in memory.
     static final String PASSWORD = "lockstep";
 
     private static final String ALIAS = "https";
@@ -69,8 +69,8 @@ public record HttpsConfig(Address address, Path certificate, Path key, KeyStore 
         }
     }
 
-    /// Opens the certificate file. A file that is not PEM is passed on unchanged, because it may be in DER
-    /// format.
+    /// Opens the certificate file. A file that is not in PEM format is returned byte for byte, because it may be
+    /// in the binary DER format.
     private static InputStream certificates(Path file) throws IOException {
         byte[] saved = Files.readAllBytes(file);
         String text = pem(saved);

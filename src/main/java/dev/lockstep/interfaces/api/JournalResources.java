@@ -43,8 +43,8 @@ final class JournalResources {
         Changes.Answer.ChangeBatch found = changes.latest(after, before, limit, filter(call));
         List<JournalLine> lines =
                 found.changes().stream().map(Changes.AgreedChange::line).toList();
-        // If the page is full, it includes erasures only back to its oldest change. Older erasures are on later
-        // pages.
+        // If this page of the journal is full, omit the erasures that are older than the oldest change on the
+        // page. Those erasures belong on later pages.
         long pageAfter = JournalLine.isFull(lines, limit) ? lines.getFirst().logIndex() : after;
         call.json(new Responses.JournalPage(
                 found.index(),
@@ -58,8 +58,8 @@ final class JournalResources {
                         .toList()));
     }
 
-    /// Returns the erasures in a range of log indexes. An erasure has no recorded path, so it appears only in the
-    /// journal of the whole folder.
+    /// Returns the erasures in a range of log indexes. The erased path is not recorded, so erasures are returned
+    /// only if the request is for the whole folder.
     private Stream<Responses.ChangeLine> erasures(ApiCall call, long after, long before) {
         if (!call.path().isRoot() || !call.parameters("only").isEmpty()) {
             return Stream.empty();

@@ -21,8 +21,8 @@ import java.util.Optional;
 /// Handles the requests that rename or copy files and directories, and that create or delete directories.
 final class PathResources {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    /// How long one request spends deleting a directory. After this time, the client is asked to repeat the
-    /// request.
+    /// The maximum time that one request spends deleting a directory tree. If the deletion takes longer, the
+    /// response asks the client to repeat the request.
     private static final Duration DELETES_FOR = Duration.ofSeconds(5);
 
     private final Node node;

@@ -13,8 +13,8 @@ final class RenewingTls extends SslContextFactory.Server {
     private static final Logger log = LoggerFactory.getLogger(RenewingTls.class);
 
     private HttpsConfig shown;
-    /// The last problem with the files that was logged, or empty. It prevents logging the same problem
-    /// repeatedly.
+    /// The last logged error about the certificate files, or an empty string. This field prevents the same error
+    /// from being logged repeatedly.
     private String problem = "";
 
     RenewingTls(HttpsConfig first) {

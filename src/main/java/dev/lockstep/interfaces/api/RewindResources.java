@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// Handles the requests to rewind a directory or the whole folder to an earlier point in time.
 final class RewindResources {
     private static final int INSUFFICIENT_STORAGE = 507;
-    /// The value of `to` that selects the point in time just before a directory was deleted. Such a rewind
-    /// restores only deleted entries.
+    /// A special value of the request field `to`. It selects the point in time just before the directory was
+    /// deleted. A rewind with this value restores only deleted entries.
     private static final String DELETION = "deletion";
 
     private final Rewinder rewinder;
@@ -43,7 +43,7 @@ final class RewindResources {
         this.overview = overview;
     }
 
-    /// Responds with the rewind plan, or performs the rewind and streams its progress as JSON lines.
+    /// Responds with a preview of the rewind, or performs the rewind and streams the progress as JSON lines.
     void rewind(ApiCall call) throws IOException, InterruptedException {
         RelativePath path = call.path();
         RequestBodies.Revert asked = call.body(RequestBodies.Revert.class);
@@ -68,7 +68,7 @@ final class RewindResources {
                 isDeletion);
         boolean isPlan = asked.plan() == null || asked.plan();
         if (!isPlan && wish.now().isPresent()) {
-            // The caller has already seen and confirmed the plan.
+            // The caller has already confirmed a preview of this rewind.
             make(wish, call);
             return;
         }

@@ -52,7 +52,7 @@ final class WriteResources {
         HttpServletRequest request = call.request();
         String upload = request.getHeader("Lockstep-Upload");
         long length = request.getContentLengthLong();
-        // A small upload needs memory only for its body and a copy of the body, so it reserves less.
+        // Reserve less memory for a small upload, which needs space only for its body and a copy of the body.
         call.load()
                 .reserve(
                         length < 0

@@ -30,7 +30,7 @@ public final class CatalogDriver implements ReplicatedState {
     private volatile Consumer<Applied> listener = _ -> {};
     private volatile long installedIndex;
 
-    /// @param syncedIndex the log index of the last sync point that an earlier run recorded; see
+    /// @param syncedIndex the log index up to which an earlier run has synced its writes to disk; see
     ///     [dev.lockstep.replication.replica.recovery.PreviousRun]
     /// @param passed receives each log index after the catalog has applied it, on the thread that applies commits
     /// @param failed receives a fatal error, after which the node must exit
@@ -41,8 +41,8 @@ public final class CatalogDriver implements ReplicatedState {
         this.failed = failed;
     }
 
-    /// Passes all later commits to the replica. The replica does not need the earlier commits, because it
-    /// compares the folder with the whole catalog when it starts.
+    /// Connects the replica, which receives every commit that is applied from now on. The replica does not need
+    /// the earlier commits, because it compares the folder with the whole catalog at startup.
     public void feeds(FolderReplica theReplica) {
         theReplica.advanced(catalog.appliedIndex());
         replica.complete(theReplica);

@@ -15,8 +15,8 @@ import java.util.function.BiPredicate;
 
 /// Selects the changes at or below a path. If patterns are given, the changed path must also match the patterns.
 public final class ChangeFilter implements BiPredicate<Catalog.View, JournalLine> {
-    /// The maximum number of entries of a moved directory that are compared with the patterns. The move of a
-    /// larger directory is always selected.
+    /// The maximum number of entries of a moved directory that are compared with the patterns. If a moved
+    /// directory has more entries, the move is assumed to match.
     private static final int COMPARED_MAX = 10_000;
 
     private final RelativePath below;
@@ -46,8 +46,8 @@ public final class ChangeFilter implements BiPredicate<Catalog.View, JournalLine
         return path.startsWith(below) && (!patterns.isAny() || patterns.isIgnored(path, isDirectory));
     }
 
-    /// Decides whether a moved directory contains a selected path. The journal records only the move of the
-    /// directory, and has no records for the entries inside it.
+    /// Returns whether a moved directory contains a path that matches this filter. The journal records only the
+    /// move of the directory, and has no records for the entries inside it.
     private boolean isAnyWantedIn(Catalog.View view, JournalLine line, RelativePath from) {
         if (!patterns.isAny()) {
             return below.startsWith(line.path()) || below.startsWith(from);

@@ -17,8 +17,9 @@ import dev.lockstep.replication.transfer.ContentSearch;
 import dev.lockstep.replication.transfer.Transfer;
 import java.time.InstantSource;
 
-/// The background tasks that maintain stored file contents. They keep old versions and the copies of reverted
-/// files on enough servers and within the configured limits, and they carry out erasures.
+/// The background tasks that maintain stored file contents. These tasks copy file versions to enough servers,
+/// prune the history and the copies of reverted files according to the configured limits, and carry out
+/// `lockstep erase`.
 record ContentUpkeep(Redundancy.Sources sources, HistoryKeeper history, HolderSurvey holders, UndoneKeeper undone) {
     /// Creates the tasks without starting them, and begins to answer the requests of peers for file contents.
     static ContentUpkeep open(

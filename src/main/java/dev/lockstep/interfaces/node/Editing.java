@@ -17,7 +17,8 @@ import dev.lockstep.replication.replica.FolderReplica;
 import dev.lockstep.replication.transfer.ContentSearch;
 import java.util.function.BooleanSupplier;
 
-/// The services that change files on request. They create proposals directly, without a scan of the folder.
+/// The services that change files for API requests. These services propose their changes directly to the cluster,
+/// without a scan of the folder.
 public record Editing(
         Edits edits,
         Uploads uploads,

@@ -9,11 +9,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// Decides whether the folder has caught up. The folder must contain the files that were committed when the node
-/// started, and the files of the last installed snapshot.
+/// Decides whether this node's folder has caught up with the cluster. The folder must contain the files that were
+/// already committed when the node started. If the node has installed a Raft snapshot, the folder must also
+/// contain the files of that snapshot.
 ///
-/// Entries that the node cannot place are not required. Later commits are not required either, because a busy
-/// folder would otherwise never catch up. Thread-safe.
+/// Entries that the node cannot write to the folder are not required. Later commits are not required either,
+/// because a busy folder would otherwise never catch up. Thread-safe.
 public final class FolderCatchUp {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
@@ -32,7 +33,7 @@ public final class FolderCatchUp {
         this.replica = replica;
     }
 
-    /// Returns whether the required files are placed and the whole folder has been scanned since the node
+    /// Returns whether the folder has caught up (see [#hasFiles]), and has been scanned completely since the node
     /// started.
     ///
     /// @throws java.util.concurrent.CompletionException if the control loop does not answer in time
@@ -46,7 +47,8 @@ public final class FolderCatchUp {
         return isScanned;
     }
 
-    /// Returns whether the required files are placed, regardless of the first scan.
+    /// Returns whether the folder contains the files that were committed before the node started, and the files
+    /// of the last installed snapshot. The first scan does not have to be finished.
     ///
     /// @throws java.util.concurrent.CompletionException if the control loop does not answer in time
     boolean hasFiles() {
@@ -58,13 +60,13 @@ public final class FolderCatchUp {
         if (reachedIndex.get() < wanted && await(replica.hasPlaced(wanted))) {
             reachedIndex.accumulateAndGet(wanted, Math::max);
         }
-        // While deletions are halted, the missing files wait for an administrator. Like entries that cannot be
-        // placed, they do not prevent the node from catching up.
+        // If the node has halted deletions because many files are missing, an administrator has to decide about
+        // these files. The node is treated as caught up in the meantime.
         return reachedIndex.get() >= wanted || await(replica.status()).deletionsHalted() != null;
     }
 
-    /// Waits for an answer from the control loop. A timeout completes the future, which makes the control loop
-    /// drop the request.
+    /// Waits for an answer from the control loop. On a timeout, the future is completed with an exception, so
+    /// that the control loop drops the request.
     static <T> T await(CompletableFuture<T> request) {
         return request.orTimeout(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();

@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Asks each server which file contents would have too few copies if a given voter left the cluster, and answers
-/// the same request from other nodes. Thread-safe.
+/// Checks whether a voter can leave the cluster safely. Asks each server which file contents would have too few
+/// copies without that voter. This class also answers the same question for other nodes. Thread-safe.
 public record HolderSurvey(NodeId self, PeerLink link, ContentSearch search, HistoryKeeper keeper)
         implements Departure.Survey {
     public static final String WITHOUT = Transfer.PREFIX + "without";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    /// The error with which an older version answers if it does not support this call.
+    /// The error message that a peer returns if its Lockstep version is too old to support the [#WITHOUT] call.
     private static final String UNKNOWN_CALL = "no such call: " + WITHOUT;
 
     @Override

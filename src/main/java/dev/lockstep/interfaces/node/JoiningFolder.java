@@ -8,8 +8,9 @@ import java.io.IOException;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/// The folder of a node that is joining the cluster. The folder is complete once it contains the cluster's files
-/// and the node has processed the files that were already in the folder.
+/// The folder of a node that is joining the cluster. The folder is complete when two conditions are met: the
+/// cluster's files have been written to the folder, and the node has processed the files that the folder
+/// contained before the join.
 ///
 /// @param precedence decides whether this node's files or the cluster's files win where they differ
 /// @param caughtUpIndex supplies the commit index at the time the node started; empty until the node has caught
@@ -20,12 +21,12 @@ public record JoiningFolder(Precedence precedence, Supplier<OptionalLong> caught
 
     @FunctionalInterface
     public interface End {
-        /// @return the precedence that applies after the node has joined
+        /// @return the rule that decides, after the join, whether this node's files or the cluster's files win
         Precedence record() throws IOException;
     }
 
     /// Returns whether the folder is complete, so that the node may become a voter. The node does not wait for
-    /// entries that cannot be placed, or for commits that were made after it caught up.
+    /// entries that cannot be written to the folder, or for commits that were made after the node caught up.
     @Override
     public boolean hasPlacedAll() {
         OptionalLong logIndex = caughtUpIndex.get();

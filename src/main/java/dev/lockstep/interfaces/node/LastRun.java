@@ -22,8 +22,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Maintains the run record, from which the next start of the node learns whether writes may have been lost. A
-/// worker thread of the folder calls this class while the node runs, and the closing thread calls it at shutdown.
+/// Maintains the run record, a file in the state directory. At its next start, the node reads this file to learn
+/// whether writes may have been lost, for example in a power loss. While the node runs, a worker thread of the
+/// folder calls this class. At shutdown, the thread that closes the node calls it.
 public final class LastRun {
     /// A generous upper bound on how far the timestamps of a file system can lag behind the system clock.
     private static final long MARGIN_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -56,7 +57,8 @@ public final class LastRun {
         this.powerLoss = powerLoss;
     }
 
-    /// Reads the record of the previous run, and durably writes the record of this run.
+    /// Reads the run record that the node's previous run left in the state directory, and durably replaces it
+    /// with a record for this run.
     static LastRun follow(NodeHome home, Machine machine, DurableFiles files, InstantSource clock) throws IOException {
         Optional<RunRecord> before = RunRecord.read(home.state());
         RunRecord now = RunRecord.begun(machine, UniqueMounts::of, home, before);
@@ -80,15 +82,15 @@ public final class LastRun {
         return new LastRun(home, files, clock, now, lastNanos, wasKilled, loss);
     }
 
-    /// Returns the current time. If the clock is behind the last write of the previous run, returns a time after
-    /// that write instead.
+    /// Returns the current time. If the clock shows a time before the last write of the previous run, returns a
+    /// time shortly after that write instead.
     private static long latestNanos(InstantSource clock, long lastNanos) {
         long nowNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
         return nowNanos > lastNanos ? nowNanos : lastNanos + MARGIN_NANOS;
     }
 
-    /// Returns the latest time at which a lost write can have been made. Later changes are safe, because they
-    /// were made after the machine booted or after an earlier run recorded the loss.
+    /// Returns the end of the period in which writes may have been lost. Files that were changed after this time
+    /// are intact, because the machine had already rebooted or an earlier run had already recorded the loss.
     private static long lossNanos(Machine machine, RunRecord before, NodeHome home, long nowNanos, long lastNanos)
             throws IOException {
         boolean hasBooted = System.getProperty(Machine.BOOT_ID) == null
@@ -105,7 +107,7 @@ public final class LastRun {
     }
 
     /// Records that the state directory was restored from a backup. The node must then check every write since
-    /// the last sync point of the backup.
+    /// the last sync to disk that the backup records.
     void markRestored() throws IOException {
         record = record.doubted();
         record.write(files, home.state());
@@ -114,9 +116,9 @@ public final class LastRun {
         powerLoss = Optional.of(PowerLoss.of(record.syncedIndex(), record.syncedMillis(), beforeNanos));
     }
 
-    /// Returns whether the recovery from lost writes is still incomplete. The recovery ends with the next sync
-    /// point. If the process is killed before then, the next start lets the log override the folder again, which
-    /// can restore files that users have deleted.
+    /// Returns whether the recovery from lost writes is still incomplete. The recovery ends when the node next
+    /// records a sync to disk. If the process is killed before then, the next start repeats the recovery. A
+    /// repeated recovery can restore files that users have deleted in the meantime.
     boolean isRecovering(long handledIndex) {
         RunRecord now = record;
         return now.isRecovering() && handledIndex > now.syncedIndex();
@@ -161,14 +163,15 @@ public final class LastRun {
         try {
             record.write(files, home.state());
         } catch (IOException failure) {
-            // The previous sync point remains recorded, so the node only has to check more files after a power
-            // loss.
+            // This failure is harmless. The previous sync remains recorded, so the node merely checks more files
+            // after a power loss.
             log.atWarn().addKeyValue("cause", failure.toString()).log("the sync to disk could not be recorded in the"
                     + " state directory");
         }
     }
 
-    /// Makes the next run check every write since the last sync point, because a disk may have lost writes.
+    /// Records that a disk may have lost writes. The next run of the node then checks every write since the last
+    /// sync to disk.
     private synchronized void doubt() {
         record = record.doubted();
         try {

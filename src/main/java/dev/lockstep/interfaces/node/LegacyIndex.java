@@ -28,13 +28,14 @@ import org.slf4j.LoggerFactory;
 
 /// Converts a folder index from the format of the earliest builds to the current format.
 ///
-/// The old format has one record for each catalog entry, which names the parent entry. The current format has one
-/// record for each file on disk. Both formats store the revision that is in the folder, so a file that was edited
-/// before the conversion keeps its base revision.
+/// The old format has one record for each catalog entry, and each record refers to its parent entry. The current
+/// format has one record for each file on disk. Both formats store which revision of a file is in the folder. The
+/// node therefore still knows which revision a local edit is based on, even if the edit was made before the
+/// conversion.
 final class LegacyIndex {
     private static final byte BY_ENTRY = 'e';
-    /// The size of an encoded file identity. The current format stores values of this size under the keys where
-    /// the old format stores whole records.
+    /// The size of an encoded inode identity. The size of a value reveals the format of the index: under the same
+    /// keys, the current format stores inode identities and the old format stores whole records.
     private static final int INODE_BYTES = 4 * Long.BYTES;
     /// The old format encodes the kind of a file as an index into this list.
     private static final List<Kind> KINDS = List.of(Kind.SPECIAL, Kind.FILE, Kind.DIRECTORY, Kind.SYMLINK);
@@ -95,7 +96,7 @@ final class LegacyIndex {
         });
     }
 
-    /// Converts one record.
+    /// Converts one folder index record from the old format to the current format.
     ///
     /// @return null if a parent directory has no record
     private @Nullable IndexRecord record(Held held) {
@@ -122,8 +123,8 @@ final class LegacyIndex {
         if (directories.containsKey(id)) {
             return directories.get(id);
         }
-        // The null entry stops the recursion if directories contain each other, which can happen after a power
-        // loss.
+        // After a power loss, the old index can contain a cycle of parent directories. Caching null first stops
+        // the recursion in that case.
         directories.put(id, null);
         byte[] value = store.get(ByteBuffer.allocate(1 + Long.BYTES)
                 .put(BY_ENTRY)
@@ -140,8 +141,8 @@ final class LegacyIndex {
         return directories.get(id);
     }
 
-    /// Fills in the device and the group from the file on disk. Old records contain the kernel's device number,
-    /// which the current format does not use, and they contain no group.
+    /// Returns the stat data of an old record, with the device and the group taken from the file on disk. Old
+    /// records contain no group, and identify the device differently than the current format does.
     private Stamp completed(Stamp old, RelativePath path) {
         long device = 0;
         int group = 0;

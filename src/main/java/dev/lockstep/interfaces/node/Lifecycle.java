@@ -56,9 +56,9 @@ final class Lifecycle implements AutoCloseable {
         toClose.push(task);
     }
 
-    /// Closes all components on a separate thread. An interrupt closes the file channels that its thread is
-    /// using, and the thread that stops the node may be interrupted twice. On that thread the clean shutdown
-    /// might not be recorded, and the next start would assume that writes were lost.
+    /// Closes all components on a separate thread that is never interrupted. The calling thread may be
+    /// interrupted again during the shutdown, and an interrupt closes any file channel that the thread is using.
+    /// The clean shutdown might then not be recorded, and the next start would assume that writes were lost.
     @Override
     public void close() {
         Thread closing = Thread.ofPlatform().name("stop").start(this::closeAll);

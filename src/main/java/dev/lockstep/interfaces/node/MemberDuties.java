@@ -19,12 +19,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// The background tasks that maintain the membership of a running node. They announce the node's address, promote
-/// the node to voter, and renew its key. For `lockstep up`, they also invite machines that know the shared
-/// secret, and they grant or request the vote when the cluster has too few voters.
+/// the node to voter, and renew its key. In a cluster that was set up with `lockstep up`, the tasks also invite
+/// machines that know the shared secret, and turn non-voting members into voters when the cluster has too few
+/// voters.
 record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
     /// Starts the tasks.
     ///
-    /// @return the promotion of this node to a full member; a founding node is a full member from the start
+    /// @return the object that tracks whether this node has finished joining; a node that founded the cluster has
+    ///     joined from the start
     Promotion begin(Replication replication, HolderSurvey holders) throws IOException {
         NodeConfig config = run.config();
         Lifecycle life = run.life();
@@ -32,7 +34,8 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
         Member self = endpoint.self();
         if (config.hasKeys()) {
             config.secret().flatMap(Secret::problem).ifPresent(problem -> life.tell("warning: " + problem));
-            // A reader announces its address only to the voters, from which the other readers learn it.
+            // A reader (a non-voting member) announces its address only to the voters. The other readers learn
+            // the address from the voters.
             PeerQuestions questions = agreement.questions();
             Supplier<List<NodeId>> told =
                     terms.duty().isReader() ? agreement.withWitness()::addressees : questions::others;
@@ -71,8 +74,8 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
 
     /// Begins to answer the calls that `lockstep up` needs.
     ///
-    /// @return the loop that asks the leader to make this node a voter when a vote is vacant; the loop ends
-    ///     immediately on a node that does not apply for a vote
+    /// @return a loop that asks the leader to make this node a voter when the cluster has too few voters. The
+    ///     loop ends immediately if this node is not a candidate for that promotion.
     private Periodic.Round seat(BootstrapAnswers answers, Promotion promotion) {
         NodeConfig config = run.config();
         PeerPort port = endpoint.port();

@@ -72,7 +72,8 @@ public final class Node implements AutoCloseable {
     private final Readiness readiness = new Readiness(System::nanoTime);
     private final FolderCatchUp catchUp;
     private final CatchUpProgress progress = new CatchUpProgress(System::nanoTime);
-    /// A warning if this process cannot take the kernel's file leases; see [LeasePermission#lack].
+    /// The warning to show if this process may not take file leases, or empty if there is no problem; see
+    /// [LeasePermission#lack].
     private final Optional<String> noLeases;
 
     /// Starts a node, and returns when the node takes part in the cluster. If the cluster has not been founded
@@ -130,13 +131,13 @@ public final class Node implements AutoCloseable {
         this.promotion = new MemberDuties(run, endpoint, agreement).begin(replication, upkeep.holders());
     }
 
-    /// Stops the node because of a fatal error in a component outside of it, such as the API server.
+    /// Stops the node because of a fatal error in an external component, such as the API server.
     public void fail(Throwable cause) {
         run.life().fail(cause);
     }
 
-    /// Returns whether a node failed because it was removed from its cluster. In that case its disk is healthy,
-    /// so the node can shut down cleanly.
+    /// Returns whether a node failed because it was removed from its cluster. In that case the node's disk is
+    /// healthy, so the node can shut down cleanly.
     public static boolean isRemoval(Throwable cause) {
         return cause instanceof RemovedFromCluster;
     }
@@ -184,7 +185,8 @@ public final class Node implements AutoCloseable {
         return agreement.questions();
     }
 
-    /// Registers a service for the calls from other members whose method name begins with `prefix`.
+    /// Registers a service for remote calls from other members. The service receives each call whose method name
+    /// begins with `prefix`.
     public void serve(String prefix, PeerCalls.Service service) {
         endpoint.port().serve(prefix, service);
     }
@@ -201,7 +203,8 @@ public final class Node implements AutoCloseable {
         agreement.driver().listens(listener);
     }
 
-    /// Proposes the deletions that were halted, after an administrator has confirmed them.
+    /// Replicates the deletions that the node has held back as a safety measure. Call this when an administrator
+    /// has confirmed the deletions.
     public void resumeDeletions() throws IOException {
         if (status().olderFolder()) {
             throw new IOException("the folder of " + id() + " was restored to an older state: run either lockstep"
@@ -220,8 +223,8 @@ public final class Node implements AutoCloseable {
         replica.repairs().rollBack();
     }
 
-    /// Restores the missing files whose deletion was halted. If the folder was restored to an older state, brings
-    /// the folder up to date.
+    /// Fetches the files that are missing from the folder, instead of replicating their deletion. If the folder
+    /// was restored to an older state, brings the folder up to date.
     public void restoreMissing() throws IOException {
         NodeStatus status = status();
         if (status.missing() == 0 && !status.olderFolder()) {
@@ -232,8 +235,8 @@ public final class Node implements AutoCloseable {
         replica.repairs().restoreMissing();
     }
 
-    /// Accepts the disk that is currently mounted at a directory as the replacement for the previous disk. If no
-    /// disk is mounted, accepts the plain directory.
+    /// Confirms that the disk at a mount point inside the folder was replaced on purpose. If no disk is mounted
+    /// at `directory`, the node treats the path as an ordinary directory from then on.
     public void acceptDisk(RelativePath directory) {
         replica.repairs().acceptDisk(directory);
     }
@@ -296,8 +299,8 @@ public final class Node implements AutoCloseable {
         return replica.times().longestTask().get();
     }
 
-    /// Returns how often file contents were transferred by individual calls because a stream could not be opened
-    /// or failed.
+    /// Returns how many file transfers fell back to remote procedure calls, because the streaming connection
+    /// failed or could not be opened.
     public long streamFallbacks() {
         return replication.transfer().streamFallbacks();
     }

@@ -13,7 +13,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Connects the network links of a node to its rate limits, its file transfers and its status. Thread-safe.
+/// Applies the bandwidth limits to the network links between this node and its peers, and reports the state of
+/// these links. Thread-safe.
 public final class NodeLinks {
     private static final Duration LOST_LATELY = Duration.ofSeconds(45);
 

@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Converts the entries that were committed before the cluster switched to numeric owners. Each entry gets the
-/// user id, the group id and the setgid and sticky bits that its file has on this node. Thread-safe.
+/// Converts the owners of existing catalog entries from names to numeric ids, after the cluster has switched to
+/// numeric owners. The user id, the group id and the setgid and sticky bits of each entry are taken from the file
+/// on this node. Thread-safe.
 public final class OwnerConversion {
     private static final int PAGE = 256;
     private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(60);
@@ -33,8 +34,8 @@ public final class OwnerConversion {
     private final Owners owners;
 
     /// @param converted the number of entries that were changed
-    /// @param left the number of entries that were not converted, because their owner is not set on this node or
-    ///     because they are being changed
+    /// @param left the number of entries that were not converted, because the file on this node does not have the
+    ///     recorded owner, or because the entry is being changed
     public record Counts(long converted, long left) {}
 
     OwnerConversion(Catalog catalog, FolderIndex index, FolderReplica replica) {

@@ -11,8 +11,9 @@ import dev.lockstep.cluster.members.JoinTerms;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/// Filters the proposals of a node that is not allowed to change files. A reader may only propose history records
-/// for the local changes that it has reverted, and a witness may propose nothing.
+/// Filters the proposals of a node that is not allowed to change files. A witness may propose nothing. A reader
+/// (a read-only member) reverts local changes, and may only propose the history records for these reverted
+/// changes.
 record ReaderGate(JoinTerms terms, NodeId node, Consensus consensus) {
     /// Forwards a command to [Consensus#propose], or returns a failed future if this node may not propose the
     /// command.
@@ -23,9 +24,9 @@ record ReaderGate(JoinTerms terms, NodeId node, Consensus consensus) {
                 .orElseGet(() -> consensus.propose(command));
     }
 
-    /// Returns whether a command only adds history records for reverted changes. [Change#nothing] is also
-    /// allowed, because it replaces such a record if a member with an older version has appeared since the record
-    /// was queued.
+    /// Returns whether a command only adds history records for reverted changes. The no-op [Change#nothing] is
+    /// also accepted. A queued history record is replaced with that no-op if a member turns out to run a version
+    /// that is too old for the record.
     static boolean changesNoEntry(Bytes command) {
         return CommandCodec.decode(command).orElse(null) instanceof Command.Propose(Proposal proposal)
                 && proposal.changes().stream()

@@ -26,10 +26,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
-/// The replication subsystem of a node: the control loop of the folder, the watch that wakes the loop, and the
-/// transfer of file contents.
+/// The replication subsystem of a node: the control loop of the folder, the inotify watch that wakes the loop,
+/// and the transfer of file contents.
 ///
-/// @param start the sequence number of this start of the node
+/// @param start a number that increases each time the node starts
 record Replication(
         FolderReplica replica,
         FolderWatch watch,
@@ -80,8 +80,8 @@ record Replication(
                 transfer,
                 log,
                 members.formats()::encode);
-        // The replica and the watch refer to each other. A future breaks the cycle, which is safe because neither
-        // calls the other before both have started.
+        // The replica and the watch refer to each other. The replica therefore gets the watch through a future.
+        // This is safe, because neither object calls the other before both have started.
         CompletableFuture<FolderWatch> later = new CompletableFuture<>();
         FolderReplica replica = replica(run, storage.stores(), link, later::resultNow);
         FolderWatch watch = life.add(FolderWatch.open(

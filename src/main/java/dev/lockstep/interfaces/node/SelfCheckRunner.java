@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 final class SelfCheckRunner implements AutoCloseable {
     private static final String FILE = "check";
     private static final int BUFFER_BYTES = 1 << 16;
-    /// The node is treated as busy if more than this number of changes are in progress. Fewer changes are normal
-    /// load.
+    /// The self-check treats the node as busy if more than this number of changes are in progress. A smaller
+    /// number is normal load.
     private static final int BUSY_MIN = 100;
     private static final long ASK_EVERY_NANOS = Duration.ofSeconds(5).toNanos();
     private static final Duration AFTER_FAILURE = Duration.ofMinutes(1);
@@ -117,8 +117,9 @@ final class SelfCheckRunner implements AutoCloseable {
         return wasBusy;
     }
 
-    /// Returns the unexplained differences between the folder and the catalog. Entries that are pending or cannot
-    /// be replicated are left out, because the status already lists them with a reason.
+    /// Returns the differences between the folder and the catalog that have no known cause. Entries that are
+    /// pending or cannot be replicated are omitted, because the node's status already lists these entries with a
+    /// reason.
     private List<String> differences() {
         ReplicaStatus now = replica.status().join();
         List<String> explained = Stream.concat(
@@ -196,7 +197,7 @@ final class SelfCheckRunner implements AutoCloseable {
         try {
             CheckedFile.write(files, state, FILE, progress);
         } catch (IOException failure) {
-            // Without the saved progress, the next run only repeats a part of the self-check.
+            // This failure is harmless. After a restart, the node merely repeats a part of the self-check.
             log.atWarn()
                     .addKeyValue("cause", failure.toString())
                     .log("the progress of the self-check could not be saved");

@@ -21,7 +21,8 @@ import java.util.Optional;
 /// Everything that a node stores on disk, except for its Raft log.
 record Storage(FolderStores stores, NativeFolderRoot folder, StagingDirectory staging, MarkerKeeper keeper) {
 
-    /// Opens the stores, and removes the files that the previous run left incomplete.
+    /// Opens the folder, the catalog, the folder index and the stored file contents, and removes the files that
+    /// the previous run left incomplete.
     static Storage open(ThisRun run, Identity identity) throws StartRefused, IOException {
         NodeConfig config = run.config();
         StateDirectory directory = run.directory();
@@ -65,8 +66,8 @@ record Storage(FolderStores stores, NativeFolderRoot folder, StagingDirectory st
         return stores.contents();
     }
 
-    /// Checks the marker again in the opened folder. The earlier check read the marker by its path, and the path
-    /// may lead to a different directory by now.
+    /// Checks that the opened folder has the marker that identifies it as a Lockstep folder. An earlier check has
+    /// read the marker by path, but the path may lead to a different directory by now.
     private static void requireMarker(NativeFolderRoot folder, NodeConfig config) throws IOException, StartRefused {
         if (!folder.isMarked()) {
             throw StartRefused.forNow("the Lockstep marker of the folder " + config.folder() + " disappeared while the"

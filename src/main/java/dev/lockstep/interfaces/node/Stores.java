@@ -16,8 +16,8 @@ import java.util.Comparator;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Opens a node's catalog and folder index. A damaged store is moved aside and never used again. The catalog is
-/// then rebuilt from the last snapshot and the log, and the folder index is rebuilt from the folder and the
+/// Opens a node's catalog and folder index. If either database is damaged, it is moved aside and rebuilt. The
+/// catalog is rebuilt from the last snapshot and the log. The folder index is rebuilt from the folder and the
 /// catalog.
 record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<String> tell) {
     private static final String ASIDE = ".damaged";

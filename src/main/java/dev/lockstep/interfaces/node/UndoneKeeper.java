@@ -22,17 +22,18 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Maintains the copies of reverted (undone) files in the background. It counts the copies, prunes them if
-/// `undone-age` is set, fetches missing base revisions, and logs summaries. A single thread runs the rounds.
+/// Maintains the copies that a read-only node saves when it reverts (undoes) local changes. This class counts the
+/// copies, prunes them if `undone-age` is set, and logs summaries. It also fetches any missing base revision,
+/// which is the revision that the reverted change had modified. A single background thread calls [#round].
 final class UndoneKeeper {
-    /// The node logs an error if the copies exceed this size or the file count below. It does not delete copies
-    /// to stay within these limits.
+    /// The node logs an error if the copies exceed this size or the file count below. The node does not delete
+    /// copies to stay within these limits.
     static final long BYTES_MAX = 1L << 30;
 
     static final long FILES_MAX = 100_000;
 
     private static final Duration PAUSE = Duration.ofSeconds(10);
-    /// The pause after a round is at least this many times as long as the round took.
+    /// The minimum ratio between the pause after a call of [#round] and the duration of that call.
     private static final int PAUSE_FACTOR = 200;
 
     private static final Duration SUMMARY_EVERY = Duration.ofMinutes(10);
@@ -46,11 +47,11 @@ final class UndoneKeeper {
     private final Fetcher bases;
     private final LongSupplier clock;
 
-    /// The base revisions that were already fetched. Each base is fetched only once per run, because the history
-    /// may prune it later like any other old version.
+    /// The base revisions of reverted files that this process has already fetched. A revision is fetched only
+    /// once. Otherwise the node would fetch it again whenever it is pruned from the history.
     private final Set<Content.File> asked = new HashSet<>();
-    /// The base revisions that were missing in the previous round. A base is fetched only if it is missing in two
-    /// consecutive rounds, because it is also briefly missing while its file is being placed again.
+    /// The base revisions that were missing in the previous call of [#round]. A revision is fetched only if it is
+    /// missing twice in a row, because it is also briefly missing while the node writes it back to the folder.
     private Set<Content.File> lacking = Set.of();
 
     private long loggedChanges;
@@ -108,7 +109,7 @@ final class UndoneKeeper {
                 directory.toString());
     }
 
-    /// @return the pause before the next round
+    /// @return the pause before the next call of this method
     Optional<Duration> round() {
         long beganNanos = clock.getAsLong();
         Duration pause = PAUSE;

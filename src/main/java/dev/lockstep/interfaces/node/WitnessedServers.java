@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Lets a witness query the servers about the file contents that they hold.
+/// Lets a witness ask the servers which file contents each server stores.
 ///
 /// @param questions sends requests to the servers only, not to the witness
 record WitnessedServers(PeerQuestions questions, ContentSearch search, Catalog catalog)
@@ -47,8 +47,8 @@ record WitnessedServers(PeerQuestions questions, ContentSearch search, Catalog c
         return havePlaced(0);
     }
 
-    /// Returns whether all servers have placed the commits up to a log index. Always returns false if there is
-    /// only one server, because the witness then holds the second copy of each file.
+    /// Returns whether all servers have written the commits up to a log index to their folders. Always returns
+    /// false if there is only one server, because the witness then holds the second copy of each file.
     private boolean havePlaced(long logIndex) throws InterruptedException {
         Map<NodeId, Bytes> answers = questions.answers(
                 Barrier.PLACED, Bytes.utf8(logIndex + " " + PATIENCE.toMillis()), PATIENCE.plusSeconds(1));

@@ -1,5 +1,5 @@
-/// Assembles one node from the packages below it, and starts and stops the node. In: a
-/// [dev.lockstep.interfaces.node.config.NodeConfig]. Out: a running node, which also reports its status.
+/// Assembles one node from the lower layers of the program, and starts and stops the node. The input is a
+/// [dev.lockstep.interfaces.node.config.NodeConfig]. The output is a running node, which also reports its status.
 ///
 /// May use `catalog`, `catalog.records`, `catalog.rocksdb`, `catalog.store`, `consensus`, `consensus.ratis`,
 /// `consensus.transport`, `content`, `content.space`, `edit`, `erase`, `folder`, `folder.metadata`, `ignore`,

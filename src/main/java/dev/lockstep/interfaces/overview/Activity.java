@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Summarizes file changes for the event stream, with one line for each node, kind of change and directory.
+/// Summarizes file changes for the event stream, with one line for each combination of node, kind of change and
+/// directory.
 final class Activity {
     static final int LINES_MAX = 40;
 

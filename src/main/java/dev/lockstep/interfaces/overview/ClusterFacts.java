@@ -54,7 +54,8 @@ record ClusterFacts(
         return with(members.stream().map(MemberFacts::withoutReasons).toList());
     }
 
-    /// Returns a copy without the readers that do not respond, because a reader may be offline for weeks.
+    /// Returns a copy that omits the readers (non-voting members) that do not respond. It is normal for a reader
+    /// to be offline for weeks.
     ClusterFacts present() {
         return with(those(member -> member.isAnswering() || !isReader(member)));
     }
@@ -104,8 +105,8 @@ record ClusterFacts(
                 .sum();
     }
 
-    /// Returns whether every responding voter has finished counting, and has found no file version that is stored
-    /// on too few servers.
+    /// Returns whether every file version is known to be stored on a majority of the servers. The result is false
+    /// while a responding voter is still counting the copies.
     boolean areAllHeld() {
         return tooFewHolders() == 0
                 && those(member -> member.votes()
@@ -129,9 +130,9 @@ record ClusterFacts(
                 .orElse(0);
     }
 
-    /// Returns whether changes have been pending on a member for a minute without any data being transferred. A
-    /// file that waits because an application is writing to it is not a stall. Calls that time out because a
-    /// member is offline are not a stall either.
+    /// Returns whether replication is stalled on a member, which means that changes have been pending for a
+    /// minute without any data transfer. A delay is not a stall if an application is still writing the file, or
+    /// if calls time out because another member is offline.
     boolean isStalled(MemberFacts member) {
         boolean isSending = members.stream()
                 .flatMap(other -> other.report().getIncomingList().stream())
@@ -145,10 +146,11 @@ record ClusterFacts(
                 && (member.report().getAppliedIndex() < committed() || losesCalls);
     }
 
-    /// Returns the members that are treated as responding, but did not answer the latest status request in time.
+    /// Returns the slow members. These members are considered online, but did not answer the latest status
+    /// request in time.
     List<MemberFacts> late() {
-        // Compare with the time of this node's own report, because waiting for a slow member delays the whole
-        // view.
+        // Measure lateness from the time of this node's own report, not from the current time. Otherwise the wait
+        // for one slow member would make the reports of all members look late.
         long askedMillis = those(member -> member.node().equals(node)).stream()
                 .mapToLong(MemberFacts::heardMillis)
                 .findFirst()

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 /// How far back the history reaches on all servers, in the form that the API returns. An individual server may
 /// keep older versions. Times are in milliseconds since 1970, or 0 if no server has reported a time.
 ///
-/// @param completeSince the earliest time to which a rewind is not affected by pruned versions
+/// @param completeSince the earliest time to which the folder can be rewound without needing a pruned version
 /// @param deletedSince the time since which the last version of every deleted or overwritten file is kept
 /// @param warnings one warning for each limit that caused early pruning, and one for unfinished erasures
 public record ClusterHistory(long completeSince, long deletedSince, List<String> warnings) {

@@ -40,18 +40,18 @@ public final class ClusterOverview implements AutoCloseable {
 
     private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
-    /// How long a view waits for the reports of the members. A member that has not answered by then keeps its
-    /// previous state until the call to it fails.
+    /// How long [#view] waits for the status reports of the members. A member that has not answered by then is
+    /// shown with its previous state, until the pending request to that member fails.
     private static final Duration PATIENCE = Duration.ofMillis(700);
-    /// Replaces [#PATIENCE] if the previous view is stale. It is long enough for calls to unreachable members to
-    /// fail.
+    /// How long [#view] waits if the members have not been asked recently. This is longer than [#PATIENCE], so
+    /// that the calls to unreachable members have time to fail.
     private static final Duration FIRST_PATIENCE = CALL_TIMEOUT.plusMillis(200);
 
     private static final long OLD_NANOS = Duration.ofSeconds(5).toNanos();
     /// If a member has answered within this time, a single failed call does not mark the member as unresponsive.
     private static final long HEARD_LATELY_MILLIS = 2_500;
-    /// The interval at which the members are asked when no client requests a view. This polling records when each
-    /// member stopped responding.
+    /// The interval at which the members are polled while no client requests the cluster state. Without this
+    /// polling, the node would not know when a member stopped responding.
     private static final Duration IDLE_EVERY = Duration.ofSeconds(15);
 
     private static final long HOOKS_KEPT_MILLIS = 60_000;
@@ -96,7 +96,8 @@ public final class ClusterOverview implements AutoCloseable {
 
         Heard next(Wire.NodeReport newer, long nowMillis) {
             long millis = nowMillis - atMillis;
-            // A busy period starts with the first busy report, because the preceding idle report may be old.
+            // The member is considered busy only from its first report with pending work. The preceding idle
+            // report may be too old to show when the work began.
             long calm = isCalm(newer) || isCalm(report) ? nowMillis : calmMillis;
             boolean isSameRun = newer.getStartedMillis() == report.getStartedMillis();
             if (millis <= 0 || !isSameRun) {
@@ -135,8 +136,8 @@ public final class ClusterOverview implements AutoCloseable {
                 .build();
     }
 
-    /// Records the names of the hooks that are failing on this server. The names expire unless they are reported
-    /// again within a minute.
+    /// Records the names of the hooks that are failing on this server. The names are forgotten after a minute,
+    /// unless this method is called again.
     public void hooksFail(List<String> names) {
         hooks = new FailingHooks(List.copyOf(names), clock.millis());
     }
@@ -153,14 +154,14 @@ public final class ClusterOverview implements AutoCloseable {
         return MemberBuild.of(member.value(), member.equals(node.id()) ? OwnReport.BUILD : report);
     }
 
-    /// Returns the state of the cluster, which is less than a second old.
+    /// Returns the state of the cluster. The result may come from a cache that is less than a second old.
     ///
     /// @throws CompletionException if this node cannot produce its own report
     public ClusterView view() {
         return ClusterView.of(freshFacts());
     }
 
-    /// Like [#view], but hides the error details that the members report, because they may contain file names.
+    /// Like [#view], but hides the error messages of the members, because these messages may contain file names.
     public ClusterView viewWithoutReasons() {
         return ClusterView.of(freshFacts().withoutReasons());
     }
@@ -185,14 +186,16 @@ public final class ClusterOverview implements AutoCloseable {
             } catch (RuntimeException failed) {
                 answer.completeExceptionally(failed);
             } finally {
-                // If an Error was thrown, release the other clients that are waiting for this result.
+                // If an Error was thrown, the future is still incomplete. Cancel it, so that the other clients
+                // stop waiting.
                 answer.cancel(false);
             }
         }
         return answer.join();
     }
 
-    /// Returns the current facts, or empty if this node is too busy to produce its own report in time.
+    /// Returns the current state of the cluster, or empty if this node is too busy to produce its own report in
+    /// time.
     Optional<ClusterFacts> factsInTime() {
         try {
             return Optional.of(freshFacts());
@@ -204,8 +207,9 @@ public final class ClusterOverview implements AutoCloseable {
         }
     }
 
-    /// Polls the members in the background, and returns the pause until the next poll. The pauses are short after
-    /// startup, because proposals cannot carry marks until this node knows which log format each member can read.
+    /// Polls the members in the background, and returns the pause until the next poll. Polling is frequent after
+    /// startup, because this node has to learn which log format each member can read. Until then, the node cannot
+    /// use newer log features such as marks.
     private Optional<Duration> askUnprompted() {
         List<Member> behind = node.members().formats().behind();
         // Readers do not poll all members, because every reader would then call every other reader.
@@ -261,7 +265,7 @@ public final class ClusterOverview implements AutoCloseable {
         try {
             Futures.await(CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)), patience);
         } catch (IOException silent) {
-            // This is not an error. The view shows the missing members as not responding.
+            // This is not an error. The members that did not answer are shown as not responding.
             log.atTrace().log("not all members have answered");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -38,8 +38,8 @@ public record ClusterView(
         nodes = List.copyOf(nodes);
     }
 
-    /// The state of one member. The fields that come from the member's report are null until its first report has
-    /// arrived. The role is null while the member does not respond.
+    /// The state of one member. Most fields come from the member's status report, and are null until the first
+    /// report has arrived. The role is null while the member does not respond.
     ///
     /// @param commit the Git commit that the member's program was built from, or null if it is unknown
     /// @param halted whether the member has stopped replicating deletions

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Records which entries are affected by commits, and later reads from the catalog how these entries changed. The
-/// feed does no work while it is turned off. Thread-safe.
+/// Collects the file changes for the event stream. When a commit is applied, this class only records the ids of
+/// the affected entries. [#take] later looks up the details in the catalog. Nothing is recorded while the feed is
+/// turned off. Thread-safe.
 final class CommitFeed {
     /// The maximum number of recorded entries. Further changes are dropped until the next [#take].
     private static final int NOTED_MAX = 20_000;

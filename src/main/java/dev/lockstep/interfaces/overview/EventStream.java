@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Sends server-sent events to subscribers. It sends at most four messages per second: two with file changes, one
-/// with the number of entries written to the folders, and one with the state of the cluster. The stream stops a
-/// minute after the last subscriber has disconnected. Thread-safe.
+/// Sends server-sent events to subscribers. Each second, the stream sends at most two messages with file changes,
+/// one message with the number of entries that each node has written, and one message with the state of the
+/// cluster. The stream stops a minute after the last subscriber has disconnected. Thread-safe.
 public final class EventStream implements AutoCloseable {
     private static final Duration COMMITS_EVERY = Duration.ofMillis(500);
     private static final Duration CLUSTER_EVERY = Duration.ofSeconds(1);
@@ -43,7 +43,7 @@ public final class EventStream implements AutoCloseable {
 
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final Deque<Message> remembered = new ArrayDeque<>();
-    /// The buffer `remembered` contains all commits after this log index.
+    /// The log index after which all commits are still in the replay buffer `remembered`.
     private long rememberedAfter;
     private long lastIndex;
     private long leftNanos;
@@ -60,14 +60,14 @@ public final class EventStream implements AutoCloseable {
 
     /// One server-sent event.
     ///
-    /// @param id the log index of the last commit that the subscriber knows after receiving this message
-    /// @param forGuests supplies the data for users who may not see all files, or null if they do not get the
-    ///     message
+    /// @param id the log index of the last commit that this message or an earlier message has reported
+    /// @param forGuests supplies the data for users who may not see all files, or null if these users do not get
+    ///     the message
     public record Message(
             long id, String event, Object data, @Nullable Supplier<Object> forGuests) {}
 
-    /// The parts of the cluster state that trigger a message when they change. Constantly changing counters are
-    /// omitted.
+    /// The fields of the cluster state that are compared to decide whether a new message is needed. Counters that
+    /// change constantly are omitted.
     private record Gist(
             String kind,
             String tone,
@@ -127,8 +127,8 @@ public final class EventStream implements AutoCloseable {
     /// Adds a subscriber.
     ///
     /// @param after the id of the last message that the subscriber received. If all changes since that message
-    ///     are still buffered, the subscriber gets them. Otherwise it gets the cluster state and all buffered
-    ///     changes.
+    ///     are still buffered, the subscriber gets these changes. Otherwise the subscriber gets the cluster state
+    ///     and all buffered changes.
     /// @return the subscription, or null if there are too many subscribers or the stream is closed
     public @Nullable Subscription subscribe(OptionalLong after) {
         Subscription subscription = new Subscription();

@@ -27,7 +27,8 @@ record MemberFacts(
         Speed pace,
         long busyMillis,
         Motion motion) {
-    /// The number of commits by which a busy node may lag without being reported as behind. Some lag is normal.
+    /// A busy node is never reported as behind if it lags by at most this number of commits, because some lag is
+    /// normal.
     private static final int LAG_MIN = 100;
 
     private static final int LAG_MANY = 2_000;
@@ -36,7 +37,8 @@ record MemberFacts(
 
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1", "localhost");
 
-    /// The names of the text fields of a report that never contain a file name.
+    /// The text fields of a status report that every user may see, because these fields never contain a file
+    /// name.
     private static final Set<String> HARMLESS =
             Set.of("version", "commit", "role", "leader", "folder", "failing_hooks");
 
@@ -50,19 +52,19 @@ record MemberFacts(
 
     /// Describes whether a member is slow or stalled.
     ///
-    /// @param isSlow whether the member's latest report timed out although other data from the member still
-    ///     arrives
+    /// @param isSlow whether the latest status request timed out, although the member is still sending other data
     /// @param stillMillis how long the member has reported pending work without making progress
     record Motion(boolean isSlow, long stillMillis) {}
 
-    /// Returns whether the member has had pending work for a minute without progress, and has reported no cause.
+    /// Returns whether the member has made no progress on its pending work for a minute. The result is false if
+    /// the member reports a cause, such as a full disk.
     boolean isStill() {
         boolean isExplained = isFull() || isRefused() || isHalted() || report.getNoRoom() > 0;
         return isAnswering && hasReported() && !isExplained && motion.stillMillis() > STALLED_MILLIS;
     }
 
-    /// Returns a copy in which all texts of the report that could contain file names are hidden. The verdict
-    /// quotes these texts, so they have to be hidden before the verdict is built.
+    /// Returns a copy with all texts that could contain file names masked. Call this before building a [Verdict],
+    /// because the verdict quotes these texts.
     MemberFacts withoutReasons() {
         Wire.NodeReport.Builder shown = report.toBuilder();
         for (FieldDescriptor field : report.getAllFields().keySet()) {
@@ -122,8 +124,8 @@ record MemberFacts(
         return isAnswering && !isExplained && lag > (busyMillis > LASTS_MILLIS ? LAG_MIN : LAG_MANY);
     }
 
-    /// Returns whether the member is still fetching files that were committed before it started. The result is
-    /// false if a problem that needs attention, such as a full disk, explains the missing files.
+    /// Returns whether the member is still fetching the files that were committed before the member started. The
+    /// result is false if the member reports a problem that prevents it from catching up, such as a full disk.
     boolean isCatchingUp() {
         return isAnswering
                 && report.getHasQuorum()

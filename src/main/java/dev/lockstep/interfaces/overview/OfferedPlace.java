@@ -8,10 +8,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// A directory that other members have added with `lockstep place` and that this member has not added. It is only
-/// a suggestion to the administrator, because a member must not choose paths on another member's machine.
+/// A directory that other members have added with `lockstep place` and that this member has not added. The
+/// directory is only suggested to the administrator and never added automatically, because one member must not
+/// choose paths on another member's machine.
 ///
-/// @param directory the absolute path on the other members. Apart from the leading slash, it is unvalidated text.
+/// @param directory the absolute path on the other members. The only validation is that the path starts with a
+///     slash.
 /// @param name the name of the directory at the top level of the folder
 /// @param nodes the members that use this path, according to their latest reports
 public record OfferedPlace(String directory, String name, List<String> nodes) {
@@ -22,8 +24,8 @@ public record OfferedPlace(String directory, String name, List<String> nodes) {
         nodes = List.copyOf(nodes);
     }
 
-    /// Returns the suggestions for this member. A name that this member has already added with a different path
-    /// is not suggested. A witness gets no suggestions.
+    /// Returns the directories that the administrator could add on this member with `lockstep place`. A directory
+    /// is omitted if this member already uses its name. The list is empty on a witness.
     static List<OfferedPlace> of(ClusterFacts facts) {
         List<MemberFacts> self = facts.those(member -> member.node().equals(facts.node()) && !facts.isWitness(member));
         if (self.isEmpty()) {

@@ -26,8 +26,8 @@ final class OwnReport {
     private OwnReport() {}
 
     static Wire.NodeReport of(NodeStatus status, List<String> failingHooks) {
-        // The list also has directories that were kept because they contain ignored files. They need no
-        // attention.
+        // If no entry is waiting to be written, `unplaceable` lists only deleted directories that were kept
+        // because they contain ignored files. These directories need no attention.
         List<PathProblem> refused = status.toPlace() == 0 ? List.of() : status.unplaceable();
         Wire.NodeReport.Builder report = BUILD.toBuilder()
                 .setStartedMillis(status.startedMillis())

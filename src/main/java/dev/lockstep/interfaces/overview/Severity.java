@@ -6,7 +6,7 @@ public enum Severity {
     OK,
     /// Work is in progress, and no action is needed.
     BUSY,
-    /// The node does not respond. This value is used only for individual members, never for the verdict.
+    /// The node does not respond. This value describes only individual members, never the whole cluster.
     OFF,
     /// The state needs attention, but not immediately.
     LATER,

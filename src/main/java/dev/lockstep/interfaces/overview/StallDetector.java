@@ -24,8 +24,9 @@ final class StallDetector {
             byMember.remove(member);
             return 0;
         }
-        // Small changes can still be committed while a file transfer is stuck. If the member's file transfers
-        // time out, a rising applied index therefore counts as progress only while the member is missing commits.
+        // A rising applied index normally shows progress. However, small changes can be committed even while a
+        // file transfer is stuck. The index is therefore ignored if the member's transfers time out and the
+        // member has already applied all commits.
         List<Long> progress = List.of(
                 report.getStartedMillis(),
                 report.getFetchedBytes(),

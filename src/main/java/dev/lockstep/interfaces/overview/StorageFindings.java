@@ -6,12 +6,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Creates the findings about free disk space, and about file versions that are stored on too few servers.
+/// Detects storage problems for the cluster's health summary: low disk space, and file versions that are stored
+/// on too few servers.
 final class StorageFindings {
 
     private StorageFindings() {}
 
-    /// Returns the findings, with the most important finding first.
+    /// Returns the storage problems of the cluster, with the most important problem first.
     static List<Finding> of(ClusterFacts facts) {
         List<Finding> found = new ArrayList<>();
         facts.those(member -> member.isAnswering() && member.report().getNoHolders() > 0).stream()

@@ -254,7 +254,8 @@ public record Verdict(
                     on(member, facts, "lockstep resume --restore"),
                     null));
         }
-        // The disk may have been removed permanently, so also offer to replicate the deletions.
+        // The files or their disk may have been removed on purpose, so also suggest the command that deletes the
+        // files on all nodes.
         if (isMissing || report.getDeletionsHalted().endsWith(RESUME)) {
             draft.steps.add(new Advice(
                     "If the files were deleted on purpose, confirm the deletion on " + member.node()

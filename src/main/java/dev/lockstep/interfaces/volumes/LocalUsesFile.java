@@ -13,8 +13,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 
-/// Stores the list of volume mounts (uses) on this machine in a local file, which only one process accesses. The
-/// file is not synced to disk, because no mount survives a reboot. Thread-safe.
+/// Stores the list of this machine's volume mounts, which the code calls uses, in a local file. Only one process
+/// accesses the file. The file is not synced to disk, because no mount survives a reboot. Thread-safe.
 final class LocalUsesFile {
     private final Path directory;
     private final Path file;
@@ -32,7 +32,7 @@ final class LocalUsesFile {
         return held;
     }
 
-    /// @return false if the volume already has a use with this id
+    /// @return false if a mount with this id is already listed for the volume
     synchronized boolean add(Held one) throws IOException {
         List<Held> next = new ArrayList<>(read());
         boolean isNew = next.stream().noneMatch(other -> is(other, one.name(), one.id()));

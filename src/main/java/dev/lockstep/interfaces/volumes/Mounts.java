@@ -14,11 +14,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Tracks which volumes are in use on this machine. Each use is stored locally, so that a container can stop
-/// while the cluster is unavailable. Each use is also copied into the replicated record of its volume, where it
-/// prevents the removal of the volume. Thread-safe.
+/// Tracks which volumes are in use on this machine. A use is one mount of a volume by a container or pod. Each
+/// use is stored in a local file, so that a container can stop while the cluster is unavailable. Each use is also
+/// copied into the volume's replicated record, so that no other machine can remove the volume. Thread-safe.
 public final class Mounts {
-    /// The minimum time to wait for the files of a volume. The other machines could not respond in less time.
+    /// The minimum timeout when a mount waits for the files of a volume. A shorter timeout could expire before
+    /// the other machines respond.
     private static final Duration GATHER_MIN = Duration.ofSeconds(2);
 
     private final Volumes volumes;
@@ -26,7 +27,7 @@ public final class Mounts {
     private final VolumeRecords records;
     private final LocalUsesFile file;
 
-    /// One use of a volume on this machine; see [Use].
+    /// One mount of a volume on this machine; see [Use].
     public record Held(VolumeName name, String id, String user) {}
 
     /// @param local a directory that survives a restart of the process, but not a reboot
@@ -37,8 +38,9 @@ public final class Mounts {
         this.file = new LocalUsesFile(local);
     }
 
-    /// Records a use of a volume, and waits until this machine has the files that all reachable machines have
-    /// saved in the volume. A call that fails does not add a use. Calls with the same `id` must not overlap.
+    /// Records that this machine mounts a volume. Then waits until the files that the reachable machines have
+    /// saved in the volume have arrived on this machine. If the call fails, no mount is added. Calls with the
+    /// same `id` must not overlap.
     ///
     /// @param mayBeStale whether to accept the possibly stale files on this machine if no majority is reachable
     /// @return the directory of the volume
@@ -72,8 +74,9 @@ public final class Mounts {
                 && Files.isDirectory(volumes.directory(name));
     }
 
-    /// Writes this machine's uses to the record of the volume. Writes even if the record already contains the
-    /// use, because an earlier compare-and-swap that removes the use may still be in flight.
+    /// Writes this machine's mounts to the replicated record of the volume. The record is written even if it
+    /// already lists the mounts. An earlier compare-and-swap that removes one of them may still be in flight, and
+    /// the new write makes that compare-and-swap fail.
     private void record(VolumeName name) throws IOException {
         VolumeRecords.repeat(name, () -> {
             Recorded read = records.read(name, Reading.AGREED).orElseThrow(() -> VolumeRefused.unknown(name));
@@ -86,14 +89,14 @@ public final class Mounts {
         });
     }
 
-    /// Adds a use for a mount that already exists. Never waits for the node: [#reconcile] adds the use to the
-    /// record of the volume later.
+    /// Adds an existing mount to the local list, without waiting for the node. [#reconcile] later adds the mount
+    /// to the replicated record of the volume.
     public void hold(VolumeName name, String id, String user) throws IOException {
         var _ = file.add(new Held(name, id, user));
     }
 
-    /// Removes a use locally. Never waits for the node: [#reconcile] removes the use from the record of the
-    /// volume later.
+    /// Removes a mount from the local list, without waiting for the node. [#reconcile] later removes the mount
+    /// from the replicated record of the volume.
     public void release(VolumeName name, String id) throws IOException {
         file.remove(name, id);
     }
@@ -102,8 +105,8 @@ public final class Mounts {
         return file.read();
     }
 
-    /// Anti-entropy: updates the volume records so that they list exactly the uses that this machine currently
-    /// has. If the records are already correct, this method only reads from the local node.
+    /// Updates the replicated volume records so that they list exactly the current mounts of this machine
+    /// (anti-entropy). If the records are already correct, this method only reads from the local node.
     public void reconcile() throws IOException {
         String self = node.name();
         for (Recorded known : records.all(Reading.LOCAL)) {
@@ -126,10 +129,11 @@ public final class Mounts {
                         .equals(Set.copyOf(withOwnUses(volume, self).uses()));
     }
 
-    /// Returns the volume with this machine's uses replaced by its current uses.
+    /// Returns a copy of `volume` in which the recorded mounts of this machine are replaced with the mounts from
+    /// the local list.
     ///
-    /// @param volume must have been read before this call, so that the compare-and-swap fails if a use is added
-    ///     later
+    /// @param volume a volume that was read before this call. If a mount is recorded after that read, the
+    ///     caller's compare-and-swap fails instead of dropping the mount.
     private Volume withOwnUses(Volume volume, String self) throws IOException {
         List<Use> uses = new ArrayList<>(volume.uses());
         uses.removeIf(use -> use.node().equals(self));

@@ -57,7 +57,8 @@ public interface NodeApi {
     /// @return true if the directory does not exist afterwards
     boolean deleteDirectory(String path, String revision, long until) throws IOException;
 
-    /// Waits for the changes of all nodes below a path, as `lockstep sync --from-all` does.
+    /// Waits until this node has the changes that all nodes have made below `path`, as `lockstep sync --from-all`
+    /// does.
     Gathered gather(String path, Duration patience) throws IOException;
 
     /// Restores the entries that a directory had at the log index `to`. Files that were created later are kept.

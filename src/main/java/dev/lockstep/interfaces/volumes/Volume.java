@@ -14,7 +14,7 @@ public record Volume(VolumeName name, State state, List<Use> uses, Map<String, S
 
     public enum State {
         LIVE,
-        /// The files of the volume are being deleted, and no new use is allowed.
+        /// The files of the volume are being deleted, and the volume cannot be mounted.
         REMOVING,
         /// The volume was removed, and its files are in the history.
         REMOVED

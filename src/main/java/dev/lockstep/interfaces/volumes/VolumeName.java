@@ -7,8 +7,8 @@ public record VolumeName(String text) implements Comparable<VolumeName> {
     /// The directory in the folder that contains all volumes.
     static final String TOP = "volumes";
 
-    /// One component of a volume name. It is used as a file name, so its length leaves space for the suffix of
-    /// the record file.
+    /// The pattern for one component of a volume name. The limit of 240 characters ensures that the component
+    /// with the suffix `.json` is still a valid file name.
     private static final String PART = "[a-zA-Z0-9][a-zA-Z0-9_.-]{0,239}";
 
     private static final Pattern VALID = Pattern.compile(PART + "(/" + PART + ")?");

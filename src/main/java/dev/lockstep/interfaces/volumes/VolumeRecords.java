@@ -17,8 +17,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Reads and writes the record of each volume, which is the replicated file `volumes/.records/NAME.json`. A
-/// record changes only by compare-and-swap, so the Raft log decides a race between a mount on one machine and a
-/// removal on another. Thread-safe.
+/// record is changed only by compare-and-swap. If one machine mounts a volume while another machine removes it,
+/// the order in the Raft log therefore decides which operation succeeds. Thread-safe.
 final class VolumeRecords {
     private static final String DIRECTORY = VolumeName.TOP + "/.records";
     private static final String SUFFIX = ".json";
@@ -31,8 +31,9 @@ final class VolumeRecords {
     /// A cache of the record that [#all] last read for each volume.
     private final Map<VolumeName, Recorded> listed = new ConcurrentHashMap<>();
 
-    /// @param serial a counter of the writes to the record. It gives every write a new revision, so that any
-    ///     compare-and-swap that is still in flight fails
+    /// @param serial a counter of the writes to the record. The counter makes the content differ after every
+    ///     write. Each write therefore creates a new revision, and any older compare-and-swap that is still in
+    ///     flight fails.
     /// @param wholeAt the log index just before a removal began to delete files; 0 if no deletion has begun
     record Recorded(Volume volume, String revision, long serial, long wholeAt) {
         /// Returns the log index of the record's revision.
@@ -77,7 +78,8 @@ final class VolumeRecords {
                 boolean isCurrent = known != null && known.revision().equals(one.getValue());
                 (isCurrent ? Optional.ofNullable(known) : read(one.getKey(), reading)).ifPresent(all::add);
             } catch (Damaged damaged) {
-                // The error is reported when somebody requests this particular volume.
+                // Skip the damaged record. The damage is reported when a request refers to this particular
+                // volume.
             }
         }
         all.forEach(one -> listed.put(one.volume().name(), one));

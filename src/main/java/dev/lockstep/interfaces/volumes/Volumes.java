@@ -17,12 +17,12 @@ import java.util.stream.Collectors;
 /// Creates, removes and restores the volumes of a cluster. Every operation is idempotent, can be interrupted at
 /// any point, and can run on several machines simultaneously. Thread-safe.
 ///
-/// A removal first changes the record of the volume to [State#REMOVING]. This is only possible if the record
-/// lists no uses, and the state prevents new uses. Any caller that finds a volume in this state completes the
-/// removal before it does anything else.
+/// A removal first changes the record of the volume to [State#REMOVING]. This change is only possible if the
+/// record lists no mounts. In that state, the volume cannot be mounted. Any caller that finds a volume in this
+/// state completes the removal before it does anything else.
 public final class Volumes {
-    /// The name of the Docker volume option and of the storage class parameter that make a volume an ordered
-    /// directory; see [#order].
+    /// The name of the option that makes a volume an ordered directory; see [#order]. Docker volume options and
+    /// Kubernetes storage class parameters use the same name.
     public static final String ORDERED = "ordered";
 
     private static final Duration GATHER_MAX = Duration.ofSeconds(30);
@@ -51,7 +51,7 @@ public final class Volumes {
     }
 
     /// Creates a volume, and returns when its directory is in this node's folder. An existing directory keeps its
-    /// files, and an existing live volume keeps its labels.
+    /// files, and an existing volume keeps its labels unless it was removed.
     public void create(VolumeName name, Map<String, String> labels) throws IOException {
         requireApart(name, "choose another name");
         Volume fresh = new Volume(name, State.LIVE, List.of(), labels);
@@ -86,8 +86,8 @@ public final class Volumes {
         });
     }
 
-    /// Refuses nested volumes. Removing the outer volume would also delete the inner volume, even while it is in
-    /// use.
+    /// Refuses nested volumes. Removing the outer volume would also delete the inner volume, even if the inner
+    /// volume is in use.
     private void requireApart(VolumeName name, String remedy) throws IOException {
         for (Recorded other : records.all(Reading.AGREED)) {
             Volume volume = other.volume();
@@ -140,9 +140,12 @@ public final class Volumes {
         }
     }
 
-    /// Performs one step of a removal. Between any two requests, other machines may complete the removal and
-    /// create the volume again. The deletion is therefore fenced by a log index and by the revision of the
-    /// directory. Both are read before a compare-and-swap confirms that the volume is still being removed.
+    /// Performs the next step in the removal of a volume.
+    ///
+    /// At any time, another machine may complete the removal and create a new volume with the same name. Two
+    /// fencing values protect the files of that new volume: a log index and the revision of the directory. This
+    /// method reads both values, confirms by compare-and-swap that the volume is still being removed, and then
+    /// passes both values to the deletion.
     ///
     /// @return always false, because the caller has to read the record again
     private boolean continueRemoval(Recorded read) throws IOException {
@@ -167,7 +170,8 @@ public final class Volumes {
                 .findFirst();
     }
 
-    /// Restores a removed volume with its files and labels. Does nothing if the volume is live.
+    /// Restores a removed volume with its files and labels. Does nothing if the volume exists and has not been
+    /// removed.
     public void restore(VolumeName name) throws IOException {
         VolumeRecords.repeat(name, () -> {
             Recorded read = records.read(name, Reading.AGREED).orElseThrow(() -> VolumeRefused.unknown(name));

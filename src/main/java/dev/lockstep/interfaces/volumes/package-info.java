@@ -1,6 +1,6 @@
-/// Provides directories of the folder as volumes for containers. In: operations that a container engine
-/// requests. Out: requests to the HTTP API of a node, through [NodeApi]. This code runs in a separate process
-/// next to the node, and the node loads none of it.
+/// Provides directories of the folder as volumes for containers. The inputs are the operations that a container
+/// engine requests. The outputs are requests to the HTTP API of a node, through [NodeApi]. This code runs in a
+/// separate process next to the node, never in the node's own process.
 ///
 /// May use `order`.
 @NullMarked

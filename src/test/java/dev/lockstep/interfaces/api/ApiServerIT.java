@@ -157,7 +157,8 @@ final class ApiServerIT {
         assertThat(ask(request("POST", "/v1/sync", headers, "{}")).status()).isBetween(400, 403);
     }
 
-    /// A request from another machine needs a role for every route that shows or changes data.
+    /// A request from another machine must have a credential with a sufficient role, unless the route neither
+    /// shows nor changes data.
     @Test
     void otherMachinesNeedCredentialsWithTheRightRole() throws Exception {
         HttpClient client = Objects.requireNonNull(certificate).client();
@@ -355,8 +356,8 @@ final class ApiServerIT {
         assertThat(answer.head()).containsPattern("(?m)^Allow: " + allowed + "\r?$");
     }
 
-    /// The path has 4095 bytes, and each byte takes three characters in the URL. The request also has headers as
-    /// large as browsers and other clients send.
+    /// The path has 4095 bytes, and each byte takes three characters in the URL. The request also has 4.5 KB of
+    /// headers, to show that enough space remains for a browser's cookies.
     @Test
     void nonAsciiPathOfMaximumLengthIsAccepted() throws IOException {
         String longest = ("%E6%96%87".repeat(85) + "/").repeat(15) + "%E6%96%87".repeat(85);

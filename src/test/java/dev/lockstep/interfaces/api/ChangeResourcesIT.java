@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Tests the change feed of a real node, and waiting for changes to be written to its folder.
+/// Tests the change feed of a real node, and the request that waits until changes are written to the node's
+/// folder.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class ChangeResourcesIT {
     @TempDir

@@ -44,10 +44,11 @@ import tools.jackson.databind.json.JsonMapper;
 /// same operations, reveal the same names, and produce the same owners and permissions.
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class KernelPermissionsIT {
-    /// The URLs whose response for the root of a tree must contain every entry that the user can find on the
+    /// The URLs that list a whole tree. Their responses must contain every entry that the user can find on the
     /// disk.
     private static final List<String> COMPLETE = List.of("/v1/entries/%s", "/v1/archive/%s");
-    /// The URLs whose response may contain names of entries, but only names that the user can find on the disk.
+    /// The URLs whose responses contain file names. These responses must not reveal a name that the user cannot
+    /// find on the disk.
     private static final List<String> NAMING = List.of(
             "/v1/changes/%s?since=0&agreed=true&limit=10000",
             "/v1/journal/%s?limit=10000",
@@ -122,7 +123,8 @@ final class KernelPermissionsIT {
                         .toList());
     }
 
-    /// Creates the tree and its copy, and returns the names that each user could find before the deletions.
+    /// Creates the tree in the node's folder and a copy outside the folder, and then deletes some files from
+    /// both. Returns the names that each user could find before the deletions.
     private Map<Guest, Set<String>> plant(RandomTree tree) throws Exception {
         for (String step : tree.steps()) {
             Shell.in(node.folder(), step);
@@ -170,7 +172,7 @@ final class KernelPermissionsIT {
         return Files.isSymbolicLink(file) ? Files.readSymbolicLink(file).toString() : Files.readString(file);
     }
 
-    /// Lists a directory like `ls -l`, which also needs the permission to enter the directory.
+    /// Lists a directory as `ls -l` does. This requires both the read permission and the search permission.
     private static List<String> list(Path directory, boolean isReplicated) throws IOException {
         Files.readAttributes(directory.resolve("."), BasicFileAttributes.class);
         try (Stream<Path> entries = Files.list(directory)) {
@@ -229,8 +231,8 @@ final class KernelPermissionsIT {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// Checks that status reports reveal no hidden names to guests. The test makes files immutable throughout the
-    /// tree, so that the node cannot write them and its reports name them.
+    /// Checks that status reports do not reveal hidden file names to unprivileged users. To make file names
+    /// appear in the reports, the test makes files immutable, so that the node fails to write them.
     private void compareReports(RandomTree tree, Map<Guest, Set<String>> known) throws Exception {
         List<String> files = tree.items().stream()
                 .filter(item -> item.kind() == Kind.FILE)
@@ -270,8 +272,8 @@ final class KernelPermissionsIT {
 
     // --- writing ---
 
-    /// Picks one kind of change for each entry, and lets the users try it in turn. Stops as soon as the trees
-    /// differ.
+    /// Picks a random change for each entry, and lets one user after another attempt it through the API and on
+    /// the copy of the tree. Stops at the first difference between the two trees.
     private void compareWriting(RandomTree tree, Random random) throws Exception {
         for (RandomTree.Item item : tree.items()) {
             int choice = random.nextInt(3);
@@ -339,8 +341,8 @@ final class KernelPermissionsIT {
                 return false;
             }
         }
-        // On the disk, a new directory remains even if its creator cannot enter it. A refused upload leaves no
-        // directory behind, so compare the directories only if the file was created.
+        // Compare the new directories only if the file in them was created. Otherwise the trees differ by design:
+        // `mkdir` leaves its directories behind, but a refused upload does not.
         return !Files.exists(copy.resolve(top + "/a/one")) || (isSame(guest, top) && isSame(guest, top + "/a"));
     }
 

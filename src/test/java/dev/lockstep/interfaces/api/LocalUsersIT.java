@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests what local users may do through the API of a node that runs as root. The user `daemon` owns the files,
-/// `games` is a member of their group, and `nobody` is neither.
+/// Tests what local users may do through the API of a node that runs as root. The user `daemon` owns the files.
+/// The user `games` is a member of the files' group. The user `nobody` is neither the owner nor a group member.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class LocalUsersIT {
     private static final FatalErrors FATAL = new FatalErrors();
@@ -182,7 +182,8 @@ final class LocalUsersIT {
         assertThat(bySocket("4000000000", "GET /v1/files/open/own", "")).startsWith("HTTP/1.1 403");
     }
 
-    /// A new directory briefly belongs to the node's user, which must not cause concurrent uploads to be refused.
+    /// A new directory briefly belongs to the node's user. Concurrent uploads into the directory must not be
+    /// refused during that time.
     @Test
     void concurrentUploadsIntoANewDirectoryAllSucceed() throws Exception {
         make("drop", "rwxr-xr-x", "drop/first", "rw-r--r--");
@@ -215,7 +216,8 @@ final class LocalUsersIT {
                                 + " of the group lockstep");
     }
 
-    /// Hidden names must leak neither through the current entries nor through past changes.
+    /// File names that a user may not see must appear neither in the list of entries nor in the list of past
+    /// changes.
     @Test
     void fileNamesHiddenByPermissionsAreOmittedFromTheChangeFeed() throws Exception {
         make("hidden", "rwx------", "hidden/passwords", "rw-r--r--");
@@ -249,8 +251,8 @@ final class LocalUsersIT {
         assertThat(Files.getOwner(file).getName()).isEqualTo("games");
     }
 
-    /// A user who may rename a private directory must not gain access to its former contents by creating a new
-    /// directory with the same name.
+    /// A user renames another user's private directory, and creates a new directory with the old name. This must
+    /// not give access to the old revisions of the private files.
     @Test
     void privateFilesStayHiddenWhenTheDirectoryNameIsReused() throws Exception {
         make("box/closed", "rwx------", "box/closed/note", "rw-r--r--");

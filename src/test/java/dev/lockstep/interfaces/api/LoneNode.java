@@ -92,7 +92,7 @@ public final class LoneNode implements AutoCloseable {
         return client.send(order, HttpResponse.BodyHandlers.ofString());
     }
 
-    /// Writes files that each contain their own path, and waits until they are committed.
+    /// Writes a file at each path, with the path as its content, and waits until the files are committed.
     public void write(String... paths) throws IOException, InterruptedException {
         for (String path : paths) {
             Files.createDirectories(folder.resolve(path).getParent());
@@ -108,7 +108,8 @@ public final class LoneNode implements AutoCloseable {
         sync();
     }
 
-    /// Waits until all changes in the folder are committed, and returns the log index that includes them.
+    /// Waits until all changes in the folder are committed, and returns a log index at which all of these changes
+    /// are committed.
     public long sync() throws IOException, InterruptedException {
         return JsonMapper.shared()
                 .readTree(post("/v1/sync", "{}").body())

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Tests reading and rewinding the folder of a real node to its state at an earlier point in time.
+/// Tests two features on a real node: reading the folder as it was at an earlier time, and rewinding the folder
+/// to that time.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class PointInTimeIT {
     @TempDir

@@ -27,8 +27,8 @@ final class RandomTree {
     private final StringBuilder deletions = new StringBuilder();
     private int names;
 
-    /// One entry of the tree. A file first contains `old` and then `new`. A symlink has these two texts as its
-    /// targets.
+    /// One entry of the tree. A file is created with the content `old`, which is later replaced with `new`. A
+    /// symlink likewise points first to `old` and then to `new`.
     record Item(String path, Kind kind) {}
 
     RandomTree(long seed) {
@@ -47,14 +47,14 @@ final class RandomTree {
         return items;
     }
 
-    /// Returns the scripts that build the tree. Each script must be committed before the next script runs. The
-    /// first revision of each file belongs to `bin` and is accessible to all users.
+    /// Returns the scripts that build the tree. The changes of each script must be committed before the next
+    /// script runs. The first revision of each file belongs to the user `bin` and is accessible to all users.
     List<String> steps() {
         return List.of(first.toString(), second.toString(), permissions.toString());
     }
 
-    /// Returns a script that deletes some files of the user `bin` and their directories. They are not in
-    /// [#items].
+    /// Returns a script that deletes some files of the user `bin` and their directories. The deleted entries are
+    /// not in [#items].
     String deletions() {
         return deletions.toString();
     }

@@ -97,7 +97,7 @@ final class StandardsIT {
     /// Starts a download and reads only the response headers, so that the node blocks with most of the body
     /// unsent.
     private static Socket beginToDownload(String address) throws Exception {
-        // Delete the node's private copies, so that the node has to send the file from the folder.
+        // Delete the copies in the node's state directory, so that the node has to send the file from the folder.
         sh("find state/staged state/history -type f -size +10M -delete");
         Socket slow = new Socket();
         slow.setReceiveBufferSize(64 << 10);

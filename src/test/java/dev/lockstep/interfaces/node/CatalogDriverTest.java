@@ -16,8 +16,8 @@ final class CatalogDriverTest {
     @TempDir
     private Path directory;
 
-    /// Without this notification, clients that wait for the snapshot's log index would wait until the next
-    /// commit.
+    /// The driver must report the log index of an installed snapshot. Otherwise clients that wait for this index
+    /// would be blocked until the next commit.
     @Test
     void listenerReceivesTheLogIndexOfAnInstalledSnapshot() throws IOException {
         Path snapshot = directory.resolve("snapshot");

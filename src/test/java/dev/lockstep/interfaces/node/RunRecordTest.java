@@ -175,7 +175,8 @@ final class RunRecordTest {
         assertThat(next("two", recovering.synced(9, 90)).isRecovering()).isFalse();
     }
 
-    /// Starts a run after a power loss, and returns the latest time at which that run assumes writes were lost.
+    /// Simulates a node start after a power loss. Returns the end of the period in which the node assumes that
+    /// writes were lost.
     ///
     /// @param bootMillis the boot time according to the machine's current clock
     private long lossMillis(long bootMillis) throws IOException {

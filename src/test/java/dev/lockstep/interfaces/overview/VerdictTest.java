@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/// Tests which finding becomes the verdict, and the wording of the verdict.
+/// Tests the health summary of the cluster: which problem is reported first, and how the summary is worded.
 final class VerdictTest {
     private static final MemberFacts.Motion USUAL = new MemberFacts.Motion(false, 0);
 
@@ -128,7 +128,8 @@ final class VerdictTest {
         assertThat(verdict().title()).isEqualTo("web1 is joining the cluster.");
     }
 
-    /// An exception while building the view would make the node exit whenever its dashboard is open.
+    /// Building the cluster view must never throw. An exception would make the node exit whenever its dashboard
+    /// is open.
     @Test
     void clusterViewCanBeBuiltForRandomMemberStates() {
         for (int seed = 0; seed < 3_000; seed++) {
@@ -495,8 +496,9 @@ final class VerdictTest {
         assertThat(verdict().kind()).isEqualTo("behind");
     }
 
-    /// Each of these differences is enough by itself: a commit that is not written to the folder, a local change
-    /// that is not committed, a large file that is still being read, and a late report.
+    /// Each of these conditions alone prevents the folders from being reported as equal: a commit that is not
+    /// written to the folder, a local change that is not committed, a large file that is still being read, and a
+    /// late report.
     @Test
     void foldersAreReportedAsEqualOnlyWhenAllMembersConfirm() {
         well("web1", "web2");

@@ -16,8 +16,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// A simulated cluster that provides only the guarantees of [NodeApi]. Requests and responses get lost, failed
-/// changes can take effect much later, and local reads are stale. Only one thread may use it at a time.
+/// A simulated cluster that provides only the guarantees of [NodeApi]. Requests and responses can get lost, a
+/// change can take effect long after its request has failed, and local reads can be stale. Only one thread may
+/// use the cluster at a time.
 final class ModelCluster {
     final Set<String> members = new HashSet<>();
     /// The percentage of requests that fail.
@@ -33,8 +34,8 @@ final class ModelCluster {
     private final Path folder;
     /// The catalog at each log index.
     private final List<NavigableMap<String, Entry>> log = new ArrayList<>(List.of(new TreeMap<>()));
-    /// `late` holds the changes that failed for their caller but will still take effect. `saved` holds the files
-    /// that were saved but are not committed yet.
+    /// `late` contains the changes that will still take effect although their request has failed. `saved`
+    /// contains the files that were saved but are not committed yet.
     private final List<Runnable> late = new ArrayList<>();
 
     private final List<String> saved = new ArrayList<>();

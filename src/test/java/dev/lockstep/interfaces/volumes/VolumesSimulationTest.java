@@ -174,7 +174,7 @@ final class VolumesSimulationTest {
             actor.turn.acquireUninterruptibly();
         }
 
-        /// Repeats one operation on its own thread, which runs only while [#step] is being called.
+        /// Repeats one operation on a separate thread. The thread makes progress only during a call of [#step].
         private final class Actor {
             final Semaphore turn = new Semaphore(0);
             int stalledUntil;

@@ -109,8 +109,8 @@ final class VolumesTest {
         void run() throws IOException;
     }
 
-    /// Runs the operation `stalled`, pauses it at the given scheduling point, and runs `between` completely
-    /// during the pause.
+    /// Starts the operation `stalled`, and pauses it at the scheduling point with the number `point`. During the
+    /// pause, runs the operation `between` to completion.
     ///
     /// @return false if `stalled` finished before it reached that point
     private boolean interleave(int point, Operation stalled, Operation between) throws IOException {

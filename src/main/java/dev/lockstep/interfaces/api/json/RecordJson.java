@@ -16,12 +16,13 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Converts between JSON and the records of the API.
 ///
-/// Reading is tolerant, because the other side may run an older or newer version, and because `Fields` removes
-/// values from responses to guests. Unknown fields are ignored. A missing or null field becomes null only if the
-/// record component is `@Nullable`. Any other component gets `""`, 0, false, an empty list or map, or a record
-/// with such default values.
+/// Parsing tolerates unknown and missing fields. The sender may run an older or newer version, and the class
+/// `Fields` removes values from the responses to unprivileged users. Unknown fields are ignored. A missing or
+/// null field becomes null only if the record component is `@Nullable`. Any other component gets `""`, 0, false,
+/// an empty list or map, or a record with such default values.
 ///
-/// Jackson's own data binding has no such rule, and its introspection would slow the startup of every command.
+/// Jackson's data binding is not used, because it does not apply these defaults and would slow the startup of
+/// every command.
 public final class RecordJson {
     private RecordJson() {}
 
@@ -71,8 +72,8 @@ public final class RecordJson {
         }
     }
 
-    /// Returns whether a field counts as missing. A value of the wrong type counts as missing, because converting
-    /// it to false or 0 would give it a meaning that differs from null.
+    /// Returns whether a JSON field is missing, is null, or has the wrong type. A value of the wrong type is
+    /// treated as missing, because converting it to false or 0 would invent a value that the sender did not give.
     private static boolean isAbsent(JsonNode field, Class<?> type) {
         return field.isMissingNode()
                 || field.isNull()

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The bodies of POST requests. Commands write them and request handlers read them, both with [RecordJson]. The
-/// handlers validate the values, and get `timeoutMillis` from `ApiCall.timeout`. The fields are documented in
-/// docs/openapi.yaml.
+/// The bodies of POST requests. The command-line client serializes these records with [RecordJson], and the
+/// request handlers parse them with the same class. The handlers validate the values, and get `timeoutMillis`
+/// from `ApiCall.timeout`. The fields are documented in docs/openapi.yaml.
 public final class RequestBodies {
     private RequestBodies() {}
 
@@ -28,12 +28,12 @@ public final class RequestBodies {
             @JsonProperty("continue") boolean isContinued,
             @Nullable Long timeoutMillis) {}
 
-    /// Requests a rewind or its plan.
+    /// Requests a rewind, or a preview (plan) of the rewind.
     ///
     /// @param to the target: a log index, a time, or `deletion`
     /// @param node the node whose changes are reverted, or empty to revert the changes of all nodes
-    /// @param plan false to perform the rewind instead of only planning it
-    /// @param now the value of `now` from the plan that the user has confirmed
+    /// @param plan false to perform the rewind; true or null to get only the preview
+    /// @param now the value of `now` from the preview that the user has confirmed
     public record Revert(
             String to,
             String node,
@@ -41,11 +41,11 @@ public final class RequestBodies {
             @Nullable Boolean plan,
             @Nullable Long now) {}
 
-    /// Requests an erasure or its plan.
+    /// Requests the erasure of old versions, or a preview (plan) of the erasure.
     ///
     /// @param olderThan a log index or a time, or null to erase all old versions
-    /// @param plan false to perform the erasure instead of only planning it
-    /// @param now the value of `now` from the plan that the user has confirmed
+    /// @param plan false to perform the erasure; true or null to get only the preview
+    /// @param now the value of `now` from the preview that the user has confirmed
     public record Erase(
             @Nullable String olderThan,
             @Nullable Boolean plan,

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The response bodies that request handlers send and commands read with [RecordJson]. Some other responses are
-/// records of the package that produces their data, and are not listed here. The fields are documented in
-/// docs/openapi.yaml.
+/// The bodies of API responses. The request handlers send these records, and the command-line client parses them
+/// with [RecordJson]. Some other response records are defined in the package that produces their data. The fields
+/// are documented in docs/openapi.yaml.
 public final class Responses {
     private Responses() {}
 
@@ -29,7 +29,8 @@ public final class Responses {
     /// @param changed false if the action had already been performed earlier, or null if the route does not
     ///     report this
     /// @param command a result to show to the user, such as a command to run on another server
-    /// @param givenUp descriptions of the losses that the caller has accepted
+    /// @param givenUp descriptions of the data that the caller has agreed to lose by forcing the removal of a
+    ///     member
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Done(
             boolean done,
@@ -38,8 +39,9 @@ public final class Responses {
             @Nullable String command,
             @Nullable List<String> givenUp) {}
 
-    /// Reports that the cluster replicates owners as numeric ids. `converted` and `left` are null if no
-    /// conversion was requested.
+    /// Confirms that the cluster replicates file owners as numeric ids. `converted` and `left` are the numbers of
+    /// existing entries that were and were not converted to numeric ids. Both are null if no conversion was
+    /// requested.
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record NumbersUsed(
             boolean done,
@@ -54,7 +56,7 @@ public final class Responses {
 
     /// Reports that the renewal of the node's key has begun.
     ///
-    /// @param store the store id that the node has with its new key
+    /// @param store the new identity (store id) that the node gets with its new key
     public record Renewal(String store) {}
 
     public record Credentials(List<Granted> access) {}
@@ -106,8 +108,10 @@ public final class Responses {
     /// @param index the log index up to which all changes are included
     public record ChangePage(long index, List<ChangeLine> changes) {}
 
-    /// One page of the journal, with the newest change first. `index` and `first` are the same as in
-    /// [KnownRange].
+    /// One page of the journal, with the newest change first.
+    ///
+    /// @param index the last log index whose changes this node can report
+    /// @param first the first log index in the journal
     public record JournalPage(long index, long first, List<ChangeLine> changes) {}
 
     /// One change in the change feed or in the journal.
@@ -117,10 +121,11 @@ public final class Responses {
     /// @param type `file`, `symlink` or `directory`
     /// @param size the size in bytes if the entry is a file
     /// @param digest the digest of the file's content, or null if the caller may not read the file
-    /// @param who the API user, or the owner of a file that was written directly in a folder. It is null if
+    /// @param who the API user, or the owner of a file that was written directly in a folder. Null if the user is
     ///     unknown.
     /// @param time the time of the change, by the clock of the node that proposed it
-    /// @param placed whether the responding node has written the change to its folder. It is null in the journal.
+    /// @param placed whether the responding node has written the change to its folder. Always null in journal
+    ///     responses.
     public record ChangeLine(
             long index,
             String what,
@@ -161,11 +166,12 @@ public final class Responses {
         }
     }
 
-    /// The plan of a rewind. The components from `back` to `disputed` count the files for each possible outcome,
-    /// and their names are also the keys of the two maps.
+    /// The preview of a rewind. Each component from `back` to `disputed` stands for one effect that the rewind
+    /// can have on a path, and gives the number of files with that effect. The maps `directories` and `some` use
+    /// the names of these components as keys.
     ///
     /// @param last the last change up to the log index `at`
-    /// @param some the first few paths for each outcome
+    /// @param some a few example paths for each effect
     public record Preview(
             long at,
             long now,

@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Authenticates access to this node's API from other machines. It manages the credentials that programs send
-/// with every request, the one-time sign-in links for browsers, and browser sessions. It stores only the digests
-/// of the secrets. Thread-safe.
+/// Authenticates the clients that use this node's API from other machines. This class manages three kinds of
+/// secrets: credentials for programs, one-time sign-in links, and browser sessions. Only the digests of the
+/// secrets are stored. Thread-safe.
 public final class Access {
     static final Duration LINK_LIFE = Duration.ofMinutes(5);
     public static final Duration SESSION_LIFE = Duration.ofHours(12);
@@ -74,7 +74,8 @@ public final class Access {
         return add(name, role, secret());
     }
 
-    /// Creates or replaces a credential with a given secret, which another folder of this server has generated.
+    /// Creates or replaces a credential, using a secret that the caller supplies. This lets several folders of
+    /// one server accept the same secret.
     public synchronized String add(String name, Role role, String secret) throws IOException {
         requireName(name);
         if (!SECRET.matcher(secret).matches()) {

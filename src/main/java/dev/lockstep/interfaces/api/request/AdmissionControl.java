@@ -12,15 +12,16 @@ public final class AdmissionControl {
     public static final int DOWNLOAD_BYTES = 40 << 10;
     /// The heap reserved for an archive, or for another response that is streamed while the catalog is read.
     public static final int STREAM_BYTES = 512 << 10;
-    /// A parsed path or JSON document may use this many times its length in heap.
+    /// The assumed ratio between the heap usage of a parsed path or JSON document and the length of its text.
     public static final int PARSED = 32;
 
     private static final int BYTES_MAX = 32 << 20;
-    /// Guests may use only three quarters of the limit. The rest is kept for administrators and credentials.
+    /// Guests (unprivileged local users) may use only three quarters of the heap limit. The rest is reserved for
+    /// administrators and for clients with credentials.
     private static final int GUEST_BYTES_MAX = BYTES_MAX / 4 * 3;
     private static final int LITTLE_BYTES = 16 << 10;
-    /// The maximum number of long lists that are built concurrently. Each list can use several megabytes until it
-    /// is serialized.
+    /// The maximum number of large responses, such as directory listings, that are built concurrently. Each such
+    /// response can use several megabytes until it is serialized.
     private static final int TURNS = 3;
     private static final long TURN_SECONDS_MAX = 10;
 
@@ -39,7 +40,7 @@ public final class AdmissionControl {
         return new Share(isGuest);
     }
 
-    /// The reservations of one request. Only the thread of that request uses this object.
+    /// The heap and the permit that one request has reserved. Only the thread of that request uses this object.
     public final class Share implements AutoCloseable {
         private final boolean isGuest;
         private int reserved;
@@ -49,8 +50,8 @@ public final class AdmissionControl {
             this.isGuest = isGuest;
         }
 
-        /// Reserves heap until the request ends. A response that is larger than the limit reserves the whole
-        /// limit.
+        /// Reserves `wanted` bytes of heap until the request ends. If `wanted` exceeds the limit for all
+        /// requests, only that limit is reserved, so that a very large response is still possible.
         public void reserve(long wanted) throws Busy {
             int bytes = (int) Math.min(wanted, (isGuest ? GUEST_BYTES_MAX : BYTES_MAX) - reserved);
             if (wanted <= LITTLE_BYTES) {
@@ -66,7 +67,7 @@ public final class AdmissionControl {
             reserved += bytes;
         }
 
-        /// Waits for a turn, which is a permit to build a long list.
+        /// Waits for one of the few permits to build a large response, such as a directory listing.
         public void awaitTurn() throws Busy, InterruptedException {
             hasTurn = hasTurn || turns.tryAcquire(TURN_SECONDS_MAX, TimeUnit.SECONDS);
             if (!hasTurn) {
@@ -74,7 +75,8 @@ public final class AdmissionControl {
             }
         }
 
-        /// Releases the turn. Call this before sending the response, because a slow client can delay the sending.
+        /// Releases the permit from [#awaitTurn]. Call this before sending the response, so that a slow client
+        /// cannot keep the permit.
         void endTurn() {
             turns.release(hasTurn ? 1 : 0);
             hasTurn = false;

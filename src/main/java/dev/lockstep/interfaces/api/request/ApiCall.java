@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// One admitted request and its response. Every JSON response is sent through this class, so that a guest gets
-/// only the fields that the route allows. Only the thread of the request uses this object.
+/// One API request that has passed authorization, together with its response. Every JSON response is sent through
+/// this class, which hides restricted fields from guests (unprivileged local users). Only the thread of the
+/// request uses this object.
 public final class ApiCall {
     public static final String INDEX = "Lockstep-Index";
 
@@ -115,7 +116,7 @@ public final class ApiCall {
         return RecordJson.read(body, type);
     }
 
-    /// Returns `value`, which is the body field called `name`, and rejects the request if the value is empty.
+    /// Checks that a required field of the request body is not empty, and returns its value.
     public static String required(String name, String value) {
         if (value.isEmpty()) {
             throw new IllegalArgumentException("the request body must contain the field '" + name + "'");
@@ -180,8 +181,8 @@ public final class ApiCall {
 
     /// Begins a response of unknown length.
     ///
-    /// @return false for a `HEAD` request, whose response is then complete and has no `Content-Length` (RFC 9110,
-    ///     section 8.6)
+    /// @return false for a `HEAD` request, in which case the response is already complete and has no
+    ///     `Content-Length` (RFC 9110, section 8.6)
     public boolean beginStream(String type) throws IOException {
         response.setContentType(type);
         if (isHead()) {
@@ -190,7 +191,7 @@ public final class ApiCall {
         return !isHead();
     }
 
-    /// An action that may return a command to run on another server.
+    /// An API action that may return text for the user, such as a command to run on another server.
     @FunctionalInterface
     public interface Instructing {
         Optional<String> run() throws IOException, InterruptedException;
@@ -207,7 +208,7 @@ public final class ApiCall {
         Record run() throws IOException, InterruptedException;
     }
 
-    /// Runs the action and sends its result. If the action fails, responds with 409 and the reason.
+    /// Runs the action and sends its result as JSON. If the action fails, responds with 409 and the reason.
     public void report(Report action) throws IOException, InterruptedException {
         Record answer;
         try {
@@ -223,7 +224,8 @@ public final class ApiCall {
         report(() -> new Responses.Done(true, null, null, action.run().orElse(null), null));
     }
 
-    /// Like [#act], for an action that returns no command.
+    /// Runs an action that has no result, and responds that it is done. If the action fails, responds with 409
+    /// and the reason.
     public void perform(Action action) throws IOException, InterruptedException {
         act(() -> {
             action.run();

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a request may use its [Route]. `Routes` defines the required role and the guest rule of each
-/// route.
+/// Decides whether a request may use its [Route]. The class `Routes` defines which role each route requires, and
+/// whether users without a role may use the route.
 ///
 /// 1. Requests from other websites are refused (CSRF). Plain HTTP requests for a host name other than loopback
 ///    are also refused (DNS rebinding).

@@ -16,9 +16,9 @@ import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.server.ConnectionMetaData;
 
-/// Identifies the local user of each connection to the loopback address or the Unix socket. The kernel is queried
-/// as soon as the connection is accepted. A later query would be unsafe, because the client could close the
-/// connection and another user could reuse its port. Thread-safe.
+/// Identifies the local user of each connection to the loopback address or the Unix socket. This class asks the
+/// kernel for the user as soon as the connection is accepted. A later query would be unsafe, because the client
+/// could close the connection and another user could reuse its port. Thread-safe.
 public final class Callers implements Connection.Listener {
     private static final String CALLER = "dev.lockstep.caller";
     private static final Executor ASKING =

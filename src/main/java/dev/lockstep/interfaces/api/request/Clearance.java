@@ -41,7 +41,7 @@ public final class Clearance {
     private final Map<RelativePath, Boolean> listed = new HashMap<>();
     private @Nullable Permit permit;
 
-    /// An operation that was allowed for a guest.
+    /// A successful permission check for a guest (an unprivileged local user).
     ///
     /// @param changes the revisions of the path and of its parent directories at the time of the permission check
     private record Permit(Wish wish, RelativePath path, Optional<Revision> revision, List<Revision> changes) {}
@@ -60,7 +60,8 @@ public final class Clearance {
 
     // --- the path of the request ---
 
-    /// Checks whether a guest may perform an operation, and remembers the entries for which it was allowed.
+    /// Checks whether a guest (an unprivileged local user) may perform an operation on a path. On success,
+    /// remembers the revisions of the checked entries for [#isAsChecked].
     ///
     /// @return a one-line reason for the refusal, or empty if the operation is allowed
     Optional<String> refusal(Wish wish, RelativePath path, Optional<Revision> revision)
@@ -81,15 +82,16 @@ public final class Clearance {
         }
     }
 
-    /// Returns whether the path still refers to the entries for which the request was allowed. The entries may
-    /// have been renamed since the permission check.
+    /// Returns whether the permission check of this request is still valid. The check becomes invalid if the path
+    /// or one of its parent directories has changed since then, for example by a rename.
     public boolean isAsChecked() {
         return permit == null || permit.changes().equals(access.changes(permit.path()));
     }
 
-    /// Returns a write condition that also requires the permission check to be still valid.
+    /// Returns the precondition for a write. The precondition is met if `wanted` accepts the current revision and
+    /// the permission check of this request is still valid.
     ///
-    /// @param wanted tests whether the request is willing to replace the current revision
+    /// @param wanted tests the current revision against the request's `If-Match` and `If-None-Match` headers
     public FileWriter.Condition condition(Predicate<Optional<Revision>> wanted) {
         return new FileWriter.Condition() {
             @Override
@@ -97,7 +99,8 @@ public final class Clearance {
                 return wanted.test(current) && isAsChecked();
             }
 
-            // This request or a concurrent request may have created the parent directories, so check again.
+            // This request or a concurrent request may have created the parent directories, so repeat the
+            // permission check.
             @Override
             public boolean renew() throws IOException, InterruptedException {
                 Permit old = permit;
@@ -112,8 +115,9 @@ public final class Clearance {
         return access.ofNew(user, path);
     }
 
-    /// Chooses the owner and permissions of a restored file. A guest restores the old values only for a file that
-    /// the guest owns. For any other file, the restore is treated like an ordinary write.
+    /// Chooses the owner and permissions of a restored file. The file normally gets the owner and permissions of
+    /// the old version. If a guest (an unprivileged local user) restores another user's file, the file gets the
+    /// same owner and permissions as after an ordinary write.
     public Restorer.Permissions ofRestored(RelativePath path) {
         NewAttributes fresh = ofNew(path);
         return new Restorer.Permissions() {
@@ -171,8 +175,8 @@ public final class Clearance {
         return may(Wish.READ, path);
     }
 
-    /// Returns whether the sender may read the content of a file. For a guest, `file` must be the current
-    /// revision.
+    /// Returns whether the sender may read the content of `file`. For a guest (an unprivileged local user), the
+    /// result is false unless `file` is the current revision at `path`.
     public boolean mayRead(RelativePath path, Entry file) {
         return !isGuest
                 || (mayRead(path)
@@ -187,8 +191,9 @@ public final class Clearance {
         return mayFind(path) && (!isDeleted || mayRead(path));
     }
 
-    /// Returns whether the sender may see the path that an entry had at a log index. For a guest, either the
-    /// parent directories must be unchanged since that index, or the entry must still be at that path.
+    /// Returns whether the sender may see a path from an earlier log index. For a guest (an unprivileged local
+    /// user), only the current permissions can be checked. The path is therefore hidden from a guest unless its
+    /// parent directories are unchanged since `logIndex`, or `entry` is still at that path.
     public boolean maySee(RelativePath path, long logIndex, Optional<EntryId> entry) {
         if (!isGuest || !mayFind(path)) {
             return !isGuest;

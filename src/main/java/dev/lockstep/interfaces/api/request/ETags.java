@@ -19,14 +19,14 @@ public final class ETags {
     }
 
     /// Returns a predicate that tests the conditional headers of a write request against the current revision of
-    /// a file. The revision is empty if the file does not exist.
+    /// a file. The argument of the predicate is empty if the file does not exist.
     public static Predicate<Optional<Revision>> condition(HttpServletRequest request) {
         return current -> isWanted(request, current.map(ETags::of))
                 && current.filter(revision -> isKnown(request, of(revision))).isEmpty();
     }
 
-    /// Returns whether `If-Match` is missing or contains the tag. It uses the strong comparison, in which weak
-    /// tags never match.
+    /// Returns whether `If-Match` is missing or contains the tag. This method uses the strong comparison, in
+    /// which weak tags never match.
     ///
     /// @param tag the tag of the file, or empty if the file does not exist
     public static boolean isWanted(HttpServletRequest request, Optional<String> tag) {
@@ -35,8 +35,8 @@ public final class ETags {
                 || tag.filter(one -> listed(lines).anyMatch(matching(one))).isPresent();
     }
 
-    /// Returns whether `If-None-Match` contains the tag. It uses the weak comparison, because compressing proxies
-    /// turn strong tags into weak tags.
+    /// Returns whether `If-None-Match` contains the tag. This method uses the weak comparison, because
+    /// compressing proxies turn strong tags into weak tags.
     public static boolean isKnown(HttpServletRequest request, String tag) {
         return listed(Collections.list(request.getHeaders("If-None-Match")))
                 .map(listed -> listed.startsWith(WEAK) ? listed.substring(WEAK.length()) : listed)

@@ -11,9 +11,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// An allowlist of the response fields that a guest may see. Any other field keeps its name but loses its value,
-/// so that clients always get the same structure. A list becomes empty, a string becomes [ClusterView#HIDDEN],
-/// and a path or number becomes null. Immutable.
+/// An allowlist of the response fields that a guest (an unprivileged local user) may see. The values of all other
+/// fields are masked. The fields themselves remain, so that clients always get the same structure. A list becomes
+/// empty, a string becomes [ClusterView#HIDDEN], and a path or number becomes null. Immutable.
 public final class Fields {
     private static final Pattern TOKEN = Pattern.compile("[\\w*]+\\{?|}");
     private static final Fields VALUES = new Fields(Map.of(), true);
@@ -29,8 +29,8 @@ public final class Fields {
     }
 
     /// Parses an allowlist such as `index found{path size}`. Braces enclose the fields of an object, or of the
-    /// objects in a list. With empty braces, a list of strings reveals only whether it is empty. `*` matches
-    /// every field name.
+    /// objects in a list. Empty braces after the name of a list of strings mask all items, so the client learns
+    /// only whether the list is empty. `*` matches every field name.
     public static Fields of(String text) {
         return parse(TOKEN.matcher(text).results().map(MatchResult::group).iterator());
     }

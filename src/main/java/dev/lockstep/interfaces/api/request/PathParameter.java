@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Parses a path in the folder from a URI. The path consists of percent-encoded names that are separated by `/`.
-/// It is read from the raw request line, before the HTTP server decodes or normalizes it.
+/// The path is read from the raw request line, without the decoding and normalization of the HTTP server.
 public final class PathParameter {
     private static final int NAMES_MAX = CommandCodec.DEPTH_MAX;
-    /// The maximum length of a path, which is the most that fits into a request URL.
+    /// The maximum length of a path. A longer path would not fit into a request URL.
     private static final int CHARS_MAX = 32 << 10;
 
     private PathParameter() {}
@@ -47,7 +47,7 @@ public final class PathParameter {
         return new RelativePath(names);
     }
 
-    /// Parses a path in the escaped form that responses use.
+    /// Parses a path that is written as in API responses, with backslash escapes instead of percent-encoding.
     ///
     /// @throws IllegalArgumentException if the text is not a valid path inside the folder
     public static RelativePath shown(String text) {

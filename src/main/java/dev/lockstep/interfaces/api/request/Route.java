@@ -6,14 +6,15 @@ import java.io.IOException;
 /// One entry of the route table in `Routes`.
 ///
 /// @param method the HTTP method. A `GET` route also serves `HEAD`.
-/// @param path the URL path, which ends in a slash if a path in the folder follows it
+/// @param path the URL path. A trailing slash means that the path of a file or directory is appended, as in
+///     `/v1/files/PATH`.
 /// @param role the lowest role that may use the route
 /// @param guests the rule for local users who have no role
 public record Route(String method, String path, Role role, Needs needs, GuestRule guests, Handler handler) {
     /// The capability that a node needs to serve a route. A node that lacks the capability refuses the request.
     public enum Needs {
         NOTHING,
-        /// The node must have a folder, so a witness refuses the request.
+        /// The route needs a copy of the folder. A witness has no copy, and refuses the request.
         FOLDER,
         /// The node must be able to change files, so witnesses and readers refuse the request.
         WRITER
@@ -23,10 +24,12 @@ public record Route(String method, String path, Role role, Needs needs, GuestRul
     public sealed interface GuestRule {
         record Refused() implements GuestRule {}
 
-        /// Guests may always use the route, because the request does not refer to a specific file.
+        /// Guests (unprivileged local users) may always use the route, because the request does not refer to a
+        /// specific file.
         record Allowed(Fields shown) implements GuestRule {}
 
-        /// Guests may use the route if the file permissions allow the operation `wish` on the path in the URL.
+        /// Guests (unprivileged local users) may use the route if the file permissions allow the operation `wish`
+        /// on the path in the URL.
         record AsOnDisk(Wish wish, Fields shown) implements GuestRule {}
     }
 

@@ -22,7 +22,7 @@ public final class DiskPermissions implements AutoCloseable {
         this.machine = NativeFolderRoot.open(Path.of("/"));
     }
 
-    /// Returns whether the directory `above` denies entry to a user who may list or enter `directory`.
+    /// Returns whether some user may list or enter `directory`, but may not enter the directory `above`.
     public boolean isBarrier(Path above, Path directory) throws IOException {
         Stamp open = stamp(directory);
         Stamp closed = stamp(above);

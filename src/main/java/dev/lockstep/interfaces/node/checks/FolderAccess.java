@@ -45,11 +45,11 @@ public final class FolderAccess implements AutoCloseable {
 
     public enum Wish {
         READ,
-        /// Lists the entries of a directory with their attributes.
+        /// The user wants to list the entries of a directory with their attributes.
         LIST,
         WRITE,
         DELETE,
-        /// Replaces the current content of a file with an older revision.
+        /// The user wants to replace the current content of a file with an older revision.
         RESTORE
     }
 
@@ -80,8 +80,8 @@ public final class FolderAccess implements AutoCloseable {
         return users.isOwner(user, agreed);
     }
 
-    /// Returns the attributes that the kernel would assign if the user created a file at this path, and the
-    /// attributes for any missing parent directories.
+    /// Returns the owner, group and mode that the kernel would assign if the user created a file at this path.
+    /// The result also has the corresponding attributes for any missing parent directories.
     public NewAttributes ofNew(int user, RelativePath path) {
         for (int depth = path.depth() - 1; depth >= 0; depth--) {
             try {
@@ -135,8 +135,8 @@ public final class FolderAccess implements AutoCloseable {
         return catalog.read(view -> view.along(path));
     }
 
-    /// Checks the permissions that are stored in the catalog. The check on disk is not enough, because after a
-    /// rename the path on disk may lead to a different file.
+    /// Checks the permissions that are stored in the catalog. Checking the permissions on disk is not enough.
+    /// After a rename, the same path may refer to different files on disk and in the catalog.
     private Optional<String> agreedRefusal(int user, Wish wish, RelativePath path, List<Entry> entries) {
         boolean isThere = entries.size() == path.depth();
         String owner = "";
@@ -154,8 +154,9 @@ public final class FolderAccess implements AutoCloseable {
             } else if (i == (isThere ? entries.size() - 2 : entries.size() - 1)) {
                 needed |= wish == Wish.DELETE || (!isThere && wish == Wish.WRITE) ? LocalUsers.WRITE : 0;
             }
-            // An entry without a recorded owner belongs to root on one node, and to the owner of its parent
-            // directory on the other nodes. Access is allowed if either ownership allows it.
+            // The catalog records no owner for an entry that root has created. Such an entry belongs to root on
+            // the node where it was created, and to the owner of its parent directory on the other nodes. Access
+            // is allowed if either ownership allows it.
             owner = agreed.owner().isEmpty() ? owner : agreed.owner();
             Attributes elsewhere = agreed.ownedBy(owner, agreed.group());
             if (!users.may(user, needed, agreed) && !users.may(user, needed, elsewhere)) {
@@ -238,10 +239,10 @@ public final class FolderAccess implements AutoCloseable {
                     };
         }
 
-        /// Returns whether a write would replace the entry instead of modifying it. Only a regular file can be
-        /// modified. Symlinks and special files are replaced, and so is a file that becomes a symlink. The
-        /// permissions of the parent directory apply to a replacement, because the mode of a symlink has no
-        /// meaning; see symlink(7).
+        /// Returns whether a write would replace the entry instead of modifying it in place. Only a regular file
+        /// can be modified in place. Symlinks and special files are replaced, and a regular file is replaced if
+        /// the restored revision is a symlink. For a replacement, the permissions of the parent directory are
+        /// checked, because the mode of a symlink has no meaning; see symlink(7).
         ///
         /// @param revision the revision that is being restored, if any
         private boolean isReplaced(Optional<Revision> revision) {
@@ -262,8 +263,8 @@ public final class FolderAccess implements AutoCloseable {
         }
 
         /// Checks read access. Access to an old revision must be allowed by both the old and the current
-        /// permissions. Only its owner may read a deleted file, because the permissions of its former parent
-        /// directories are unknown.
+        /// permissions. A deleted file may be read only by its owner, because the permissions of the file's
+        /// former parent directories are unknown.
         private Optional<String> reading(Optional<Revision> revision) {
             Optional<String> today =
                     now == null || now.kind() == Kind.SYMLINK ? Optional.empty() : needs(LocalUsers.READ, whole, now);
@@ -300,7 +301,8 @@ public final class FolderAccess implements AutoCloseable {
                 if (now != null && now.owner() != user) {
                     return refused(whole, now);
                 }
-                // The entry is not on disk yet, so the sticky bit is checked against its owner in the catalog.
+                // The entry is not on disk yet, so the sticky bit is enforced with the owner that the catalog
+                // records for the entry.
                 if (now == null
                         && agreed.isPresent()
                         && !isOwner(user, agreed.get().attributes())) {

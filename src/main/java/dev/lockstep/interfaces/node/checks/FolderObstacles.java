@@ -41,7 +41,8 @@ public final class FolderObstacles implements LocalObstacles {
                     .map(rule -> path + " is ignored by line " + rule.line() + " of " + IgnoreRules.FILE
                             + ": choose another name, or change that line");
         } catch (IOException unreadable) {
-            // The scan reports the read error, and the file is not placed until the error is fixed.
+            // The scan reports the read error, and the file is not written to the folder until the error is
+            // fixed.
             return Optional.empty();
         }
     }

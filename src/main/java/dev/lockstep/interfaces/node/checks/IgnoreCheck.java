@@ -25,11 +25,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Explains the effect of `.lockstepignore` and `.lockstepgenerated` in this node's folder. Also finds the lines
-/// that have no effect in these two files and in `.lockstepordered`. Thread-safe.
+/// Reports which rules of `.lockstepignore` and `.lockstepgenerated` match a path in this node's folder. Also
+/// finds the ineffective lines in these two files and in `.lockstepordered`. Thread-safe.
 public final class IgnoreCheck {
-    /// How long the list of problems is cached. The list has to expire, because a rule may start to match new
-    /// files.
+    /// How long the list of ineffective rules is cached. The list has to expire, because a rule that matches
+    /// nothing now may match a file that is created later.
     private static final long KEPT_NANOS = Duration.ofMinutes(1).toNanos();
 
     private static final Duration PATIENCE = Duration.ofMillis(200);
@@ -124,7 +124,8 @@ public final class IgnoreCheck {
         return new GeneratedFiles(IgnoreRules.read(folder, GeneratedFiles.FILE));
     }
 
-    /// Returns the given problems, followed by the problems of all three rule files.
+    /// Returns `others`, followed by one problem for each ineffective line in `.lockstepignore`,
+    /// `.lockstepgenerated` and `.lockstepordered`.
     public List<PathProblem> after(List<PathProblem> others) {
         List<PathProblem> all = new ArrayList<>(others);
         for (Name file : List.of(IgnoreRules.FILE, GeneratedFiles.FILE, OrderedDirectories.FILE)) {
@@ -149,7 +150,8 @@ public final class IgnoreCheck {
                 checked.put(file, known);
             }
         } catch (IOException unreadable) {
-            // The scan reports that the file is unreadable, so this method only keeps the previous problems.
+            // The folder scan already reports an unreadable rule file, so this method just returns the cached
+            // problems.
         }
         return known.problems();
     }

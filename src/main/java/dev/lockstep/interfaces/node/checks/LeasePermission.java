@@ -27,9 +27,9 @@ public record LeasePermission(Path proc) {
             "if a program keeps a file open for over a minute after another server has replaced the file, later writes"
                     + " can be lost. Cause: ";
 
-    /// Returns a one-line warning with the risk, its cause and the remedy if the node cannot take leases. Returns
-    /// empty if the node can take leases, or if the check is inconclusive. Also returns empty if the node runs as
-    /// an ordinary user who owns all files in the folder, because the owner needs no capability.
+    /// Returns a one-line warning if the node cannot take file leases. The warning states the risk, the cause and
+    /// the remedy. Returns empty if the node can take leases, or if the check is inconclusive. An ordinary user
+    /// who owns all files in the folder can take leases without any capability.
     public Optional<String> lack(Path folder) {
         if (words("sys/fs/leases-enable", "").equals(List.of("0"))) {
             return Optional.of(
@@ -58,8 +58,8 @@ public record LeasePermission(Path proc) {
                                 + " the namespace, or start its container with --userns=host --cap-add LEASE"));
     }
 
-    /// Returns the words after the prefix in the first line of a procfs file that starts with the prefix. Returns
-    /// an empty list if there is no such line or the file cannot be read.
+    /// Finds the first line of a procfs file that starts with `prefix`, and returns the remaining words of that
+    /// line. Returns an empty list if there is no such line or the file cannot be read.
     private List<String> words(String file, String prefix) {
         try (Stream<String> lines = Files.lines(proc.resolve(file))) {
             return lines.filter(line -> line.startsWith(prefix))

@@ -1,5 +1,6 @@
 /// Checks the folder on this machine: permissions, file leases, ignore rules and the features of its file system.
-/// In: paths and local users. Out: access decisions, warnings and explanations for the user.
+/// The inputs are paths and local users. The outputs are access decisions, warnings and explanations for the
+/// user.
 ///
 /// May use `catalog`, `catalog.records`, `edit`, `folder`, `folder.metadata`, `ignore`, `order`, `owners` and
 /// `verify`.

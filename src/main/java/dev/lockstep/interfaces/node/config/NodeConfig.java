@@ -32,8 +32,8 @@ import java.util.regex.Pattern;
 /// @param address the address that the other members connect to
 /// @param listen the address on which the node accepts those connections; it differs from `address` behind NAT or
 ///     a forwarded port
-/// @param peers all members of a cluster on one machine, including this node; empty for a cluster with keys,
-///     which stores its own member list
+/// @param peers all members of a cluster on one machine, including this node; empty if the nodes authenticate
+///     each other with keys, because such a cluster stores its own member list
 /// @param http the address of the API; port 0 selects a free port
 public record NodeConfig(
         NodeId node,
@@ -147,9 +147,9 @@ public record NodeConfig(
         }
         Path beside = parent.resolve(".lockstep").resolve(name);
         Path apart = apart().resolve("lockstep").resolve(name);
-        // A folder that already uses the fallback directory keeps it, even if the folder's parent has become
-        // writable. The marker is checked because the fallback directory may belong to another folder with the
-        // same name.
+        // If the folder's state is already in the fallback directory (`apart`), keep using that directory, even
+        // if the folder's parent has become writable. The folder's marker shows whether the state in that
+        // directory belongs to this folder or to another folder with the same name.
         boolean isUsed = FolderMarker.isIn(whole) && Files.exists(apart) && !FolderMarker.isOfAnotherNode(whole, apart);
         boolean isApart = isUsed || !DirectoryAccess.isFull(existing(beside));
         return isApart && !Files.exists(beside) ? apart : beside;
@@ -171,7 +171,8 @@ public record NodeConfig(
         return peers.addresses().isEmpty();
     }
 
-    /// Returns the directory with the copies of the files whose changes this node has reverted.
+    /// Returns the directory in which this node saves a copy of a file before it reverts a local change to the
+    /// file.
     public Path undone() {
         return state.resolve(UndoneFiles.DIRECTORY.toString());
     }
@@ -180,7 +181,7 @@ public record NodeConfig(
         return new NodeHome(node, folder, state);
     }
 
-    /// Checks the settings as far as that is possible without changing anything on disk.
+    /// Validates the settings. Performs only checks that change nothing on disk.
     ///
     /// @throws InvalidConfiguration for the first error that is found
     public void check(Machine machine) throws InvalidConfiguration {

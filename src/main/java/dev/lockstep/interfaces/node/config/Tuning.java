@@ -20,7 +20,8 @@ public interface Tuning {
     /// The settings that take effect on a reload.
     ///
     /// @param retention the limits of this node's history
-    /// @param checkEvery the interval between two scrubs that read all contents; zero disables the scrub
+    /// @param checkEvery the interval between two self-checks that read and verify all file contents; zero
+    ///     disables these checks
     /// @param undoneAge how long the copies of reverted files are kept; zero keeps them indefinitely
     record Values(Retention retention, Duration checkEvery, Duration undoneAge) {}
 

@@ -9,13 +9,14 @@ import org.jspecify.annotations.Nullable;
 /// Computes the progress of a node that is catching up, from the totals of the catalog and of the folder.
 /// Estimates the remaining time with a moving average. Thread-safe.
 public final class CatchUpProgress {
-    /// For the time estimate, placing one file costs as much as transferring this number of bytes.
+    /// The overhead per file in the time estimate. Writing one file to the folder is assumed to take as long as
+    /// transferring this number of bytes.
     private static final long FILE_COST_BYTES = 32 << 10;
 
     private static final long SAMPLE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /// The window of the moving average. It also limits the number of samples, because at most one is taken per
-    /// second.
+    /// The time window of the moving average. The window also bounds the number of stored samples, because at
+    /// most one sample is taken per second.
     private static final long WINDOW_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final LongSupplier clock;
@@ -33,8 +34,8 @@ public final class CatchUpProgress {
         this.clock = clock;
     }
 
-    /// @param toPlace the number of known entries whose current revision is not in the folder yet; it is needed
-    ///     because the totals do not reveal outdated files
+    /// @param toPlace the number of known entries whose current revision is not in the folder yet; the totals
+    ///     alone would count an outdated file as done
     public synchronized CatchUpStatus of(Totals catalog, Totals folder, long toPlace) {
         Totals done = new Totals(
                 Math.clamp(catalog.files() - toPlace, 0, Math.min(folder.files(), catalog.files())),
@@ -45,7 +46,8 @@ public final class CatchUpProgress {
 
     private @Nullable Long secondsLeft(long done, long total) {
         long nowNanos = clock.getAsLong();
-        // The average starts at the first progress, so that it excludes the wait for the log or for a snapshot.
+        // Restart the measurement until the first data arrives. Otherwise the initial wait for the log or for a
+        // snapshot would lower the measured rate.
         if (samples.size() == 1 && samples.getFirst().cost() >= done) {
             samples.clear();
         }

@@ -13,8 +13,8 @@ public record CatchUpStatus(
         long bytes,
         long bytesTotal,
         @Nullable Long secondsLeft) {
-    /// Returns whether the totals show that files are missing. If no files are missing, the node is waiting for
-    /// the log or is comparing the folder with the catalog.
+    /// Returns whether the totals show that files are missing. A node can still be catching up if the result is
+    /// false, because it may be waiting for the log or comparing the folder with the catalog.
     public boolean isIncomplete() {
         return files < filesTotal || bytes < bytesTotal;
     }

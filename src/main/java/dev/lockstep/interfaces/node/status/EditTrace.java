@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Collects the stages that the latest edits of a file have passed, from all members that respond.
+/// Shows how long each replication stage took for the latest edits of a file. The timings are collected from all
+/// members that respond.
 public final class EditTrace {
     public static final String TRACE = "verify.trace";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -32,7 +33,7 @@ public final class EditTrace {
         this.clock = clock;
     }
 
-    /// One stage of one edit.
+    /// The timing of one replication stage of one edit on one node.
     ///
     /// @param stage the name of the stage; see [StageTime]
     /// @param ended when the stage ended, in milliseconds since 1970 by the clock of the node that collects the
@@ -58,8 +59,8 @@ public final class EditTrace {
         return found.stream().map(Ago::passed).toList();
     }
 
-    /// Answers a peer's [#TRACE] request. The answer contains ages instead of timestamps, because the clocks of
-    /// the nodes may differ.
+    /// Answers a peer's [#TRACE] request. The answer states how long ago each stage ended. Timestamps would be
+    /// misleading, because the clocks of the nodes may differ.
     public Bytes answer(Bytes path) {
         List<StageTimes.Passed> passed = replica.trace(RelativePath.of(path)).join();
         return Bytes.utf8(passed.stream()

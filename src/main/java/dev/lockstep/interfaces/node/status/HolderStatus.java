@@ -2,7 +2,8 @@ package dev.lockstep.interfaces.node.status;
 
 import dev.lockstep.history.retention.HolderCount;
 
-/// Counts the file contents that this node does not have and that are stored on too few servers.
+/// Statistics about file contents that are stored on too few servers. A node counts only contents that it does
+/// not store itself.
 ///
 /// @param tooFew the number of current and old file contents that are stored on fewer than a majority of the
 ///     servers; only one server counts each content

@@ -7,8 +7,8 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Optional;
 
-/// A directory that was added with `lockstep place` but is not replicated, because it is not the directory that
-/// is mounted in the folder.
+/// A directory that was added with `lockstep place` but is no longer replicated. This happens if the directory is
+/// not bind-mounted into the folder any more, for example because it was deleted and created again.
 ///
 /// @param directory the path at which applications use the files
 /// @param reason the explanation for the user
@@ -32,8 +32,8 @@ public record LoosePlace(String directory, String reason) {
                 return Optional.of("the directory was deleted or renamed");
             }
         } catch (IOException unknown) {
-            // An unprivileged node may not be allowed to enter the parent directories, so it cannot compare the
-            // paths.
+            // An unprivileged node may not be allowed to enter the parent directories, so the node cannot tell
+            // whether the directory is mounted. No problem is reported in that case.
             return Optional.empty();
         }
         return Optional.of("the directory was recreated, or is not mounted at " + place.point());

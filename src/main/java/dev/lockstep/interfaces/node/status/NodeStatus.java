@@ -12,10 +12,11 @@ import org.jspecify.annotations.Nullable;
 /// @param commit the Git commit that the program was built from; null if unknown
 /// @param startedMillis when the node started, in milliseconds since 1970
 /// @param leader the node id of the leader; null if unknown
-/// @param placedIndex the log index up to which every commit has been placed in the folder
+/// @param placedIndex the log index up to which every commit has been written to the folder
 /// @param pending the number of changes in this folder that are not committed yet
 /// @param isFindingMore whether changed directories still have to be scanned, so that `pending` is too low
-/// @param noRoom the files that are not committed because too few nodes have enough free space for a majority
+/// @param noRoom the files that are not committed because fewer than a majority of the nodes have enough free
+///     space for them
 /// @param changing the files that are not committed because they change faster than they can be read
 /// @param ownersUnset one line with the users and groups that this node cannot set as owners; empty if there are
 ///     none
@@ -30,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// @param waiting some of the pending changes that are held back, each with the reason
 /// @param olderFolder whether deletions are halted because the folder was restored to an older state; in that
 ///     case all local changes are held back
-/// @param missing the number of missing entries if they caused deletions to be halted; otherwise 0
-/// @param placedEntries the number of entries that were placed since the node started
+/// @param missing the number of entries that are missing from the folder, if the node has halted deletions for
+///     that reason; otherwise 0
+/// @param placedEntries the number of entries that were written to the folder since the node started
 /// @param fileBytes the total size of all files in the catalog
 /// @param diskBytes the size of the folder's file system; -1 if unknown
 /// @param freeBytes the free space on the folder's file system; -1 if unknown
@@ -136,7 +138,8 @@ public record NodeStatus(
         }
     }
 
-    /// Another member, as this node sees it. Only the leader knows the three numbers; other nodes report -1.
+    /// Another member, as this node sees it. Only the leader knows `matchIndex`, `lag` and `silentMillis`. Other
+    /// nodes report -1 for these fields.
     ///
     /// @param matchIndex the highest log index that the member is known to have
     /// @param lag the number of commits that the member is missing

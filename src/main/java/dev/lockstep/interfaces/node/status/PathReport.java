@@ -41,7 +41,7 @@ public final class PathReport {
 
     /// The state of a path on one server.
     ///
-    /// @param state the word for one of the values of [State]
+    /// @param state the text of a [State], such as `not committed`
     /// @param cause the explanation, which may name other files and programs; empty if the state needs no
     ///     explanation
     /// @param advice the remedy; empty if no action is needed
@@ -52,7 +52,7 @@ public final class PathReport {
         }
     }
 
-    /// The states of a path. Scripts may match their words, so the words must not change.
+    /// The states of a path. Users' scripts may match the text of each state, so these texts must not change.
     private enum State {
         THERE("there"),
         ABSENT("not there"),
@@ -76,7 +76,8 @@ public final class PathReport {
             return Bytes.utf8(String.join("\n", state.name(), Long.toString(logIndex), advice, cause));
         }
 
-        /// Decodes an answer. A state that only a later version knows is decoded as `UNKNOWN`.
+        /// Decodes an answer. If a peer with a newer Lockstep version sends an unrecognized state, the state
+        /// becomes `UNKNOWN`.
         private static Own decode(Bytes answer) {
             List<String> lines = List.of(answer.toUtf8().split("\n", 4));
             State state = Stream.of(State.values())

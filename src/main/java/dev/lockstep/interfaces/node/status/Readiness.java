@@ -8,8 +8,8 @@ public final class Readiness {
     /// How long a server remains ready without a leader. This is longer than an election, so that the load
     /// balancer does not remove all servers whenever the leader stops.
     private static final long ELECTION_NANOS = Duration.ofSeconds(5).toNanos();
-    /// How long a starting server in a cluster of two voters waits for the other voter, which may have newer
-    /// files.
+    /// In a cluster of two voters, a starting server waits this long for the other voter before it reports itself
+    /// as ready. The other voter may have newer files.
     private static final long START_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final LongSupplier clock;
@@ -23,8 +23,8 @@ public final class Readiness {
     }
 
     /// @param hasCaughtUp whether the folder has caught up; see `FolderCatchUp`
-    /// @param isOneOfTwo whether this server is one of exactly two voters; nothing can then be committed without
-    ///     this server, so it cannot miss a commit
+    /// @param isOneOfTwo whether this server is one of exactly two voters; such a server cannot miss a commit,
+    ///     because every commit needs both voters
     public boolean isReady(boolean hasCaughtUp, boolean hasLeader, boolean isOneOfTwo) {
         long nowNanos = clock.getAsLong();
         if (!hasCaughtUp) {

@@ -3,7 +3,8 @@ package dev.lockstep.interfaces.node.status;
 import dev.lockstep.replication.replica.core.StageTimes;
 import java.util.List;
 
-/// A histogram of how long one stage took, for all edits on this node since it started.
+/// A latency histogram for one stage of replication. The histogram covers all edits on this node since the node
+/// started.
 ///
 /// @param stage the name of the stage: `read`, `agreed` or `placed`
 /// @param upToSeconds the upper bound of each bucket; the last bound is infinity

@@ -16,7 +16,7 @@ import java.util.Map;
 /// The disk usage of one part of a node's state directory.
 ///
 /// @param bytes the sum of the file sizes, including the holes in sparse files
-/// @param bound a description for the user of what limits the size of this part
+/// @param bound a text that tells the user what limits the size of this part
 public record StateUse(String part, long files, long bytes, String bound) {
     private static final List<Map.Entry<String, String>> PARTS = List.of(
             Map.entry("history", "old versions; limited by history-bytes, history-age and history-count"),
@@ -26,8 +26,8 @@ public record StateUse(String part, long files, long bytes, String bound) {
             Map.entry("catalog", "grows with the number of entries and versions"),
             Map.entry("index", "grows with the number of entries"));
 
-    /// Measures all parts, and returns the largest part first. Reads the size of every file, which may take
-    /// seconds.
+    /// Measures the disk usage of each part of the state directory, and returns the largest part first. Reads the
+    /// size of every file, which may take seconds.
     public static List<StateUse> of(Path state, Path folder) throws IOException {
         List<StateUse> uses = new ArrayList<>();
         for (Map.Entry<String, String> part : PARTS) {

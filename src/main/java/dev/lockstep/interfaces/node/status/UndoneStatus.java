@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param changes the number of changes that were reverted since the node started, including changes that leave
 ///     no copy, such as deletions
-/// @param lastWritten the most recent reverted file that a program had written; null if there is none
+/// @param lastWritten the path of the file that was most recently reverted after a program wrote to it; null if
+///     there is none
 /// @param files the number of copies, including copies from earlier runs
 /// @param bytes the total size of the copies
 /// @param unsent the number of reverted versions that are not recorded in the history yet

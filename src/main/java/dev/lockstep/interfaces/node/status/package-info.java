@@ -1,5 +1,6 @@
-/// Builds the status reports of a node. In: the state of the replica, the history and the transfers, and answers
-/// from peers. Out: the records that the API returns, and the decision whether the node is ready.
+/// Builds the status reports of a node. The inputs are the state of the replica, of the history and of the file
+/// transfers, and the answers of peers. The outputs are the records that the API returns, and the decision
+/// whether the node is ready.
 ///
 /// May use `folder`, `folder.metadata`, `ignore`, `members`, `node.checks`, `replica`, `replica.core`,
 /// `retention`, `state`, `transfer` and `verify`.

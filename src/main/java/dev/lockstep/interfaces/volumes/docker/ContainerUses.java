@@ -16,12 +16,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Keeps the recorded volume uses of this machine consistent with the containers that are running on it.
+/// Keeps the recorded volume mounts of this machine consistent with the containers that are running on the
+/// machine. A recorded mount is called a use.
 ///
-/// Counting the calls of the Docker engine is not enough. The calls do not name the container, `docker cp` reuses
-/// a mount id, and an engine that was killed never unmounts. A mount call therefore creates only a provisional
-/// use. Once a container has mounted the directory, a use for that container replaces the provisional use and
-/// lasts as long as the container. No method of this class waits for the node. Thread-safe.
+/// Counting the mount and unmount calls of the Docker engine is not enough. These calls do not name the
+/// container, `docker cp` reuses a mount id, and an engine that was killed never unmounts. A mount call therefore
+/// creates only a provisional use. Once a container has mounted the directory, a use for that container replaces
+/// the provisional use and lasts as long as the container. No method of this class waits for the node.
+/// Thread-safe.
 final class ContainerUses {
     private static final String CONTAINER = "container-";
     /// The longest expected time between a mount call and the start of its container on a busy machine.
@@ -33,7 +35,8 @@ final class ContainerUses {
     /// The ids of the mount calls that have not been answered yet. Guarded by `this`.
     private final Set<String> unanswered = new HashSet<>();
 
-    /// The uses of running containers that have not replaced a provisional use yet. Guarded by `this`.
+    /// The recorded mounts of newly found containers. A mount is removed from this set once it has replaced the
+    /// provisional entry of a Docker mount call. Guarded by `this`.
     private final Set<Held> unmatched = new HashSet<>();
 
     private final AtomicBoolean hasChanged = new AtomicBoolean();
@@ -45,8 +48,8 @@ final class ContainerUses {
         this.folder = folder;
     }
 
-    /// Marks a mount call as in progress. Until [#endMount] is called, no container replaces the use of this
-    /// call.
+    /// Marks a mount call as in progress. Until [#endMount] is called, the provisional mount that this call
+    /// records is not replaced with the mount of a running container.
     synchronized void beginMount(String id) {
         unanswered.add(id);
     }
@@ -62,8 +65,8 @@ final class ContainerUses {
         release(name, id);
     }
 
-    /// Releases the provisional uses of the selected volumes, because the engine will not start containers for
-    /// them.
+    /// Forgets the Docker mount calls for the selected volumes that have no running container yet. Call this when
+    /// it is known that the engine will not start these containers.
     synchronized void abandon(Predicate<VolumeName> volumes) throws IOException {
         compare();
         for (Held use : provisional()) {
@@ -78,13 +81,13 @@ final class ContainerUses {
                 && !provisional().isEmpty();
     }
 
-    /// Returns whether a use may have been added or released since the last call of this method.
+    /// Returns whether the list of recorded mounts may have changed since the last call of this method.
     boolean takeChange() {
         return hasChanged.getAndSet(false);
     }
 
-    /// Anti-entropy: adds a use for each running container that has none, and releases the uses of containers
-    /// that have stopped.
+    /// Compares the recorded mounts with the running containers (anti-entropy). Records the missing mounts of
+    /// running containers, and removes the mounts of containers that have stopped.
     synchronized void compare() throws IOException {
         Optional<Path> top = folder.get().filter(Files::isDirectory);
         if (top.isEmpty()) {
@@ -129,9 +132,12 @@ final class ContainerUses {
         hasChanged.set(true);
     }
 
-    /// Releases the provisional uses of a volume once their containers are running. A mount call cannot be
-    /// matched to its container, so all provisional uses are released together when the new containers have at
-    /// least as many mounts. Otherwise each provisional use is released by its unmount call.
+    /// Removes the provisional entries that Docker's mount calls created for a volume, once the containers are
+    /// running.
+    ///
+    /// A mount call does not name its container, so this method compares numbers. If the new containers have at
+    /// least as many mounts as there are provisional entries, all these entries are removed. Otherwise each entry
+    /// remains until Docker sends the matching unmount call.
     private void replaceProvisional(VolumeName name, Map<String, Long> running) throws IOException {
         Predicate<Held> isOfVolume = use -> use.name().equals(name);
         List<Held> waiting = provisional().stream().filter(isOfVolume).toList();

@@ -28,11 +28,11 @@ import org.slf4j.LoggerFactory;
 /// and running containers do not depend on the plug-in.
 public final class DockerPlugin implements AutoCloseable {
     private static final int THREADS_MAX = 8;
-    /// The idle timeout of a connection. It is longer than any call of the engine can take.
+    /// The idle timeout of a connection. The timeout is longer than the slowest call from the Docker engine.
     private static final Duration IDLE_MAX = Duration.ofMinutes(3);
 
     private static final Duration ROUND = Duration.ofMillis(250);
-    /// When no change is expected, a loop does its work only once in this number of rounds.
+    /// While no change is expected, each background loop does its work only once in this number of iterations.
     private static final int IDLE_ROUNDS = 20;
 
     private static final Logger log = LoggerFactory.getLogger(DockerPlugin.class);
@@ -44,9 +44,10 @@ public final class DockerPlugin implements AutoCloseable {
     private final List<Periodic> loops;
     private volatile Optional<Path> folder;
 
-    /// The number of rounds of the loop that compares containers with uses. Only that loop accesses this field.
+    /// Counts the iterations of the loop that compares the running containers with the recorded mounts. Only that
+    /// loop accesses this field.
     private long comparisons;
-    /// The number of rounds of the loop that updates the volume records. Only that loop accesses this field and
+    /// Counts the iterations of the loop that updates the volume records. Only that loop accesses this field and
     /// `isNodeSilent`.
     private long reconciliations;
 
@@ -82,8 +83,8 @@ public final class DockerPlugin implements AutoCloseable {
                 Periodic.every("volume-records", ROUND, this::reconcile, failed));
     }
 
-    /// Listens on the socket, which only the user of this process can connect to. Replaces a stale socket that a
-    /// killed plug-in left behind.
+    /// Listens on the Unix socket. Only the user that runs this process may connect. Replaces a stale socket that
+    /// a killed plug-in left behind.
     public void start(Path socket) throws IOException {
         var _ = mounts.held();
         free(socket);

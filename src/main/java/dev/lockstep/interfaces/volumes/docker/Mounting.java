@@ -21,18 +21,19 @@ import java.util.stream.Stream;
 /// a single thread.
 ///
 /// The engine copies the files of the image into a volume that it finds empty. If several machines did this
-/// simultaneously, they would overwrite each other's files and start containers on an incomplete copy. The
-/// machines therefore take turns to mount an empty volume, using the one-bit mutual exclusion algorithm of Burns
-/// and Lamport. The bit of each machine is a use in the record of the volume. A turn ends with the unmount after
-/// the copy, or when the container is running.
+/// simultaneously, they would overwrite each other's files and start containers on an incomplete copy. Only one
+/// machine at a time may therefore mount an empty volume. The lock is the one-bit mutual exclusion algorithm of
+/// Burns and Lamport. A machine sets its bit by adding a special mount entry to the replicated record of the
+/// volume. The machine releases the lock when Docker unmounts the volume after the copy, or when the container is
+/// running.
 final class Mounting {
     static final String STALE_START = "staleStart";
 
     private static final String STARTING = "a starting container";
     private static final String FILLING = "a container that starts on the empty volume";
     private static final Polling BACKOFF = Polling.backingOff(Duration.ofMillis(50), Duration.ofSeconds(1));
-    /// A mount waits for its turn for at most a third of its timeout, because another machine may fail during its
-    /// turn.
+    /// A mount waits for the lock on an empty volume for at most a third of the mount's timeout, because the
+    /// machine that has the lock may have failed.
     private static final int TURN_DIVISOR = 3;
 
     private final Volumes volumes;
@@ -50,8 +51,8 @@ final class Mounting {
         this.patience = patience;
     }
 
-    /// Performs the mount, and retries while the node does not respond, for example after a boot. If the mount
-    /// fails, a use may remain, which the caller has to release.
+    /// Performs the mount, and retries while the node does not respond, for example after a boot. If this method
+    /// fails, the mount may remain recorded, and the caller has to release it.
     Path run() throws IOException, InterruptedException {
         Polling.Attempt<Path, IOException> attempt = () -> {
             awaitTurn();
@@ -68,8 +69,8 @@ final class Mounting {
                     .map(Use::node)
                     .findFirst();
             if (self.isEmpty()) {
-                // The volume was mounted without a majority (`staleStart`). No use was recorded, so taking turns
-                // is impossible.
+                // The volume was mounted without a majority (`staleStart`). The mount is not in the replicated
+                // record, so the machines cannot lock the empty volume.
                 return;
             }
             Predicate<Use> hasPrecedence = use -> use.node().compareTo(self.get()) < 0;
@@ -111,8 +112,8 @@ final class Mounting {
         return mounts.acquire(name, id, user, patience.minus(elapsed()), mayBeStale);
     }
 
-    /// Returns the volume, or a placeholder if this node does not know the volume, because the node may still be
-    /// catching up. `acquire` decides whether the volume really exists.
+    /// Returns the volume. If this node does not know the volume, returns a placeholder, because the node may
+    /// still be catching up. `acquire` later checks whether the volume really exists.
     private Volume volume() throws IOException {
         return volumes.find(name).orElseGet(() -> new Volume(name, Volume.State.LIVE, List.of(), Map.of()));
     }

@@ -19,8 +19,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Finds the containers that have mounted a directory, by reading proc_pid_cgroup(5) and proc_pid_mountinfo(5).
-/// The API of the Docker engine cannot be used instead. Containers keep running after the engine was killed, and
-/// a connection to its socket makes systemd start an engine that an administrator has stopped. Thread-safe.
+/// The API of the Docker engine is unsuitable for two reasons. First, containers keep running after the engine
+/// was killed. Second, connecting to the engine's socket makes systemd start the engine, even if an administrator
+/// has stopped it. Thread-safe.
 final class RunningContainers {
     /// Matches the container id in a cgroup path such as `/docker/ID` or `/system.slice/docker-ID.scope`.
     private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{64}");
@@ -139,7 +140,8 @@ final class RunningContainers {
     }
 
     private static List<TableLine> table(Path process) throws IOException {
-        // The kernel escapes line feeds in paths, but not carriage returns.
+        // Split the table only at line feeds. The kernel escapes line feeds in paths, but a path can contain an
+        // unescaped carriage return.
         return LINE.matcher(text(process.resolve("mountinfo")))
                 .results()
                 .map(line -> TableLine.parse(line.group()))

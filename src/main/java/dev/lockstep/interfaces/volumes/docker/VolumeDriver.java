@@ -59,8 +59,8 @@ final class VolumeDriver {
         return name;
     }
 
-    /// Releases all provisional uses. An engine calls this once before its first mount, so any earlier mount call
-    /// came from an engine that has exited.
+    /// Forgets all Docker mount calls that have no running container. A Docker engine activates the plug-in once,
+    /// before its first mount call. Any earlier mount call therefore came from an engine that has exited.
     void activate() throws IOException {
         uses.abandon(_ -> true);
     }
@@ -86,8 +86,8 @@ final class VolumeDriver {
         }
     }
 
-    /// Removes a volume. The engine calls this only if none of its containers uses the volume, so the provisional
-    /// uses of the volume can be released.
+    /// Removes a volume. The engine calls this only if none of its containers uses the volume, so any earlier
+    /// mount call without a running container can be forgotten.
     void remove(VolumeName name) throws IOException, InterruptedException {
         uses.abandon(name::equals);
         var _ = within(SHORT_CALL_MAX, "removing the volume " + name, () -> {
@@ -120,9 +120,9 @@ final class VolumeDriver {
         uses.unmount(name, id);
     }
 
-    /// Returns the directory of a volume, even while the node is down. The engine interprets any error as a
-    /// missing volume. It would then forget the volume, and give the next container an empty local volume with
-    /// the same name.
+    /// Returns the directory of a volume, even while the node is down. This method must avoid errors, because the
+    /// Docker engine interprets any error as a missing volume. The engine would then forget the volume, and give
+    /// the next container an empty local volume with the same name.
     Path directory(VolumeName name) throws IOException, InterruptedException {
         try {
             return within(LOOKUP_MAX, "asking the node", () -> {

@@ -1,6 +1,6 @@
-/// The volume plug-in for Docker. In: calls from the Docker engine on a Unix socket, and the mounts of its
-/// containers in `/proc`. Out: volumes, and records of which containers use them. The plug-in never calls the API
-/// of the engine.
+/// The volume plug-in for Docker. The inputs are the calls from the Docker engine on a Unix socket, and the mount
+/// tables of the containers in `/proc`. The outputs are volumes, and records of which containers use each volume.
+/// The plug-in never calls the API of the engine.
 ///
 /// May use `volumes`.
 @NullMarked

@@ -88,7 +88,8 @@ record BindMounts(Path scratch) {
 
     /// Bind-mounts `source` at `target`. Setting restrictions requires a remount, and a remount does not
     /// propagate to other namespaces. The restrictions are therefore set on a temporary mount in the scratch
-    /// directory, which is then bound to the target. The new mount also keeps the restrictions of the source.
+    /// directory, and that temporary mount is then bound to the target. The new mount also keeps the restrictions
+    /// of the source.
     void bind(Path source, Path target, Set<Restriction> restrictions) throws IOException {
         Path between = Files.createTempDirectory(scratch, "mount").toRealPath();
         try {

@@ -10,9 +10,9 @@ import tools.jackson.databind.JsonNode;
 
 /// A PersistentVolumeClaim, as received from the Kubernetes API server.
 record Claim(JsonNode object) {
-    /// The volume label that names the claim of the volume, as `NAMESPACE/NAME`.
+    /// The key of the volume label that identifies the volume's claim. The value has the form `NAMESPACE/NAME`.
     static final String LABEL = "claim";
-    /// The volume label that holds the creation time of the volume's claim.
+    /// The key of the volume label that contains the creation time of the volume's claim.
     static final String CREATED_LABEL = "claimed";
 
     private static final int ID_LENGTH = 8;
@@ -49,8 +49,8 @@ record Claim(JsonNode object) {
         return object.at("/spec/storageClassName").asString("");
     }
 
-    /// Returns the name for the claim's PersistentVolume. Every controller computes the same name, so only one
-    /// controller can create the object.
+    /// Returns the name for the claim's PersistentVolume. The name depends only on the claim, so two drivers that
+    /// provision the claim concurrently cannot create two PersistentVolumes.
     String persistentVolumeName() {
         return "pvc-" + uid();
     }

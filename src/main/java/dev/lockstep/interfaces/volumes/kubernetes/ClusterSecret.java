@@ -25,10 +25,10 @@ record ClusterSecret(KubernetesApi api) {
     /// The content of the Secret.
     ///
     /// @param secret the shared secret for `lockstep up`
-    /// @param founder empty until a machine is chosen to found the cluster or reports that it has been a member;
-    ///     the value never becomes empty again
-    /// @param nodes the Kubernetes nodes on which a pod has run; while there is no founder, none of them has any
-    ///     Lockstep state
+    /// @param founder identifies the machine that creates the cluster. The value is empty until such a machine is
+    ///     chosen, or until a machine reports that it is already a member. It never becomes empty again.
+    /// @param nodes the Kubernetes nodes on which a pod has run; while `founder` is empty, none of these nodes
+    ///     has any Lockstep state
     record Terms(String secret, String founder, Set<String> nodes) {
         Terms {
             nodes = Collections.unmodifiableSet(new TreeSet<>(nodes));
@@ -61,9 +61,9 @@ record ClusterSecret(KubernetesApi api) {
         return api.find(path()).map(ClusterSecret::decode);
     }
 
-    /// Updates the Secret, and creates it if it does not exist. Writes nothing if the terms are unchanged.
+    /// Updates the Secret, and creates it if it does not exist. Writes nothing if the content is unchanged.
     ///
-    /// @return the terms that are stored afterwards
+    /// @return the content of the Secret after the update
     Terms change(UnaryOperator<Terms> change) throws IOException, InterruptedException {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             Optional<JsonNode> stored = api.find(path());

@@ -12,16 +12,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/// Makes this machine found or join the cluster, by writing files that the node's container reads (see
-/// `container.sh`). The files `secret` and `with` are the input for `lockstep up --join-only`. The file `found`
-/// exists on only one machine, which then runs `lockstep init`. Used by a single thread.
+/// Decides whether this machine creates (founds) the cluster or joins it. The decision is passed to the node's
+/// container in files (see `container.sh`). The files `secret` and `with` are the input for
+/// `lockstep up --join-only`. The file `found` exists on only one machine, which then runs `lockstep init`. Used
+/// by a single thread.
 ///
-/// The founder is the first machine that writes its ticket into the [ClusterSecret]. A machine may try this only
-/// after all pods have registered their machines in the Secret as having no state. In addition, no
-/// PersistentVolume of an earlier cluster may exist, because the Secret of that cluster may have been deleted.
+/// The founder is the first machine that writes its ticket, a random number, into the [ClusterSecret]. A machine
+/// may write its ticket only after all pods have registered their machines in the Secret as having no state. In
+/// addition, no PersistentVolume of an earlier cluster may exist, because the Secret of that cluster may have
+/// been deleted.
 ///
-/// The ticket is a random number on the founder's disk, and is deleted once the founder has its Lockstep state. A
-/// founder that loses its disk therefore joins the cluster like any other machine.
+/// The founder keeps its ticket on its own disk until the cluster is created, and then deletes the ticket. A
+/// founder that later loses its state therefore joins the cluster like any other machine.
 final class Formation {
     private static final String DAEMON_SET = "lockstep";
     private static final String PODS = "?labelSelector=app.kubernetes.io%2Fname%3Dlockstep";
@@ -92,10 +94,11 @@ final class Formation {
                         + " that cluster's PersistentVolumes");
     }
 
-    /// Tries to register this machine as the founder.
+    /// Tries to register this machine in the Secret as the founder, which is the machine that creates the
+    /// cluster.
     ///
-    /// @param checked the terms that allowed the founding; if the Secret was recreated since they were read, it
-    ///     is left unchanged
+    /// @param checked the content of the Secret when the conditions for creating a cluster were checked. If the
+    ///     Secret has been recreated since then, this method does not change it.
     private ClusterSecret.Terms apply(ClusterSecret.Terms checked) throws IOException, InterruptedException {
         String ticket = read("ticket").orElseGet(() -> name + " " + ClusterSecret.randomText());
         write("ticket", ticket);
@@ -106,8 +109,8 @@ final class Formation {
         return api.list("/api/v1/namespaces/" + api.namespace() + "/pods" + PODS, _ -> true);
     }
 
-    /// Writes the files for the node's container. `with` is written last, because the container waits for that
-    /// file.
+    /// Writes the files for the node's container. The file `with` is written last, because the container waits
+    /// for that file.
     private void handOver(ClusterSecret.Terms terms, List<JsonNode> pods) throws IOException {
         String addresses = pods.stream()
                 .map(pod -> pod.at("/status/hostIP").asString(""))

@@ -35,8 +35,8 @@ import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory
 /// because the kubelet makes at most one call at a time for each mount.
 final class KubeletSocket implements AutoCloseable {
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
-    /// A strong reference to gRPC's logger, so that its level is not lost to garbage collection. At the default
-    /// level, gRPC logs the Netty classes that it finds.
+    /// A strong reference to gRPC's logger. Without this reference, garbage collection could discard the logger
+    /// together with its configured level. gRPC would then log messages about the Netty classes that it finds.
     private static final Logger GRPC_LOG = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
 
     private static final Csi.Nothing NOTHING = Csi.Nothing.getDefaultInstance();
@@ -102,8 +102,8 @@ final class KubeletSocket implements AutoCloseable {
         return unregistered;
     }
 
-    /// Creates the registration service. Its answer names no endpoint, so the kubelet sends the CSI calls to the
-    /// same socket.
+    /// Creates the registration service. The registration response does not name a separate CSI endpoint, so the
+    /// kubelet sends the CSI calls to this socket, too.
     private ServerServiceDefinition registration() {
         Csi.PluginInfo plugin = Csi.PluginInfo.newBuilder()
                 .setType("CSIPlugin")
@@ -122,8 +122,8 @@ final class KubeletSocket implements AutoCloseable {
         return NOTHING;
     }
 
-    /// Creates the Identity service. `Probe` succeeds even while the node is down, because unmounting does not
-    /// need the node, and restarting the driver would not start the node.
+    /// Creates the Identity service. `Probe` succeeds even while the Lockstep node is down. Unmounting works
+    /// without the node, and a restart of the driver after a failed probe would not start the node.
     private static ServerServiceDefinition identity(String version) {
         Csi.GetPluginInfoResponse plugin = Csi.GetPluginInfoResponse.newBuilder()
                 .setName(KubernetesDriver.NAME)

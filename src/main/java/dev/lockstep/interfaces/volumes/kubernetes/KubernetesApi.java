@@ -29,7 +29,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// A client for the Kubernetes API server that authenticates with the pod's service account. Each method throws
-/// an `IOException` for any response that its documentation does not mention. Thread-safe.
+/// an `IOException` for any response that the method's comment does not mention. Thread-safe.
 public final class KubernetesApi implements AutoCloseable {
     private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -49,8 +49,9 @@ public final class KubernetesApi implements AutoCloseable {
             return body;
         }
 
-        /// Returns whether the response says that the requested object does not exist. A 404 from a proxy or for
-        /// an unknown resource type does not count, and is recognised because it does not name the object.
+        /// Returns whether the response says that the requested object does not exist. A proxy or an unknown
+        /// resource type can also cause a 404. The result is false for such a response, which is recognized by
+        /// the missing object name in its body.
         boolean isMissing(String path) {
             return status == HttpURLConnection.HTTP_NOT_FOUND
                     && path.endsWith("/" + body.at("/details/name").asString(""));

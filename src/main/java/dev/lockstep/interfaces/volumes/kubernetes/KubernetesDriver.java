@@ -16,15 +16,16 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The sidecar process that runs next to the node in each pod of the DaemonSet. It serves the kubelet's socket
-/// and runs a separate loop for each task, so that an unresponsive API server or node delays only the tasks that
-/// need it. Only the driver on the leader provisions claims and removes deleted nodes.
+/// The sidecar process that runs next to the node in each pod of the DaemonSet. The driver serves the kubelet's
+/// socket, and runs a separate loop for each background task. If the API server or the node does not respond, the
+/// tasks that do not depend on it keep running. Only the driver on the leader provisions claims and removes
+/// deleted nodes.
 public final class KubernetesDriver implements AutoCloseable {
     /// The name of the CSI driver and of the provisioner.
     static final String NAME = "csi.lockstep.dev";
 
-    /// How long a mount call waits. The kubelet would wait for two minutes, but it shows the reason for a delay
-    /// only after the call has returned.
+    /// The timeout of a mount call. The kubelet would allow two minutes, but users see the reason for a delay
+    /// only after the call has returned, so this timeout is shorter.
     private static final Duration MOUNT_PATIENCE = Duration.ofSeconds(20);
 
     private static final Duration OFTEN = Duration.ofSeconds(2);
@@ -42,8 +43,8 @@ public final class KubernetesDriver implements AutoCloseable {
     /// The reason why this machine is not a member, or why the [Formation] failed. Only the formation loop writes
     /// this field.
     private volatile Optional<String> outside = Optional.empty();
-    /// Whether the existing mounts have been recorded as uses. Only the loop that reconciles uses accesses this
-    /// field.
+    /// Whether the mounts that existed at startup have been added to the local list of mounts. Only the loop that
+    /// calls [#reconcile] accesses this field.
     private boolean hasAdopted;
     /// The line that was last written to the readiness file. Only the readiness loop accesses this field.
     private String readiness = "";
@@ -60,7 +61,7 @@ public final class KubernetesDriver implements AutoCloseable {
 
     @FunctionalInterface
     private interface Chore {
-        /// @return the pause before the next round
+        /// @return the pause before the next call of this method
         Duration round() throws IOException, InterruptedException;
     }
 
@@ -112,8 +113,8 @@ public final class KubernetesDriver implements AutoCloseable {
         return OFTEN;
     }
 
-    /// Reconciles the recorded uses with the actual mounts. Existing mounts are adopted first, because
-    /// reconciling deletes every recorded use of this machine that is missing from the local list.
+    /// Makes the recorded mounts match the mounts in the kernel. Existing mounts are first added to the local
+    /// list. Otherwise the final step would remove them from the replicated volume records.
     private Duration reconcile() throws IOException, InterruptedException {
         mounts.releaseUnmounted();
         if (!hasAdopted) {

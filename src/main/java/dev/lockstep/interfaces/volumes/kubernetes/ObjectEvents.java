@@ -8,9 +8,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Writes the Kubernetes Events that `kubectl describe` shows. An object gets at most one Event per reason in
-/// each period. The name of an Event contains the number of the period, so a second controller cannot add a
-/// duplicate. Used by a single thread.
+/// Writes the Kubernetes Events that `kubectl describe` shows. An object gets at most one Event for each reason
+/// in each period of ten minutes. The name of an Event contains the number of the period, so the driver on
+/// another machine cannot add a duplicate. Used by a single thread.
 final class ObjectEvents {
     /// The interval at which an Event is repeated. Events have to be repeated because Kubernetes deletes them
     /// after an hour.
@@ -18,8 +18,8 @@ final class ObjectEvents {
 
     private final KubernetesApi api;
     private final InstantSource clock;
-    /// Maps the name of each Event that is known to exist to its period. Only Events of the current period are
-    /// kept.
+    /// The Events that were already written in the current period. The key is the name of the Event, and the
+    /// value is the number of the period.
     private final Map<String, Long> written = new HashMap<>();
 
     ObjectEvents(KubernetesApi api, InstantSource clock) {

@@ -21,9 +21,9 @@ import org.apache.ratis.thirdparty.io.grpc.StatusException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Mounts volumes for the pods on this machine. A use is recorded before the volume is mounted, and is released
-/// after the volume is unmounted. The id of the use is the target path of the mount. Thread-safe: a call is
-/// refused while another call for the same target is in progress.
+/// Mounts volumes for the pods on this machine. A mount is recorded before the kernel creates it, and the entry
+/// is removed only after the unmount. The target path serves as the id of the recorded mount. Thread-safe: a call
+/// is refused while another call for the same target is in progress.
 final class PodMounts {
     private static final Logger log = LoggerFactory.getLogger(PodMounts.class);
 
@@ -125,8 +125,8 @@ final class PodMounts {
         }
     }
 
-    /// Releases the uses that have no mount. Such uses remain if the driver was killed between two steps, or if
-    /// somebody unmounted a volume manually.
+    /// Removes the recorded mounts that do not exist in the kernel. Such entries remain if the driver was killed
+    /// during a mount or unmount call, or if somebody unmounted a volume manually.
     void releaseUnmounted() throws IOException, InterruptedException {
         for (Mounts.Held held : uses.held()) {
             Path target = Path.of(held.id());
@@ -142,7 +142,8 @@ final class PodMounts {
         }
     }
 
-    /// Records a use for each mount that has none, for example after the local list of uses was lost.
+    /// Records each volume mount that exists in the kernel but is missing from the local list, for example
+    /// because the list was lost.
     ///
     /// @param pods the kubelet's directory that contains the mount targets, each of which is named `mount`
     void adoptMounted(Path pods) throws IOException {
@@ -160,8 +161,8 @@ final class PodMounts {
         }
     }
 
-    /// Records a use for an existing mount. If the pod stops in the meantime, [#releaseUnmounted] releases the
-    /// use.
+    /// Adds an existing mount to the local list. If the pod has just stopped, [#releaseUnmounted] removes the
+    /// entry again.
     private void adopt(Volume volume, Path target) throws IOException {
         String id = target.toString();
         String user = volume.uses().stream()

@@ -3,8 +3,9 @@ package dev.lockstep.interfaces.volumes.kubernetes;
 import java.io.IOException;
 import java.util.List;
 
-/// The operations of the Lockstep node in this pod that are not about volumes. If the node does not respond, the
-/// methods throw an `IOException` with a one-line message for the user. Thread-safe.
+/// The requests that the driver sends to the Lockstep node in this pod, except for the volume requests in
+/// `NodeApi`. If the node does not respond, the methods throw an `IOException` with a one-line message for the
+/// user. Thread-safe.
 public interface PodNode {
     /// Thrown if the node is not running, which is normal while the pod starts.
     final class NotRunning extends IOException {
@@ -20,7 +21,8 @@ public interface PodNode {
     /// @param hasJoined whether the node has finished joining, which requires a complete folder
     record Condition(boolean isReady, boolean hasJoined, long commitIndex) {}
 
-    /// Returns whether the disk contains the state or the folder of a member. Works while the node is down.
+    /// Returns whether this machine has been a cluster member, judging by the state directory and the folder on
+    /// its disk. Works while the node is down.
     boolean hasBeenMember() throws IOException;
 
     boolean isLeader() throws IOException, InterruptedException;

@@ -16,11 +16,11 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /// Creates a volume and a PersistentVolume for each waiting claim, and removes both when the claim is deleted.
-/// Every step is idempotent. A round may therefore be interrupted at any point, and a former leader may run a
-/// round at the same time as the new leader. Used by a single thread.
+/// Every step is idempotent. [#round] may therefore be interrupted at any point, and may run on a former leader
+/// and on the new leader at the same time. Used by a single thread.
 ///
-/// A claim takes over the volume of an earlier claim with the same name if that volume is live and has no
-/// PersistentVolume. This is the case after `lockstep volumes restore`.
+/// A new claim reuses the volume of an earlier claim with the same name, provided that the volume exists and has
+/// no PersistentVolume. A volume is in this state after `lockstep volumes restore`.
 final class Provisioner {
     private static final Logger log = LoggerFactory.getLogger(Provisioner.class);
 
@@ -102,8 +102,9 @@ final class Provisioner {
         }
     }
 
-    /// Creates a volume, unless it was removed. Another controller may have served the claim since it was listed,
-    /// and the claim may have been deleted again. The removed volume must then remain restorable.
+    /// Creates the volume for a claim, but fails if that volume was created and removed earlier. This happens if
+    /// another machine's driver has provisioned the claim and the claim has been deleted since this driver listed
+    /// it. Creating the volume again would prevent the removed files from being restored.
     private void create(VolumeName volume, Claim claim) throws IOException {
         if (volumes.find(volume).filter(one -> one.state() != Volume.State.LIVE).isPresent()) {
             throw new IOException(
@@ -122,8 +123,8 @@ final class Provisioner {
                         + ", with the value \"true\" or \"false\"");
     }
 
-    /// Finds a volume of an earlier claim that this claim can take over. If there are several, returns the volume
-    /// of the newest claim.
+    /// Finds a volume that `claim` can reuse, because the volume belonged to an earlier claim with the same name.
+    /// If there are several, returns the volume of the newest claim.
     private Optional<VolumeName> earlier(Claim claim, List<PersistentVolume> existing)
             throws IOException, InterruptedException {
         return volumes.list().stream()
@@ -137,12 +138,12 @@ final class Provisioner {
                 .map(Volume::name);
     }
 
-    /// Removes the volume first and the PersistentVolume last, so that a later round retries an interrupted
-    /// removal.
+    /// Removes the volume first and the PersistentVolume last, so that a later call of [#round] retries an
+    /// interrupted removal.
     private void remove(PersistentVolume released, List<PersistentVolume> existing)
             throws IOException, InterruptedException {
-        // The object is read again because the list may be minutes old. In that time, the policy may have changed
-        // to Retain, or the volume may have been removed and restored.
+        // Read the PersistentVolume again, because the list may be minutes old. In that time, the reclaim policy
+        // may have changed to Retain, or the volume may have been removed and restored.
         boolean isStillDue = api.find(released.path())
                 .map(PersistentVolume::new)
                 .filter(now -> now.uid().equals(released.uid()) && now.isToBeRemoved())

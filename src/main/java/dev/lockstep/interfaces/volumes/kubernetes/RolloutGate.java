@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides whether a rolling update may stop the next node. This node must be ready, and must be a voter unless
-/// three other nodes vote. It must also have placed the files that were committed when it became ready. Later
-/// commits are not required, because a busy folder would otherwise never be ready. Used by a single thread.
+/// Decides whether this node has recovered far enough that a rolling update may stop the next node. Three
+/// conditions must be met. This node must be ready. This node must be a voter, unless the cluster already has
+/// three voters. The folder must contain the files that were committed before this node became ready.
+///
+/// Later commits are not required, because a busy folder would otherwise block the update indefinitely. Used by a
+/// single thread.
 final class RolloutGate {
     /// The number of voters that `lockstep up` maintains.
     private static final int VOTERS = 3;

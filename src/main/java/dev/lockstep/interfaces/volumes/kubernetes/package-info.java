@@ -1,7 +1,7 @@
-/// Provides volumes for Kubernetes, in one process next to the node on each machine. In: the kubelet's CSI calls,
-/// and claims, pods and nodes from the API server. Out: bind mounts, PersistentVolumes, Events, and the files
-/// that the node's container needs to found or join the cluster. The CSI calls are served with the gRPC and
-/// Netty libraries that Ratis bundles.
+/// Provides volumes for Kubernetes, in one process next to the node on each machine. The inputs are the kubelet's
+/// CSI calls, and the claims, pods and nodes from the API server. The outputs are bind mounts, PersistentVolumes,
+/// Events, and the files that the node's container needs to create or join the cluster. The CSI calls are served
+/// with the gRPC and Netty libraries that Ratis bundles.
 ///
 /// [dev.lockstep.interfaces.volumes.kubernetes.KubernetesDriver] connects the components.
 ///

@@ -135,8 +135,8 @@ final class OpenApiIT {
         assertThat(described).containsExactlyInAnyOrderElementsOf(routes.toList());
     }
 
-    /// Several routes may share one allowlist of fields, and each of their responses then has only some of these
-    /// fields.
+    /// Several routes may share one allowlist of fields. The test therefore compares each allowlist with the
+    /// combined documented fields of all routes that use it.
     @Test
     void fieldsVisibleToGuestsMatchTheDocumentation() {
         Map<Set<String>, Set<String>> describedByListed = new HashMap<>();
@@ -214,7 +214,8 @@ final class OpenApiIT {
     private static void describe(Route route, Fields shown, Map<Set<String>, Set<String>> describedByListed) {
         Set<String> described =
                 describedByListed.computeIfAbsent(shown.names().collect(Collectors.toSet()), _ -> new TreeSet<>());
-        // Error responses are only a `$ref` and are therefore skipped. The guest rules do not apply to errors.
+        // Error responses consist only of a `$ref`, so this loop skips them. That is correct, because no field of
+        // an error is hidden from guests.
         for (JsonNode response :
                 Objects.requireNonNull(operations().get(name(route))).path("responses")) {
             response.path("content").forEach(body -> described.addAll(shownFields(body.path("schema"), "")));

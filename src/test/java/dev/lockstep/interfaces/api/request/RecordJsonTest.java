@@ -41,7 +41,7 @@ final class RecordJsonTest {
                 .flatMap(Arrays::stream);
     }
 
-    /// Adds an item without fields to each empty list, so that the test also reads every nested record.
+    /// Adds an empty JSON object to each empty list, so that the test also reads every nested record.
     private static JsonNode filled(Class<? extends Record> type, JsonNode json) {
         JsonNode written = JSON.valueToTree(RecordJson.read(json, type));
         fill(written);
@@ -80,8 +80,8 @@ final class RecordJsonTest {
         assertThat(older.undone().changes()).isZero();
     }
 
-    /// A wrong type must not become `false` or 0, because `plan: false` performs a rewind and 0 is a valid log
-    /// index.
+    /// A JSON value of the wrong type must not become `false` or 0, because `plan: false` performs a rewind and 0
+    /// is a valid log index.
     @ParameterizedTest
     @ValueSource(strings = {"\"yes\"", "\"\"", "{}", "[true]"})
     void valueOfTheWrongTypeIsTreatedAsMissing(String value) {

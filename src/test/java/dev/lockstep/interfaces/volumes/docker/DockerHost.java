@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A simulated machine that runs the plug-in. The test plays the Docker engine and provides the kernel's `/proc`.
-/// The machines `web1` and `web2` share one real node, and each machine sees that node under its own name.
+/// A simulated machine that runs the plug-in. The test sends the calls of the Docker engine, and provides a fake
+/// `/proc`. The machines `web1` and `web2` share one real node. To each machine, the node appears to have that
+/// machine's name.
 final class DockerHost implements AutoCloseable {
     private final String name;
     private final Path home;
@@ -41,7 +42,7 @@ final class DockerHost implements AutoCloseable {
         this.home = parent.resolve(name);
         this.folder = folder;
         this.node = renamed(real);
-        // The mount table puts the folder on a separate disk, and mounts only a subdirectory of that disk.
+        // In this mount table, the folder is on a separate disk, and only a subdirectory of that disk is mounted.
         write("proc/self/mountinfo", """
                 20 1 8:1 / / rw - ext4 /dev/sda1 rw
                 21 20 8:2 /pool\\040one %s rw - ext4 /dev/sda2 rw

@@ -23,8 +23,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /// A fake Kubernetes API server without controllers. It stores objects by path, and supports conflicts,
-/// preconditions and pagination with two objects per page. The claims of all namespaces are stored under the path
-/// that lists them.
+/// preconditions and pagination with two objects per page. The claims of all namespaces are stored together,
+/// under the path of the cluster-wide claim list.
 final class FakeApiServer implements AutoCloseable {
     private static final int PAGE_ITEMS = 2;
     private static final Set<String> COLLECTIONS = Set.of("pods", "persistentvolumes", "persistentvolumeclaims");
@@ -98,7 +98,8 @@ final class FakeApiServer implements AutoCloseable {
                 sent = new Sent(500, JsonMapper.shared().writeValueAsString(Map.of("message", failed.toString())));
             }
             byte[] bytes = sent.body().getBytes(StandardCharsets.UTF_8);
-            // On a persistent connection, each response would wait for a delayed TCP acknowledgement.
+            // Close the connection after each response. On a persistent connection, each response would wait for
+            // a delayed TCP acknowledgement.
             exchange.getResponseHeaders().set("Connection", "close");
             exchange.sendResponseHeaders(sent.status(), bytes.length);
             exchange.getResponseBody().write(bytes);

@@ -37,7 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the CSI driver from the kubelet's point of view, with real mounts. Mounts in the directory `pods`
-/// propagate to the directory `host`, as they propagate from the driver's container to a real machine.
+/// propagate to the directory `host`, just as mounts in the driver's container propagate to the host in a real
+/// cluster.
 final class KubeletSocketIT {
     private static final VolumeName UPLOADS = new VolumeName("shop/uploads-1");
     private static final VolumeName OTHER = new VolumeName("shop/other-1");
@@ -108,8 +109,9 @@ final class KubeletSocketIT {
         driver.close();
     }
 
-    /// Makes a gRPC call with one character per byte, so that a test can spell out the field numbers of the CSI
-    /// specification.
+    /// Makes a gRPC call. The request and the response are raw protobuf messages, stored in strings with one byte
+    /// in each character. A test can therefore use the field numbers from the CSI specification directly, without
+    /// the generated classes.
     private String call(String method, String request) {
         return new String(call(method, request.getBytes(StandardCharsets.ISO_8859_1)), StandardCharsets.ISO_8859_1);
     }

@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A fake node named `m1` that uses real directories and keeps its records in memory. Its history holds one
-/// version of each directory.
+/// A fake node named `m1` that uses real directories, and keeps the volume records in memory. The node's history
+/// contains one version of each directory.
 final class OneNode implements NodeApi, PodNode {
     final List<Colleague> colleagues = new CopyOnWriteArrayList<>(List.of(new Colleague("m1", true, false)));
     final Set<String> indispensable = ConcurrentHashMap.newKeySet();

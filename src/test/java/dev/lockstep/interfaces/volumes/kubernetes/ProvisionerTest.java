@@ -57,7 +57,8 @@ final class ProvisionerTest {
         return new Provisioner(server.client, volumes, node, () -> now);
     }
 
-    /// @param id the letter from which the claim's uid is built; a later letter gives a later creation time
+    /// @param id the letter from which the claim's uid is built; the creation times of claims follow the
+    ///     alphabetical order of their letters
     private ObjectNode claim(String name, char id) {
         return server.put(
                 CLAIMS + "/" + name, """
