@@ -80,10 +80,10 @@ public record JoinTerms(Duty duty, Precedence precedence) {
     public Optional<String> refusal(NodeId node) {
         return switch (duty) {
             case WITNESS ->
-                Optional.of(node + " is a witness and has no folder: make this change on one of the" + " servers");
+                Optional.of(node + " is a witness and has no folder: make this change on one of the servers");
             case READER ->
                 Optional.of(
-                        node + " is a reader and only receives changes: make this change on one of the" + " servers");
+                        node + " is a reader and only receives changes: make this change on one of the servers");
             case SERVER, WRITING_READER -> Optional.empty();
         };
     }

@@ -70,7 +70,7 @@ final class MetricsText {
             List<Figure> own = row.status() == null ? new ArrayList<>() : figures(row.status());
             own.add(flag(
                     "lockstep_up",
-                    "1 while the node that replicates this folder is running and" + " responding",
+                    "1 while the node that replicates this folder is running and responding",
                     row.status() != null));
             own.add(flag("lockstep_stopped", "1 if an administrator has stopped this folder", row.isStopped()));
             own.forEach(figure -> figures.add(figure.of(row.folder())));
@@ -119,7 +119,7 @@ final class MetricsText {
         return List.of(
                 flag(
                         "lockstep_in_sync",
-                        "1 while the folder matches the committed state of the" + " cluster",
+                        "1 while the folder matches the committed state of the cluster",
                         status.inSync()),
                 gauge("lockstep_entries", "Number of entries in the folder", status.entries()),
                 gauge(

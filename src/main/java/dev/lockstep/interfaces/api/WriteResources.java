@@ -189,7 +189,7 @@ final class WriteResources {
                 call.error(
                         HttpServletResponse.SC_PRECONDITION_FAILED,
                         current.map(revision -> path + " has revision " + revision
-                                        + ", but the request expected a different" + " revision or no file")
+                                        + ", but the request expected a different revision or no file")
                                 .orElse(path + " does not exist, but the request expected an existing file"));
             case WriteResult.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
             case WriteResult.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);

@@ -163,18 +163,11 @@ public final class LastRun {
         try {
             record.write(files, home.state());
         } catch (IOException failure) {
-<<<<<<< HEAD
-            // The previous sync point remains recorded, so the node only has to check more files after a power
-            // loss.
-            log.atWarn()
-                    .addKeyValue("cause", failure.toString())
-                    .log("the sync to disk could not be recorded in the" + " state directory");
-=======
             // This failure is harmless. The previous sync remains recorded, so the node merely checks more files
             // after a power loss.
-            log.atWarn().addKeyValue("cause", failure.toString()).log("the sync to disk could not be recorded in the"
-                    + " state directory");
->>>>>>> r2
+            log.atWarn()
+                    .addKeyValue("cause", failure.toString())
+                    .log("the sync to disk could not be recorded in the state directory");
         }
     }
 
@@ -187,7 +180,7 @@ public final class LastRun {
         } catch (IOException failure) {
             log.atError()
                     .addKeyValue("cause", failure.toString())
-                    .log("the disk failure could not be recorded in the" + " state directory");
+                    .log("the disk failure could not be recorded in the state directory");
         }
     }
 

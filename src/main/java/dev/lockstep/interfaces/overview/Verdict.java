@@ -130,7 +130,7 @@ public record Verdict(
         draft.since = away.heardMillis();
         draft.steps.add(start("Check that the machine is running and reachable. If it is, start Lockstep on it", away));
         draft.steps.add(Advice.of(
-                "If the machine will be offline for weeks, continue with one server (see" + " docs/two-servers.md)."));
+                "If the machine will be offline for weeks, continue with one server (see docs/two-servers.md)."));
         return draft;
     }
 

@@ -61,7 +61,7 @@ final class VolumeRecords {
         }
         throw new VolumeRefused(
                 VolumeRefused.Reason.NOT_READY,
-                "the volume " + name + " could not be updated because" + " of too many concurrent changes; try again");
+                "the volume " + name + " could not be updated because of too many concurrent changes; try again");
     }
 
     Optional<Recorded> read(VolumeName name, Reading reading) throws IOException {

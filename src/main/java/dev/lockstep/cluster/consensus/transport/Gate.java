@@ -155,7 +155,7 @@ public final class Gate implements ServerInterceptor {
             return refuse(
                     call,
                     caller,
-                    "this address belongs to " + self.node() + ", but the call is meant for the node" + " with id "
+                    "this address belongs to " + self.node() + ", but the call is meant for the node with id "
                             + meantFor);
         }
         Optional<String> misfit = misfit(headers);

@@ -148,7 +148,7 @@ public final class PeerTls {
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
             throw new CertificateException(
-                    "the peer's key cannot be verified, because the connection does not specify" + " an expected key");
+                    "the peer's key cannot be verified, because the connection does not specify an expected key");
         }
 
         @Override

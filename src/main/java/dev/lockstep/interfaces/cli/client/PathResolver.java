@@ -59,7 +59,7 @@ public final class PathResolver {
         }
         if (isKnown(inside, folder, client)) {
             System.err.println("lockstep: " + top + " is interpreted relative to " + folder
-                    + "; for the path in the current" + " directory, write ./" + typed);
+                    + "; for the path in the current directory, write ./" + typed);
         }
         return top;
     }

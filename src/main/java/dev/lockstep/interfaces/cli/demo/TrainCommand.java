@@ -49,7 +49,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "train",
         hidden = true,
-        description = "Run a small cluster under load to create the JVM's" + " ahead-of-time cache.")
+        description = "Run a small cluster under load to create the JVM's ahead-of-time cache.")
 public final class TrainCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final Duration ARRIVAL_MAX = Duration.ofMinutes(2);

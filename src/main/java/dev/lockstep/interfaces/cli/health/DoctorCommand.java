@@ -103,7 +103,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 findings.unseen(fact);
             } else {
                 findings.problem(
-                        fact, "check the node's log and the load on this machine, then run this" + " command again");
+                        fact, "check the node's log and the load on this machine, then run this command again");
             }
         } catch (IOException | IllegalArgumentException wrong) {
             findings.problem(String.valueOf(wrong.getMessage()), "fix this problem, then run this command again");

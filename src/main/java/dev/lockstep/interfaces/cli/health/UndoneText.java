@@ -32,7 +32,7 @@ record UndoneText(UndoneStatus undone) {
         if (undone.changes() > 0) {
             findings.warning(
                     "this node has reverted " + changes(),
-                    "make changes on a node that is allowed to" + " write, or list these files in .lockstepignore");
+                    "make changes on a node that is allowed to write, or list these files in .lockstepignore");
         }
         if (undone.isLarge()) {
             findings.problem("the copies of reverted files use a lot of disk space: " + copies(), REMEDY);

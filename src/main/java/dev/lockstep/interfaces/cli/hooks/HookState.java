@@ -49,7 +49,7 @@ record HookState(
                             : null);
         } catch (JacksonException | IllegalArgumentException | java.time.DateTimeException damaged) {
             throw new IOException(
-                    "the hook's state file " + file + " is damaged; remove it to" + " reset the hook", damaged);
+                    "the hook's state file " + file + " is damaged; remove it to reset the hook", damaged);
         }
     }
 

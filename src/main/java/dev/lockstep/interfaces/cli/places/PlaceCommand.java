@@ -166,7 +166,7 @@ public final class PlaceCommand implements Callable<Integer> {
         }
         if (!Files.exists(real) && !Files.exists(point)) {
             throw new IOException(
-                    real + " does not exist: correct the path, or create the directory:" + " mkdir -p " + real);
+                    real + " does not exist: correct the path, or create the directory: mkdir -p " + real);
         }
         return wanted;
     }

@@ -150,7 +150,7 @@ public final class JoinCommand implements Callable<Integer> {
     private Optional<String> contradiction() {
         if (isWitness && (isReader || isOurs || isTheirs)) {
             return Optional.of(
-                    "a witness has no folder, so --witness cannot be combined with --reader, --ours" + " or --theirs");
+                    "a witness has no folder, so --witness cannot be combined with --reader, --ours or --theirs");
         }
         if (isOurs && isTheirs) {
             return Optional.of("--ours and --theirs cannot be combined: choose one");
@@ -303,7 +303,7 @@ public final class JoinCommand implements Callable<Integer> {
                     case LOG -> "the local file becomes a conflict copy next to the cluster's file";
                     case OURS -> "the local file replaces the cluster's file; the replaced file is kept in the history";
                     case THEIRS ->
-                        "the cluster's file replaces the local file; the replaced file is moved out of" + " the folder";
+                        "the cluster's file replaces the local file; the replaced file is moved out of the folder";
                 },
                 plan.missing(),
                 0);

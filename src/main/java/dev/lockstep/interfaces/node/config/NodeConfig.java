@@ -244,7 +244,7 @@ public record NodeConfig(
             }
             if (!seen.add(canonical(peer.getValue()))) {
                 throw new InvalidConfiguration("--peers assigns the address " + peer.getValue()
-                        + " to two nodes: give every node its own" + " port");
+                        + " to two nodes: give every node its own port");
             }
         }
         if (seen.contains(canonical(http))) {

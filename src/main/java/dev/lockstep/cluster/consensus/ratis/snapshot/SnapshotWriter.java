@@ -115,7 +115,7 @@ public final class SnapshotWriter {
         } catch (IOException failure) {
             log.atWarn()
                     .addKeyValue("cause", failure.toString())
-                    .log("the snapshot could not be written, so the Raft" + " log is not compacted");
+                    .log("the snapshot could not be written, so the Raft log is not compacted");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } finally {
