@@ -495,7 +495,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- What is done to every byte and every file, each by itself: mvn -Pjmh verify -->
+    <!-- Microbenchmarks of the work for each byte and each file: mvn -Pjmh verify -->
     <profile>
       <id>jmh</id>
       <properties>

@@ -39,7 +39,7 @@ final class EmbeddedNode extends Process {
 
     private void fail(Throwable cause) {
         cause.printStackTrace();
-        print("the node cannot go on: " + cause);
+        print("the node cannot continue: " + cause);
         exitValue = 1;
         stop.countDown();
     }

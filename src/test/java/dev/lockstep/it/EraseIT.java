@@ -116,7 +116,7 @@ final class EraseIT {
         assertThat(command("erase", secret, "--older-than", "1d", "--json").output())
                 .contains("\"versions\":0");
         assertThat(command("erase", secret, "--dry-run").output())
-                .contains("old versions of 1 file,", "is not erased there:", area.name() + "/plan");
+                .contains("old versions of 1 file,", "These files keep that content:", area.name() + "/plan");
         assertThat(command("ls", "--deleted", "--long").output())
                 .containsPattern("deleted: +77 +[-0-9]+ [:0-9]+ +" + secret);
         assertThat(command("usage", area.name()).output()).containsSubsequence("db.env  (deleted)", "plan", "total");

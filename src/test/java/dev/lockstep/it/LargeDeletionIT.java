@@ -43,7 +43,7 @@ final class LargeDeletionIT {
                 "the leader has noticed the size",
                 SOON,
                 () -> cluster.nodes().stream()
-                        .anyMatch(node -> node.logTail().contains("now follow the peak size of the folder")));
+                        .anyMatch(node -> node.logTail().contains("now depend on the peak size of the folder")));
         long moment = first.commitIndex();
 
         Shell.in(area.on(first), "rm -r data");

@@ -125,7 +125,7 @@ public sealed interface Change {
                     !changes.isEmpty() && changes.size() <= CHANGES_MAX && expected.size() <= CHANGES_MAX;
             if (!isWithinBounds || changed.stream().distinct().count() < changed.size()) {
                 throw new IllegalArgumentException(
-                        "a conditional change must not be empty, be too large, or modify the same entry twice");
+                        "a conditional change is empty, is too large, or modifies the same entry twice");
             }
         }
 

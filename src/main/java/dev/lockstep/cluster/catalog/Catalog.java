@@ -601,7 +601,7 @@ public final class Catalog implements AutoCloseable {
         if (snapshot.summary().appliedIndex() > logIndex) {
             throw new IOException(
                     "the snapshot contains log index " + snapshot.summary().appliedIndex()
-                            + ", but was expected to end by log index " + logIndex + ": " + file);
+                            + ", but the highest expected log index is " + logIndex + ": " + file);
         }
         installing.lock();
         try {

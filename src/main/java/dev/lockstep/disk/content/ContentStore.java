@@ -298,7 +298,7 @@ public final class ContentStore {
         }
         try (Receiver receiver = receiveOwn(content)) {
             if (receiver == null) {
-                throw new IOException("this node does not have the content " + content.digest());
+                throw new IOException("this node does not have the file content with the digest " + content.digest());
             }
             receiver.finish();
         }
@@ -310,7 +310,7 @@ public final class ContentStore {
         return growing.stage(content, path, (from, to, sink) -> {
             try (OpenContent source = open(content.digest(), ContentCheck.BY_CALLER)) {
                 if (source == null) {
-                    throw new IOException("this node does not have the content " + content.digest());
+                    throw new IOException("this node does not have the file content with the digest " + content.digest());
                 }
                 source.read(from, to, sink);
             }

@@ -220,7 +220,7 @@ public final class GrowingCopies {
     private static void append(FileHandle file, Copy copy, Content.File content, Source source) throws IOException {
         long end = copy.stops().lastKey();
         if (copy.stops().size() + (content.sizeBytes() - end) / STEP_BYTES > STOPS_MAX) {
-            throw new IOException("too many bytes would have to be appended to reach the content " + content.digest());
+            throw new IOException("the file has grown by too many bytes to be staged by appending; the digest is " + content.digest());
         }
         MessageDigest digester = Digest.continuing(copy.stops().lastEntry().getValue());
         long[] size = {end};
@@ -231,7 +231,7 @@ public final class GrowingCopies {
                     ByteBuffer block = bytes.slice(bytes.position(), length);
                     if (block.equals(HOLE)) {
                         throw new IOException(
-                                "appending would fill the holes of a sparse file: content " + content.digest());
+                                "a sparse file is not staged by appending, because that would fill its holes; the digest is " + content.digest());
                     }
                     digester.update(block.duplicate());
                     file.write(block, size[0]);

@@ -57,7 +57,7 @@ public final class Receiver implements AutoCloseable {
         private static final long serialVersionUID = 1;
 
         private DigestMismatch(Content.File expected) {
-            super("the received bytes do not match the expected content " + expected.digest());
+            super("the received bytes do not match the expected digest " + expected.digest());
         }
     }
 

@@ -99,7 +99,7 @@ public final class UnsentRecords {
         }
         if (lines.isEmpty() && count.get() > 0) {
             clear();
-            throw new IOException("history records were lost before they were sent; this file is missing or damaged: "
+            throw new IOException("the history lacks some reverted changes, because this file is missing or damaged: "
                     + state.location().resolve(FILE.toString()));
         }
         return new Batch(lines, at);

@@ -73,7 +73,7 @@ public final class HistoryPeriods {
             if (command.number() == 1) {
                 log.atInfo()
                         .addKeyValue("logIndex", logIndex)
-                        .log("the limits of the history now follow the peak size of the folder");
+                        .log("the history limits now depend on the peak size of the folder");
             }
         });
     }

@@ -243,7 +243,7 @@ final class RewindRules {
 
     private static Entry required(@Nullable Entry entry) {
         if (entry == null) {
-            throw new IllegalStateException("one of the entries whose moves block each other is missing from the tree");
+            throw new IllegalStateException("an entry that the rewind has to move is missing from the catalog");
         }
         return entry;
     }

@@ -167,7 +167,7 @@ public final class LastRun {
             // after a power loss.
             log.atWarn()
                     .addKeyValue("cause", failure.toString())
-                    .log("the sync to disk could not be recorded in the state directory");
+                    .log("could not save the position of the last disk sync in the state directory");
         }
     }
 

@@ -155,7 +155,7 @@ final class LegacyIndex {
         } catch (FolderException unreadable) {
             log.atDebug()
                     .addKeyValue("cause", unreadable.toString())
-                    .log("a file could not be read; its folder index record is converted without the file's group");
+                    .log("a file could not be read while the folder index was upgraded, so the file's group is not recorded");
         }
         return new Stamp(
                 old.kind(),

@@ -30,7 +30,7 @@ record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<Strin
         } catch (DamagedCatalog damaged) {
             putAside(path, aside(path));
             tell.accept("the catalog is damaged (" + damaged.getMessage()
-                    + "): it will be rebuilt from the log; the damaged catalog was moved to " + aside(path));
+                    + "): it will be rebuilt from the log. The damaged catalog was moved to " + aside(path));
             return new Catalog(RocksStore.open(path));
         }
     }

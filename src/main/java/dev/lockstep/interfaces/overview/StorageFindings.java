@@ -104,8 +104,7 @@ final class StorageFindings {
                 "The disk of " + member.node() + " is nearly full.",
                 Words.bytes(member.report().getFreeBytes())
                         + (facts.isWitness(member)
-                                ? " are free. While a server is offline, a large file can be committed only if it fits"
-                                        + " on the witness's disk."
+                                ? " are free. While a server is offline, the witness stores new large files, so these files must fit on its disk."
                                 : " are free, and old versions have already been pruned. The disk will soon be too"
                                         + " full for new files."));
         draft.node = member.node();

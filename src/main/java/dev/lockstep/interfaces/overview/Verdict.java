@@ -406,8 +406,7 @@ public record Verdict(
                                         + (facts.left() == 1 ? " is" : " are"))
                         + " pending. No action is needed.",
                 Words.list(names(reading)) + (reading.size() == 1 ? " has" : " have")
-                        + " not finished scanning. Until the scan is complete, it is unknown how many files the other"
-                        + " nodes are missing.");
+                        + " not finished scanning. The number of files to replicate is known only after the scan.");
     }
 
     private static Finding burst(ClusterFacts facts) {

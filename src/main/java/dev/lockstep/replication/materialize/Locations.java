@@ -28,7 +28,7 @@ public record Locations(Disk disk, FolderRoot folder) {
             return null;
         }
         return isReserved && folder.disks().isReserved(folder, path)
-                ? "this name is reserved for Lockstep in the top directory of a disk"
+                ? "Lockstep reserves this name at the top of each mounted disk"
                 : folder.disks().reason(path);
     }
 

@@ -88,7 +88,7 @@ final class ReceiverTest {
             receiver.write(Bytes.utf8("a content of same size").buffer());
             assertThatThrownBy(receiver::finish)
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("do not match the expected content");
+                    .hasMessageContaining("do not match the expected digest");
         }
         assertThat(store.staged().has(CONTENT.digest())).isFalse();
         assertThat(directory.resolve("state/staged")).isEmptyDirectory();

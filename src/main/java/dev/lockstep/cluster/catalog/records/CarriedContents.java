@@ -44,7 +44,7 @@ final class CarriedContents {
     /// @throws IllegalArgumentException if no content has this number
     Content.File file(int number) {
         if (number < 1 || number > files.size()) {
-            throw new IllegalArgumentException("the command carries no content with the number " + number);
+            throw new IllegalArgumentException("the command refers to file data that it does not contain: number " + number);
         }
         return files.get(number - 1);
     }

@@ -411,7 +411,7 @@ public final class CommandCodec {
                     new EntryId(release.getEntry()), read(release.getBase()), read(release.getPlace()), rules);
         }
         throw new IllegalArgumentException(
-                "a change that stops replicating a path has ignore rules that are not a regular file");
+                "malformed `forget` change: the ignore rules that it refers to are not a regular file");
     }
 
     private static void requireMode(int mode, int format) {

@@ -63,7 +63,7 @@ final class HistoryCommandCodec {
 
     private static HistoryCommand records(Wire.HistoryCommand.EraseRecords part) {
         if (part.getEntriesCount() != part.getUntilIndexesCount()) {
-            throw new IllegalArgumentException("an entry to erase has no log index");
+            throw new IllegalArgumentException("malformed erase command: an entry has no log index");
         }
         SortedMap<EntryId, Long> untilIndexes = new TreeMap<>();
         for (int i = 0; i < part.getEntriesCount(); i++) {

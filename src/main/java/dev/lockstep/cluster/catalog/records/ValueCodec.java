@@ -70,7 +70,7 @@ final class ValueCodec {
             case FILE -> file(content.getFile(), carried);
             case DIRECTORY -> new Content.Directory();
             case LINK_TARGET -> new Content.Symlink(linkTarget(Messages.copy(content.getLinkTarget())));
-            case KIND_NOT_SET -> throw new IllegalArgumentException("a content has an unknown type");
+            case KIND_NOT_SET -> throw new IllegalArgumentException("an entry has an unknown file type");
         };
     }
 

@@ -203,7 +203,7 @@ final class ConfirmedEntries {
         } catch (IOException failed) {
             log.atDebug()
                     .addKeyValue("cause", failed.toString())
-                    .log("the last log indexes of the members could not be stored");
+                    .log("could not save the members' last confirmed log indexes");
         }
     }
 

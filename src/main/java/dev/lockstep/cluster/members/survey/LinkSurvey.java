@@ -149,7 +149,7 @@ public final class LinkSurvey {
         } catch (IOException full) {
             // The failure is harmless, because the next greeting call reports the administrator's choice of a
             // leader again.
-            log.atDebug().addKeyValue("cause", full.toString()).log("the chosen leader could not be stored");
+            log.atDebug().addKeyValue("cause", full.toString()).log("could not save which node is pinned as the leader");
         }
         return greeting;
     }
@@ -181,8 +181,7 @@ public final class LinkSurvey {
             if (next.equals(Optional.of(voter.node()))) {
                 log.atInfo()
                         .addKeyValue("node", voter.node())
-                        .log("transferring leadership to the administrator's chosen server, or to a server with"
-                                + " lower latency to the majority");
+                        .log("transferring leadership to a server that is pinned as the leader or has lower latency");
                 // If the transfer fails, a later round retries it.
                 var _ = consensus.transferLeadership(voter);
             }

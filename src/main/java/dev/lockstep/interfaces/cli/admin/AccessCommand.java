@@ -64,7 +64,7 @@ public final class AccessCommand implements Callable<Integer> {
 
         @Option(
                 names = "--all-folders",
-                description = "Create the credential, with the same secret, for every current folder of this server.")
+                description = "Create the credential for all folders of this server, with the same secret.")
         private boolean isForAll;
 
         @Override

@@ -25,8 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "dashboard",
         description = "Print the URL of the dashboard. If other machines can reach the dashboard, the URL is also a"
-                + " sign-in link. The link works only once and expires after five minutes. It gives access to all"
-                + " folders of this server, or to only one folder if you use --folder, --role or --name.")
+                + " sign-in link. The link works only once and expires after five minutes. The link gives access to all folders of this server. With --folder, --role or --name, it gives access to only one folder.")
 public final class DashboardCommand implements Callable<Integer> {
     private static final String LINK = "/v1/access/link";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

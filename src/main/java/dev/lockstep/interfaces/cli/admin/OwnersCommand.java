@@ -18,8 +18,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "owners",
-        description = "Show whether the cluster replicates file owners by name or by number, or switch permanently to"
-                + " numbers.")
+        description = "Show whether the cluster replicates file owners by name or by numeric id, or switch permanently to numeric ids.")
 public final class OwnersCommand implements Callable<Integer> {
     private static final Duration AGREE_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration CONVERT_TIMEOUT = Duration.ofHours(12);
@@ -46,7 +45,7 @@ public final class OwnersCommand implements Callable<Integer> {
             boolean isNumbers = !kind.isEmpty() && OwnerKinds.isNumbers(kind);
             if (isConverting && !isNumbers) {
                 throw new IllegalArgumentException(
-                        "--convert requires the argument numbers: lockstep owners numbers --convert");
+                        "--convert can be used only with `numbers`; run: lockstep owners numbers --convert");
             }
             return isNumbers ? agree(api.connect()) : show(api.connect());
         });

@@ -42,7 +42,7 @@ public final class TraceCommand implements Callable<Integer> {
             printServers(client);
             if (stages.isEmpty()) {
                 System.err.println("lockstep: no node has a trace of " + path
-                        + ": nodes keep only the last few thousand trace records");
+                        + ": only the last few thousand changes can be traced");
                 return ExitCode.NOT_FOUND;
             }
             if (isJson) {

@@ -60,8 +60,7 @@ public final class JournalCommand implements Callable<Integer> {
     @Option(
             names = "--who",
             paramLabel = "NAME",
-            description = "Show only changes that this user made through the API, and changes to files that this user"
-                    + " owns.")
+            description = "Show only the changes of this user: changes made through the API, and changes to the user's files.")
     private @Nullable String who;
 
     @Option(

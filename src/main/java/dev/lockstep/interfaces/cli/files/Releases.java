@@ -58,7 +58,7 @@ record Releases(Path link, InstantSource clock) {
             throw new Refused(from + " is not a directory");
         }
         if (Files.isRegularFile(link, LinkOption.NOFOLLOW_LINKS)) {
-            throw new Refused(link + " is a file. Publish the release to a symlink, a directory or a new path");
+            throw new Refused(link + " is a regular file. Specify a symlink, a directory or a path that does not exist yet");
         }
         Files.createDirectories(directory());
         if (directory().toRealPath().startsWith(from.toRealPath())) {

@@ -85,7 +85,7 @@ public final class PlaceCommand implements Callable<Integer> {
 
     @Option(
             names = "--yes",
-            description = "If files are missing on this server, delete them on all servers without asking.")
+            description = "If the directory lacks some of the cluster's files, delete those files on all servers without asking.")
     private boolean isAgreed;
 
     private final Places places = Places.ofMachine();
@@ -181,8 +181,7 @@ public final class PlaceCommand implements Callable<Integer> {
         }
         for (Path one : own.stream().map(Folders::real).toList()) {
             if (one.startsWith(real) || real.startsWith(one)) {
-                throw new IOException(one + " is private to this server and must not be replicated. Choose a directory"
-                        + " that is neither above nor inside that path");
+                throw new IOException(one + " is private to this server and must not be replicated. Choose a directory that does not contain that path and is not inside it");
             }
         }
     }

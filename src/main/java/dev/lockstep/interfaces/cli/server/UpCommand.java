@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "up",
-        description = "Create a cluster, join it, or just start the node, whichever is needed. You can run the"
+        description = "Start the node. If this machine is not a member yet, first create or join the cluster. You can run the"
                 + " same command on every machine, in any order, and any number of times.")
 public final class UpCommand implements Callable<Integer> {
     private static final Duration RETRY = Duration.ofMillis(500);

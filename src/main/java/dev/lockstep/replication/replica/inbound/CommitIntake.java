@@ -170,7 +170,7 @@ public final class CommitIntake {
                 // The content is not lost: it stays in the Raft log until a checkpoint has saved it to disk.
                 log.atWarn()
                         .addKeyValue("cause", failure.toString())
-                        .log("could not save a superseded version to the history yet");
+                        .log("could not save a replaced version to the history yet");
             }
         }
     }

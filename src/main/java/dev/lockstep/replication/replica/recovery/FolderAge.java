@@ -90,7 +90,7 @@ public final class FolderAge {
             } catch (FolderException unreadable) {
                 log.atDebug()
                         .addKeyValue("cause", unreadable.toString())
-                        .log("could not read a disk's generation number, which detects restored backups");
+                        .log("could not read the generation number that Lockstep uses to detect a restored disk");
             }
         });
     }
@@ -194,7 +194,7 @@ public final class FolderAge {
         } catch (FolderException refused) {
             log.atDebug()
                     .addKeyValue("cause", refused.toString())
-                    .log("could not write a disk's generation number, which detects restored backups");
+                    .log("could not write the generation number that Lockstep uses to detect a restored disk");
             return false;
         }
     }

@@ -95,7 +95,7 @@ final class ReleasesTest {
         assertThat(names()).isEqualTo(before);
         Files.delete(site);
         Files.writeString(site, "a file");
-        assertThatThrownBy(() -> releases.copy(build)).hasMessageContaining("is a file");
+        assertThatThrownBy(() -> releases.copy(build)).hasMessageContaining("is a regular file");
         assertThat(site).hasContent("a file");
     }
 

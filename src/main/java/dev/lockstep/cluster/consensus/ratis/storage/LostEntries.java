@@ -43,8 +43,7 @@ public final class LostEntries {
         if (!isGivenUp && (newest == null || entry.compareTo(newest) > 0)) {
             log.atWarn()
                     .addKeyValue("logIndex", entry.getIndex())
-                    .log("this node's state directory was restored to an older state; the node's voting is restricted"
-                            + " until it has received the lost log entries again");
+                    .log("this node's state directory was restored to an older state; until the node has fetched the lost log entries, it votes only for candidates that have them");
             leaderlessNanos = newest == null ? nanoTime.getAsLong() : leaderlessNanos;
             newest = entry;
         }

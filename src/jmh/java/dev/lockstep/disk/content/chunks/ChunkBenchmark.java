@@ -1,7 +1,8 @@
-package dev.lockstep.content;
+package dev.lockstep.disk.content.chunks;
 
-import dev.lockstep.model.Bytes;
-import dev.lockstep.model.Digest;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.disk.content.read.OpenBytes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -16,7 +17,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/// What is done to every byte of a large file: 64 MiB from memory.
+/// Measures the work that is done for every byte of a large file, on 64 MiB in memory.
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)

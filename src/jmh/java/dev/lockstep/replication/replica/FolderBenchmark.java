@@ -1,4 +1,4 @@
-package dev.lockstep.replica;
+package dev.lockstep.replication.replica;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/// What one node does every minute though nothing happens: a real folder of 10,000 files in 100 directories.
+/// Measures the periodic work of an idle node, on a real folder of 10,000 files in 100 directories.
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
@@ -61,7 +61,7 @@ public class FolderBenchmark {
         }
     }
 
-    /// The comparison of the whole folder that finds what no event told.
+    /// Measures the full rescan, which finds changes that caused no inotify event.
     @Benchmark
     public void scanUnchanged() {
         solo.replica().barrier(true).join();
