@@ -23,17 +23,17 @@
     <nullaway.version>0.14.3</nullaway.version>
     <junit.version>6.1.3</junit.version>
     <jmh.version>1.37</jmh.version>
-    <!-- As in src/main/launch/node.options. -->
+    <!-- Keep these options the same as in src/main/launch/node.options. -->
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dkeystore.pkcs12.keyPbeIterationCount=1 -Dkeystore.pkcs12.certPbeIterationCount=1 -Dkeystore.pkcs12.macIterationCount=1</jvm.flags>
-    <!-- Tests end before the second compiler pays: they need half the processor time without it. -->
+    <!-- Tests finish before the C2 compiler pays off, so they need half the CPU time without it. -->
     <jit.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</jit.flags>
     <!-- Page faults and TLB misses are expensive in a virtual machine. Huge pages save about a tenth of the processor time. -->
     <memory.flags>-XX:+UseTransparentHugePages</memory.flags>
-    <!-- For the programs that integration tests start. They end before it would pay to compile what the training has found hot,
-         or what they run only a few hundred times. They share the pages of their cache if it is not moved to a random address.
+    <!-- Options for the short-lived processes that integration tests start. Compiling their methods early would cost more than it saves.
+         The processes can share the memory pages of the ahead-of-time cache only if it is not mapped at a random address.
          With the flight recorder, each node parses its settings when Ratis registers an MBean; packages do not contain it. -->
     <lockstep.it.flags>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0 -XX:-PrintWarnings -XX:-FlightRecorder ${memory.flags}</lockstep.it.flags>
-    <!-- Test processes at a time, each with one class after the other. Integration tests wait for a third of their time. -->
+    <!-- The number of test JVMs that run in parallel. Integration tests spend a third of their time waiting. -->
     <unit.forks>1C</unit.forks>
     <it.forks>1.5C</it.forks>
     <train.skip>false</train.skip>
@@ -104,7 +104,7 @@
       <version>${rocksdb.version}</version>
       <classifier>linux64</classifier>
     </dependency>
-    <!-- With the native code for amd64 and arm64 alone. -->
+    <!-- This artifact contains the native libraries for amd64 and arm64 only. -->
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
@@ -130,7 +130,7 @@
       <artifactId>tomlj</artifactId>
       <version>2.2.0</version>
     </dependency>
-    <!-- Its matcher of ignore rules alone, which needs none of what the rest of it does. -->
+    <!-- Lockstep uses only JGit's matcher for ignore rules, which needs none of JGit's dependencies. -->
     <dependency>
       <groupId>org.eclipse.jgit</groupId>
       <artifactId>org.eclipse.jgit</artifactId>
@@ -186,7 +186,7 @@
       <version>2.7</version>
       <scope>test</scope>
     </dependency>
-    <!-- The compiler's own checks, for the test that they are awake. -->
+    <!-- A test runs the static checks on faulty code, to prove that they are enabled. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_core</artifactId>
@@ -325,7 +325,7 @@
               </artifactItems>
             </configuration>
           </execution>
-          <!-- Else every start of a node would unpack it. -->
+          <!-- Otherwise a node would have to unpack the native library at every start. -->
           <execution>
             <id>native</id>
             <phase>package</phase>
@@ -393,13 +393,13 @@
         <version>3.6.1</version>
         <configuration>
           <forkCount>${it.forks}</forkCount>
-          <!-- The longest ones, in the package `acceptance`, begin first. -->
+          <!-- The longest tests, which are in the package `acceptance`, start first. -->
           <runOrder>alphabetical</runOrder>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
             <lockstep.it.flags>${lockstep.it.flags}</lockstep.it.flags>
           </systemPropertyVariables>
-          <!-- With the second compiler for the hottest loops: without it digests of whole folders take ten times longer. -->
+          <!-- The C2 compiler stays enabled for the hottest loops. Without it, hashing a whole folder takes ten times as long. -->
           <argLine>${jvm.flags} ${memory.flags} -XX:+UseSerialGC -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000</argLine>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <environmentVariables>
@@ -462,7 +462,7 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <arg>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-                <!-- As jit.flags: half the processor time. -->
+                <!-- The same options as in jit.flags halve the CPU time. -->
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-J-Xms700m</arg>
@@ -568,9 +568,9 @@
       <id>dist</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <!-- Another runtime, other caches: build.xml makes those. -->
+        <!-- The packaged Java runtime needs its own caches, which build.xml creates. -->
         <train.skip>true</train.skip>
-        <!-- Of the Debian packages and RPMs: gzip, or none for a test that only installs them. -->
+        <!-- The compression of the Debian packages and RPMs: gzip, or none for a test that only installs them. -->
         <dist.compression>gzip</dist.compression>
       </properties>
       <build>

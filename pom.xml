@@ -5,7 +5,7 @@
 
   <groupId>dev.lockstep</groupId>
   <artifactId>lockstep-parent</artifactId>
-  <!-- scripts/build/version.sh changes it, and with it the modules, the chart and its manifest. -->
+  <!-- Use scripts/build/version.sh to change the version here, in the modules, in the Helm chart and in the Kubernetes manifest. -->
   <version>1.0.0</version>
   <packaging>pom</packaging>
   <name>Lockstep build</name>
@@ -16,7 +16,7 @@
     </license>
   </licenses>
 
-  <!-- In this order: the program copies the generated classes. -->
+  <!-- The order matters, because the program module copies the generated classes. -->
   <modules>
     <module>generated</module>
     <module>pom-program.xml</module>
@@ -78,7 +78,7 @@
         </executions>
         <configuration>
           <version>[25,26)</version>
-          <!-- Also when Maven runs on that very JDK: programs started by the build are found through the toolchain. -->
+          <!-- The toolchain is needed even if Maven runs on that JDK, because the build finds its tools through the toolchain. -->
           <useJdk>Never</useJdk>
         </configuration>
       </plugin>
@@ -87,13 +87,13 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <!-- Without the checks, which take four times as long: they have the profile `checks`. -->
+          <!-- The static checks make compiling four times slower, so they run only in the profile `checks`. -->
           <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>false</showWarnings>
           <proc>none</proc>
           <compilerArgs>
-            <!-- As jit.flags. -->
+            <!-- These are the same options as in jit.flags. -->
             <compilerArg>-J-XX:TieredStopAtLevel=1</compilerArg>
             <compilerArg>-J-XX:+UseSerialGC</compilerArg>
             <compilerArg>-J-Xms700m</compilerArg>

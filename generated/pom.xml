@@ -50,8 +50,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- Compiled here: its own classes are of a format that the ahead-of-time cache does not take, and to load
-               them took longer than most commands run. -->
+          <!-- picocli is compiled from source, because its released class files are too old for the ahead-of-time cache.
+               Loading them without the cache takes longer than most commands run. -->
           <execution>
             <id>picocli</id>
             <phase>generate-sources</phase>

@@ -34,7 +34,7 @@ def closed_parent_is_refused():
         write(f"home{number}/letters{number}/one", "private")
         sh(f"{closing} home{number}")
         status, said = place(f"home{number}/letters{number}")
-        assert status == 1 and f"home{number} keeps users out" in said and "--open" in said, said
+        assert status == 1 and f"home{number} deny some users access" in said and "--open" in said, said
         assert not os.path.exists(f"shared/letters{number}")
     sh("chmod 700 home0/letters0")
     assert place("home0/letters0")[0] == 0 and not may_read("nobody", "nogroup", "shared/letters0/one")

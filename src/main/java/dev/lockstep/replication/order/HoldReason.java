@@ -103,7 +103,7 @@ public enum HoldReason {
     EARLIER_FILE(Effect.DELAYS, "waits for a file that was saved earlier"),
     /// The change is a symlink, and earlier changes at or below its target are held back. The symlink waits
     /// without a time limit until all those changes have proceeded.
-    LINK_TARGET(Effect.DELAYS, "is a symlink and waits for the files of its target"),
+    LINK_TARGET(Effect.DELAYS, "is a symlink and waits until its target is replicated"),
     /// The change is a deletion, and an earlier change is held back in the same top-level directory or at the top
     /// level of the folder. The deletion waits until the earlier change proceeds. If the earlier change is a slow
     /// transfer, the deletion waits for at most 60 s.

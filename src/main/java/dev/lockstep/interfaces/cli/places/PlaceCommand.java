@@ -350,8 +350,8 @@ public final class PlaceCommand implements Callable<Integer> {
     private static void requireNoBarrier(Path from, Path to, Path winner, DiskPermissions rights) throws IOException {
         for (Path above = from.getParent(); above != null && !to.startsWith(above); above = above.getParent()) {
             if (rights.isBarrier(above, winner)) {
-                throw new IOException(above + " keeps users out of " + from
-                        + ", but those users would be able to read the same files through " + to
+                throw new IOException("the permissions of " + above + " deny some users access to " + from
+                        + ". After adding the directory, these users could read its files in " + to
                         + ". Restrict the permissions of " + winner + " (for example with chmod 700), or add --open to"
                         + " allow the wider access");
             }
