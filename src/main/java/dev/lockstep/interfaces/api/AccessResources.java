@@ -24,7 +24,7 @@ final class AccessResources {
     private final Supplier<String> home;
     private final DashboardFiles dashboard;
 
-    /// @param home supplies the URL at which browsers reach this node
+    /// @param home supplies the URL at which browsers can reach this node
     AccessResources(FolderPage own, FolderRegistry board, Supplier<String> home, DashboardFiles dashboard) {
         this.own = own;
         this.access = own.access();

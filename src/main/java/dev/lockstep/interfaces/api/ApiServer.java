@@ -105,7 +105,7 @@ public final class ApiServer implements AutoCloseable {
         // form parsing, reading a request parameter would therefore consume the uploaded file.
         configuration.setFormEncodedMethods();
         configuration.setRequestHeaderSize(HEADER_BYTES_MAX);
-        // Disable Jetty's header cache, which would use 100 KB for each connection that is reused.
+        // Disable Jetty's header cache, which would use 100 KB for each keep-alive connection.
         configuration.setHeaderCacheSize(0);
         // Relax Jetty's URI checks, because they reject some valid file names. PathParameter decodes and
         // validates the path instead.
@@ -116,7 +116,8 @@ public final class ApiServer implements AutoCloseable {
         connector.addEventListener(callers);
         ServerConnector secure =
                 https == null ? null : listen(server, https.address(), secure(server, configuration, https));
-        // Connections above the limit have to wait, so that enough file descriptors remain for the folder.
+        // Limit the number of connections, so that enough file descriptors remain for replicating files.
+        // Further connections have to wait.
         server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, server));
         ClusterOverview overview = new ClusterOverview(node, InstantSource.system());
         EventStream events = new EventStream(node, overview);

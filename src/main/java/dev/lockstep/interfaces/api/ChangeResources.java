@@ -87,8 +87,8 @@ final class ChangeResources {
 
     /// Waits until there are changes after `index` (a long poll), and returns them.
     ///
-    /// To save memory, the waiting query returns at most [#LIMIT] changes. If the client asked for more, this
-    /// method then acquires a permit for a large response and repeats the query with the client's limit.
+    /// To save memory, the first query is limited to [#LIMIT] changes. If the client asked for more, this method
+    /// then repeats the query with the client's limit, once admission control allows a large response.
     private Answer after(ApiCall call, long index, ChangeFilter filter) throws IOException, InterruptedException {
         boolean isAgreed = call.isSet("agreed");
         int limit = (int) call.number("limit", LIMIT, 1, LIMIT_MAX);
@@ -134,8 +134,8 @@ final class ChangeResources {
             return Optional.empty();
         }
         if (from != null && (path == null || !isLeft)) {
-            // The caller may see either the old path or the new path, but not both. The move is therefore
-            // reported as a deletion or a creation.
+            // The caller is permitted to see only one of the two paths of this move. Report a deletion if
+            // only the old path is visible, and a creation if only the new path is visible.
             what = path == null ? "deleted" : "created";
             path = path == null ? from : path;
             from = null;

@@ -82,8 +82,8 @@ final class FileResponse {
         response.setContentType(type == null ? "application/octet-stream" : type);
         response.setHeader("Content-Disposition", type == null ? "attachment" : "inline");
         if (type != null) {
-            // Allow the dashboard to show the file in a frame. Browsers treat their built-in file viewer as a web
-            // page, so the default policy would block the viewer.
+            // Allow the dashboard to show the file in a frame. The default Content-Security-Policy forbids
+            // framing, and browsers apply that policy to their built-in file viewers too.
             response.setHeader("Content-Security-Policy", "frame-ancestors 'self'");
         }
         response.setHeader("Accept-Ranges", "bytes");

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /// The addresses and the access control of one folder's dashboard. One process can serve several folders, each
-/// with its own dashboard. The other dashboards use this record to link to this folder and to sign browsers in to
-/// it.
+/// with its own dashboard. The other dashboards use this record to link to this dashboard, and to create browser
+/// sessions for it.
 ///
 /// @param plain supplies the bound loopback address
 /// @param secure supplies the bound HTTPS address for other machines, if HTTPS is configured
@@ -27,8 +27,10 @@ record FolderPage(String folder, Access access, Supplier<Address> plain, Supplie
                 + "/";
     }
 
-    /// Returns the URL with which another folder's dashboard, `asked`, links to this dashboard. The URL has the
-    /// same scheme as `request`, which the browser has sent to `asked`.
+    /// Returns the URL for a link from another folder's dashboard to this dashboard. The URL uses the same scheme
+    /// (HTTP or HTTPS) as `request`.
+    ///
+    /// @param asked the other dashboard, which has received `request`
     Optional<String> url(HttpServletRequest request, FolderPage asked) {
         return bound(request)
                 .map(bound -> request.getScheme() + "://"

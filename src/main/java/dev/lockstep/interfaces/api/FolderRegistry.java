@@ -67,9 +67,9 @@ public final class FolderRegistry {
         return List.copyOf(pages.values());
     }
 
-    /// Returns the folders for which a node exports per-folder metrics. The node of the first running folder gets
-    /// all folders, and every other node gets an empty list. Each metric series is therefore exported on only one
-    /// port.
+    /// Returns the folders whose metrics a node has to export. The node of the first running folder exports the
+    /// metrics of all folders, and the list is empty for every other node. Each metric series therefore appears
+    /// on only one port.
     ///
     /// @param asked the status of the node that received the request for metrics
     List<Row> rows(NodeStatus asked) {

@@ -49,7 +49,8 @@ final class HistoryResources {
         return "local".equals(consistency);
     }
 
-    /// Returns the log index for the `at` parameter, or -1 if the history does not reach back to that time.
+    /// Converts the request parameter `at` to a log index. The index is -1 if the history does not reach back to
+    /// the requested time.
     private Optional<Long> at(ApiCall call) {
         return call.parameter("at")
                 .map(text -> PointInTimeParameter.logIndex(changes, "at", text).orElse(-1));

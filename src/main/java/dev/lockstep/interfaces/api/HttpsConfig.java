@@ -69,8 +69,8 @@ public record HttpsConfig(Address address, Path certificate, Path key, KeyStore 
         }
     }
 
-    /// Opens the certificate file. A file that is not in PEM format is returned byte for byte, because it may be
-    /// in the binary DER format.
+    /// Opens the certificate file. If the file is not in PEM format, its bytes are passed on unchanged, because
+    /// the file may be in the binary DER format.
     private static InputStream certificates(Path file) throws IOException {
         byte[] saved = Files.readAllBytes(file);
         String text = pem(saved);

@@ -43,8 +43,8 @@ final class JournalResources {
         Changes.Answer.ChangeBatch found = changes.latest(after, before, limit, filter(call));
         List<JournalLine> lines =
                 found.changes().stream().map(Changes.AgreedChange::line).toList();
-        // If this page of the journal is full, omit the erasures that are older than the oldest change on the
-        // page. Those erasures belong on later pages.
+        // The response is paginated. If this page is full, omit the erasures that happened before the oldest
+        // change on this page. Those erasures belong on later pages.
         long pageAfter = JournalLine.isFull(lines, limit) ? lines.getFirst().logIndex() : after;
         call.json(new Responses.JournalPage(
                 found.index(),
@@ -58,8 +58,8 @@ final class JournalResources {
                         .toList()));
     }
 
-    /// Returns the erasures in a range of log indexes. The erased path is not recorded, so erasures are returned
-    /// only if the request is for the whole folder.
+    /// Returns the erasures (permanent removals of old file versions) in a range of log indexes. An erasure does
+    /// not record its path, so the result is empty unless the request is for the whole folder.
     private Stream<Responses.ChangeLine> erasures(ApiCall call, long after, long before) {
         if (!call.path().isRoot() || !call.parameters("only").isEmpty()) {
             return Stream.empty();
@@ -116,7 +116,8 @@ final class JournalResources {
         return shown;
     }
 
-    /// Returns the log index for a parameter, or 0 if the parameter names a time before the start of the journal.
+    /// Converts a request parameter to a log index. Returns `usual` if the parameter is missing, and 0 if the
+    /// parameter is a time before the start of the journal.
     private long logIndex(ApiCall call, String name, long usual) {
         String given = call.request().getParameter(name);
         return given == null

@@ -66,10 +66,10 @@ final class PlacedResource {
 
     /// Waits until the commits are written to the folder. Returns the reason for a failure, or empty on success.
     ///
-    /// The response header `Lockstep-Unplaced` reports how many entries this node cannot write. If all requested
-    /// paths are files, an unwritable entry fails the request immediately. Otherwise unwritable entries are
-    /// tolerated, unless the parameter `strict` is set. A strict request keeps waiting for them, and fails when
-    /// the timeout expires.
+    /// The response header `Lockstep-Unplaced` reports how many entries this node cannot write. If the request
+    /// names only files, it fails if one of these files cannot be written. Any other request ignores unwritable
+    /// entries by default. With the parameter `strict`, a request keeps waiting for unwritable entries, and fails
+    /// when the timeout expires.
     private Optional<String> missing(ApiCall call, long index, List<RelativePath> paths, long deadline)
             throws InterruptedException {
         Set<EntryId> files = node.read(view -> filesAt(view, paths));

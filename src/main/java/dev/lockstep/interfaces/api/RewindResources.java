@@ -130,8 +130,8 @@ final class RewindResources {
         }
     }
 
-    /// Returns an error message if a member has too little disk space for the rewind, even after pruning its
-    /// whole history. Returns null otherwise.
+    /// Returns an error message if the rewind would not fit on a member's disk, even if that member deleted all
+    /// old file versions. Returns null otherwise.
     private @Nullable String full(long growth) {
         for (ClusterView.Row row : overview.view().nodes()) {
             if (row.answers() && row.freeBytes() != null && row.historyBytes() != null) {

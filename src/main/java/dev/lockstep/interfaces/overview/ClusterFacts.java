@@ -106,7 +106,7 @@ record ClusterFacts(
     }
 
     /// Returns whether every file version is known to be stored on a majority of the servers. The result is false
-    /// while a responding voter is still counting the copies.
+    /// while any online voter is still counting how many servers store each version.
     boolean areAllHeld() {
         return tooFewHolders() == 0
                 && those(member -> member.votes()
@@ -131,8 +131,8 @@ record ClusterFacts(
     }
 
     /// Returns whether replication is stalled on a member, which means that changes have been pending for a
-    /// minute without any data transfer. A delay is not a stall if an application is still writing the file, or
-    /// if calls time out because another member is offline.
+    /// minute without any data transfer. The member does not count as stalled if it is waiting for an application
+    /// to finish writing a file, or if its requests time out because another member is offline.
     boolean isStalled(MemberFacts member) {
         boolean isSending = members.stream()
                 .flatMap(other -> other.report().getIncomingList().stream())
@@ -149,8 +149,8 @@ record ClusterFacts(
     /// Returns the slow members. These members are considered online, but did not answer the latest status
     /// request in time.
     List<MemberFacts> late() {
-        // Measure lateness from the time of this node's own report, not from the current time. Otherwise the wait
-        // for one slow member would make the reports of all members look late.
+        // Compare the time of each member's report with the time of this node's own report. Comparing with
+        // the current time would make all reports look late after this node has waited for one slow member.
         long askedMillis = those(member -> member.node().equals(node)).stream()
                 .mapToLong(MemberFacts::heardMillis)
                 .findFirst()

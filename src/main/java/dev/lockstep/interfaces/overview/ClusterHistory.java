@@ -6,12 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// How far back the history reaches on all servers, in the form that the API returns. An individual server may
-/// keep older versions. Times are in milliseconds since 1970, or 0 if no server has reported a time.
+/// Describes how far back old file versions are available on all servers, in the form that the API returns. An
+/// individual server may keep older versions. Times are in milliseconds since 1970, or 0 if no server has
+/// reported a time.
 ///
 /// @param completeSince the earliest time to which the folder can be rewound without needing a pruned version
 /// @param deletedSince the time since which the last version of every deleted or overwritten file is kept
-/// @param warnings one warning for each limit that caused early pruning, and one for unfinished erasures
+/// @param warnings one warning for each limit that caused versions to be pruned before their retention time
+///     ended, and one warning if an erasure is unfinished
 public record ClusterHistory(long completeSince, long deletedSince, List<String> warnings) {
     public ClusterHistory {
         warnings = List.copyOf(warnings);

@@ -40,8 +40,8 @@ public final class ClusterOverview implements AutoCloseable {
 
     private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
-    /// How long [#view] waits for the status reports of the members. A member that has not answered by then is
-    /// shown with its previous state, until the pending request to that member fails.
+    /// How long [#view] waits for the status reports of the members. If a member has not answered by then, its
+    /// previous state is shown until the request to that member fails.
     private static final Duration PATIENCE = Duration.ofMillis(700);
     /// How long [#view] waits if the members have not been asked recently. This is longer than [#PATIENCE], so
     /// that the calls to unreachable members have time to fail.
@@ -96,8 +96,8 @@ public final class ClusterOverview implements AutoCloseable {
 
         Heard next(Wire.NodeReport newer, long nowMillis) {
             long millis = nowMillis - atMillis;
-            // The member is considered busy only from its first report with pending work. The preceding idle
-            // report may be too old to show when the work began.
+            // Count the member's busy time from its first report that shows pending work. The preceding
+            // report, in which the member was idle, may be from long before the work began.
             long calm = isCalm(newer) || isCalm(report) ? nowMillis : calmMillis;
             boolean isSameRun = newer.getStartedMillis() == report.getStartedMillis();
             if (millis <= 0 || !isSameRun) {
@@ -207,12 +207,13 @@ public final class ClusterOverview implements AutoCloseable {
         }
     }
 
-    /// Polls the members in the background, and returns the pause until the next poll. Polling is frequent after
-    /// startup, because this node has to learn which log format each member can read. Until then, the node cannot
-    /// use newer log features such as marks.
+    /// Polls the members in the background, and returns the delay until the next poll. Polling is frequent after
+    /// startup, until this node knows which format of the Raft log each member can read. The node needs that
+    /// information before it can use newer log features.
     private Optional<Duration> askUnprompted() {
         List<Member> behind = node.members().formats().behind();
-        // Readers do not poll all members, because every reader would then call every other reader.
+        // A reader (a non-voting member) does not poll all members. Otherwise, every reader would call every
+        // other reader.
         if (idlePause.equals(IDLE_EVERY) && !node.members().isReader(node.id())) {
             var _ = factsInTime();
         } else {

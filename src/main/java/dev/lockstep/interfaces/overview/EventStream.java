@@ -43,7 +43,7 @@ public final class EventStream implements AutoCloseable {
 
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final Deque<Message> remembered = new ArrayDeque<>();
-    /// The log index after which all commits are still in the replay buffer `remembered`.
+    /// The replay buffer `remembered` contains all commits after this log index.
     private long rememberedAfter;
     private long lastIndex;
     private long leftNanos;

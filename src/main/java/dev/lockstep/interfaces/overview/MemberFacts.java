@@ -27,7 +27,7 @@ record MemberFacts(
         Speed pace,
         long busyMillis,
         Motion motion) {
-    /// A busy node is never reported as behind if it lags by at most this number of commits, because some lag is
+    /// A busy node is reported as behind only if it lags by more than this number of commits, because some lag is
     /// normal.
     private static final int LAG_MIN = 100;
 
@@ -63,8 +63,8 @@ record MemberFacts(
         return isAnswering && hasReported() && !isExplained && motion.stillMillis() > STALLED_MILLIS;
     }
 
-    /// Returns a copy with all texts that could contain file names masked. Call this before building a [Verdict],
-    /// because the verdict quotes these texts.
+    /// Returns a copy that masks every text that could contain a file name. Call this before building a
+    /// [Verdict], because the verdict quotes these texts.
     MemberFacts withoutReasons() {
         Wire.NodeReport.Builder shown = report.toBuilder();
         for (FieldDescriptor field : report.getAllFields().keySet()) {
@@ -156,8 +156,8 @@ record MemberFacts(
         return isAnswering && !report.getIsUnsettled() && left() == 0 && behind(committed) == 0;
     }
 
-    /// Returns whether the member has been scanning changed directories for a while, so that the total number of
-    /// its changes is not known yet.
+    /// Returns whether the member is in a lengthy scan of changed directories. During such a scan, the total
+    /// number of its changes is not known.
     boolean isFindingMore() {
         return isAnswering && report.getIsFindingMore() && (report.getPending() > LAG_MIN || busyMillis > LASTS_MILLIS);
     }

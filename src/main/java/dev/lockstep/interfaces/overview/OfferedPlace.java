@@ -25,7 +25,8 @@ public record OfferedPlace(String directory, String name, List<String> nodes) {
     }
 
     /// Returns the directories that the administrator could add on this member with `lockstep place`. A directory
-    /// is omitted if this member already uses its name. The list is empty on a witness.
+    /// is omitted if this member has already added a directory with the same name. The list is empty on a witness
+    /// node, which stores no files.
     static List<OfferedPlace> of(ClusterFacts facts) {
         List<MemberFacts> self = facts.those(member -> member.node().equals(facts.node()) && !facts.isWitness(member));
         if (self.isEmpty()) {

@@ -26,7 +26,7 @@ final class OwnReport {
     private OwnReport() {}
 
     static Wire.NodeReport of(NodeStatus status, List<String> failingHooks) {
-        // If no entry is waiting to be written, `unplaceable` lists only deleted directories that were kept
+        // If no write is pending, the list `unplaceable` has only directories that could not be deleted
         // because they contain ignored files. These directories need no attention.
         List<PathProblem> refused = status.toPlace() == 0 ? List.of() : status.unplaceable();
         Wire.NodeReport.Builder report = BUILD.toBuilder()

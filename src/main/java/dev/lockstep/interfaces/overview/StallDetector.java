@@ -24,9 +24,9 @@ final class StallDetector {
             byMember.remove(member);
             return 0;
         }
-        // A rising applied index normally shows progress. However, small changes can be committed even while a
-        // file transfer is stuck. The index is therefore ignored if the member's transfers time out and the
-        // member has already applied all commits.
+        // A rising applied log index normally shows progress. However, small changes can still be committed
+        // while a file transfer is stuck. The index therefore does not count as progress if the member has
+        // applied all commits and its file transfers are timing out.
         List<Long> progress = List.of(
                 report.getStartedMillis(),
                 report.getFetchedBytes(),

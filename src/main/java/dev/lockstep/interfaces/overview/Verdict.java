@@ -253,8 +253,8 @@ public record Verdict(
                     on(member, facts, "lockstep resume --restore"),
                     null));
         }
-        // The files or their disk may have been removed on purpose, so also suggest the command that deletes the
-        // files on all nodes.
+        // The user may have removed the files or their disk on purpose. For that case, also suggest the
+        // command that deletes the files on all nodes.
         if (isMissing || report.getDeletionsHalted().endsWith(RESUME)) {
             draft.steps.add(new Advice(
                     "If the files were deleted on purpose, confirm the deletion on " + member.node()

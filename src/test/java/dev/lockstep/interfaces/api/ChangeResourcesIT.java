@@ -115,7 +115,7 @@ final class ChangeResourcesIT {
                 .containsExactly("created uploads");
     }
 
-    /// The entries in a moved directory move with it, and are not reported as separate changes.
+    /// Moving a directory is reported as one change. The files in the directory are not reported separately.
     @Test
     void filterForAFileAlsoMatchesAMovedParentDirectory() throws Exception {
         Files.createDirectories(folder.resolve("new/certs"));

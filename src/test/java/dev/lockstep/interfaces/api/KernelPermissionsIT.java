@@ -272,8 +272,8 @@ final class KernelPermissionsIT {
 
     // --- writing ---
 
-    /// Picks a random change for each entry, and lets one user after another attempt it through the API and on
-    /// the copy of the tree. Stops at the first difference between the two trees.
+    /// Picks a random change for each entry. The users take turns attempting that change, both through the API
+    /// and directly on the copy of the tree. Stops at the first difference between the two trees.
     private void compareWriting(RandomTree tree, Random random) throws Exception {
         for (RandomTree.Item item : tree.items()) {
             int choice = random.nextInt(3);
@@ -328,7 +328,7 @@ final class KernelPermissionsIT {
         }
     }
 
-    /// Tries to create a file, and a directory with two files in a subdirectory.
+    /// Tries to create three files as the given user: one directly in `item`, and two in a new nested directory.
     private boolean create(Guest guest, RandomTree.Item item) throws Exception {
         String top = item.path() + "/" + guest;
         for (String path : List.of(top + "-file", top + "/a/one", top + "/a/two")) {

@@ -273,7 +273,8 @@ final class LocalUsersIT {
         assertThat(as("nobody", "GET /v1/history/box/away/note", "")).startsWith("HTTP/1.1 403");
     }
 
-    /// The old revision was readable by everybody when it was current.
+    /// The file is first readable by everybody, and is then made private. Its old revision must become private
+    /// too.
     @Test
     void currentPermissionsAlsoProtectOldRevisions() throws Exception {
         make("open", "rwxr-xr-x", "open/closed", "rw-r--r--");

@@ -53,8 +53,8 @@ final class RandomTree {
         return List.of(first.toString(), second.toString(), permissions.toString());
     }
 
-    /// Returns a script that deletes some files of the user `bin` and their directories. The deleted entries are
-    /// not in [#items].
+    /// Returns a script that deletes some files that belong to the user `bin`, and the directories of these
+    /// files. [#items] does not include the deleted entries.
     String deletions() {
         return deletions.toString();
     }

@@ -45,7 +45,7 @@ final class RenewingTlsTest {
     }
 
     @Test
-    void renewedCertificateIsUsedOnlyWithTheMatchingKey() throws Exception {
+    void renewedCertificateIsNotUsedUntilTheMatchingKeyExists() throws Exception {
         WebCertificate first = made("first");
         WebCertificate second = made("second");
         show("CERTIFICATE.pem", "first");

@@ -175,7 +175,8 @@ final class StandardsIT {
         for (Map.Entry<List<String>, Integer> one : requests.entrySet()) {
             List<String> request = one.getKey();
             long least = Long.MAX_VALUE;
-            // Take the minimum of three rounds, because the node may read other files at the same time.
+            // Measure the bytes read three times and take the minimum, because the node may be reading other
+            // files at the same time.
             for (int round = 0; round < 3; round++) {
                 long before = bytesRead();
                 assertThat(ask(request.get(0), "/v1/files/film", "", request.get(1), request.get(2))

@@ -224,7 +224,7 @@ final class VerdictTest {
     }
 
     @Test
-    void underReplicatedFilesAreReportedInsteadOfFaultTolerance() {
+    void clusterIsNotCalledFaultTolerantWhileFilesAreUnderReplicated() {
         well("web1");
         member("web2", Speed.NONE, report -> report.setIsCountingHolders(true));
         assertThat(facts().areAllHeld()).isFalse();
@@ -276,7 +276,7 @@ final class VerdictTest {
     }
 
     @Test
-    void conflictsAreMentionedInAdditionToTheMainVerdict() {
+    void conflictsAreMentionedInAdditionToTheHealthSummary() {
         well("web1", "web2", "build");
         conflicts = 3;
         assertThat(verdict().also()).containsExactly("3 files were changed on two nodes at the same time.");
@@ -435,7 +435,7 @@ final class VerdictTest {
     }
 
     @Test
-    void joiningNodeShowsFilesBytesAndRemainingTime() {
+    void progressOfAJoiningNodeIncludesFilesBytesAndRemainingTime() {
         well("web1", "web2");
         member(
                 "web3",
@@ -457,7 +457,7 @@ final class VerdictTest {
     }
 
     @Test
-    void fileChangingTooFastToReadIsReported() {
+    void fileThatChangesTooFastToBeReadIsReported() {
         well("web1", "web2");
         member("host", Speed.NONE, report -> report.setPending(2).setChanging(1));
 
@@ -496,9 +496,9 @@ final class VerdictTest {
         assertThat(verdict().kind()).isEqualTo("behind");
     }
 
-    /// Each of these conditions alone prevents the folders from being reported as equal: a commit that is not
-    /// written to the folder, a local change that is not committed, a large file that is still being read, and a
-    /// late report.
+    /// The folders must not be reported as equal if any of these is true of a member: (1) a commit is not yet
+    /// written to its folder, (2) a local change is not yet committed, (3) a large file is still being read, or
+    /// (4) its status report is late.
     @Test
     void foldersAreReportedAsEqualOnlyWhenAllMembersConfirm() {
         well("web1", "web2");
@@ -611,7 +611,7 @@ final class VerdictTest {
     }
 
     @Test
-    void unfinishedScanIsReportedEvenIfFewChangesAreKnown() {
+    void unfinishedScanIsReportedEvenWithFewPendingChanges() {
         well("web1", "web2");
         member("web3", Speed.NONE, report -> report.setPending(17).setIsFindingMore(true));
         change(last -> new MemberFacts(

@@ -20,8 +20,8 @@ public final class RequestBodies {
 
     /// Requests a verification of the folders.
     ///
-    /// @param isContinued whether to wait for the deep verification that is in progress instead of starting a new
-    ///     one
+    /// @param isContinued true to wait for the deep verification that is already running, instead of starting a
+    ///     new verification
     /// @param timeoutMillis the timeout, or null for the default timeout
     public record Verify(
             boolean deep,
@@ -33,7 +33,7 @@ public final class RequestBodies {
     /// @param to the target: a log index, a time, or `deletion`
     /// @param node the node whose changes are reverted, or empty to revert the changes of all nodes
     /// @param plan false to perform the rewind; true or null to get only the preview
-    /// @param now the value of `now` from the preview that the user has confirmed
+    /// @param now the log index at which the confirmed preview was made, copied from the preview's field `now`
     public record Revert(
             String to,
             String node,
@@ -45,7 +45,7 @@ public final class RequestBodies {
     ///
     /// @param olderThan a log index or a time, or null to erase all old versions
     /// @param plan false to perform the erasure; true or null to get only the preview
-    /// @param now the value of `now` from the preview that the user has confirmed
+    /// @param now the log index at which the confirmed preview was made, copied from the preview's field `now`
     public record Erase(
             @Nullable String olderThan,
             @Nullable Boolean plan,

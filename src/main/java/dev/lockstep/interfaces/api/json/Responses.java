@@ -29,8 +29,7 @@ public final class Responses {
     /// @param changed false if the action had already been performed earlier, or null if the route does not
     ///     report this
     /// @param command a result to show to the user, such as a command to run on another server
-    /// @param givenUp descriptions of the data that the caller has agreed to lose by forcing the removal of a
-    ///     member
+    /// @param givenUp descriptions of the data that is lost because the caller forced the removal of a member
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Done(
             boolean done,
@@ -39,9 +38,11 @@ public final class Responses {
             @Nullable String command,
             @Nullable List<String> givenUp) {}
 
-    /// Confirms that the cluster replicates file owners as numeric ids. `converted` and `left` are the numbers of
-    /// existing entries that were and were not converted to numeric ids. Both are null if no conversion was
-    /// requested.
+    /// Confirms that the cluster replicates file owners as numeric ids.
+    ///
+    /// @param converted the number of existing entries whose owners were converted to numeric ids, or null if no
+    ///     conversion was requested
+    /// @param left the number of existing entries that were not converted, or null if no conversion was requested
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record NumbersUsed(
             boolean done,
@@ -142,8 +143,8 @@ public final class Responses {
             @Nullable Boolean placed) {
         public static final String ERASED = "erased";
 
-        /// Returns the journal record for an erasure. The record refers to the whole folder, because the erased
-        /// path is not recorded.
+        /// Converts an erasure of old file versions into a change for the journal. The change refers to the
+        /// whole folder, because an erasure does not record its path.
         public static ChangeLine of(long logIndex, Erasure erasure) {
             return new ChangeLine(
                     logIndex,
@@ -166,12 +167,14 @@ public final class Responses {
         }
     }
 
-    /// The preview of a rewind. Each component from `back` to `disputed` stands for one effect that the rewind
-    /// can have on a path, and gives the number of files with that effect. The maps `directories` and `some` use
-    /// the names of these components as keys.
+    /// The preview of a rewind. It counts the files that would be restored (`back`), reverted (`older`), moved
+    /// back (`moved`) or deleted (`gone`). It also counts the files that cannot be restored (`lost`), and the
+    /// files that are kept because another node changed them later (`disputed`).
     ///
-    /// @param last the last change up to the log index `at`
-    /// @param some a few example paths for each effect
+    /// @param last the last change up to the log index `at`, which is the target of the rewind
+    /// @param directories the number of directories in each of the categories above, keyed by names such as
+    ///     `back`
+    /// @param some a few example paths for each category
     public record Preview(
             long at,
             long now,

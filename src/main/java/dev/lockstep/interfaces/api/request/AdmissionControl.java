@@ -12,7 +12,7 @@ public final class AdmissionControl {
     public static final int DOWNLOAD_BYTES = 40 << 10;
     /// The heap reserved for an archive, or for another response that is streamed while the catalog is read.
     public static final int STREAM_BYTES = 512 << 10;
-    /// The assumed ratio between the heap usage of a parsed path or JSON document and the length of its text.
+    /// The estimated heap usage of a parsed path or JSON document, as a multiple of the length of its text.
     public static final int PARSED = 32;
 
     private static final int BYTES_MAX = 32 << 20;
@@ -40,7 +40,8 @@ public final class AdmissionControl {
         return new Share(isGuest);
     }
 
-    /// The heap and the permit that one request has reserved. Only the thread of that request uses this object.
+    /// The resources that one request has reserved: heap memory, and possibly a permit to build a large response.
+    /// Only the thread of that request uses this object.
     public final class Share implements AutoCloseable {
         private final boolean isGuest;
         private int reserved;
@@ -50,8 +51,8 @@ public final class AdmissionControl {
             this.isGuest = isGuest;
         }
 
-        /// Reserves `wanted` bytes of heap until the request ends. If `wanted` exceeds the limit for all
-        /// requests, only that limit is reserved, so that a very large response is still possible.
+        /// Reserves `wanted` bytes of heap until the request ends. The reservation is capped at the total
+        /// limit for all requests, so that even a very large response can be admitted.
         public void reserve(long wanted) throws Busy {
             int bytes = (int) Math.min(wanted, (isGuest ? GUEST_BYTES_MAX : BYTES_MAX) - reserved);
             if (wanted <= LITTLE_BYTES) {

@@ -99,8 +99,8 @@ public final class Clearance {
                 return wanted.test(current) && isAsChecked();
             }
 
-            // This request or a concurrent request may have created the parent directories, so repeat the
-            // permission check.
+            // The permission check becomes stale if this or another request creates the parent directories.
+            // In that case, repeat the check so that the write can be retried.
             @Override
             public boolean renew() throws IOException, InterruptedException {
                 Permit old = permit;
@@ -153,8 +153,9 @@ public final class Clearance {
         return !isGuest || listed.computeIfAbsent(directory, path -> may(Wish.LIST, path));
     }
 
-    /// Returns whether the sender could find a path by listing directories, starting from the directory of the
-    /// request. If a directory can be entered but not listed, the names in it must remain secret.
+    /// Returns whether the sender could discover a path by listing directories, starting at the directory that
+    /// the request names. The names in a directory must remain secret from a user who may enter it but not list
+    /// it.
     boolean mayFind(RelativePath path) {
         if (!isGuest) {
             return true;
@@ -191,9 +192,10 @@ public final class Clearance {
         return mayFind(path) && (!isDeleted || mayRead(path));
     }
 
-    /// Returns whether the sender may see a path from an earlier log index. For a guest (an unprivileged local
-    /// user), only the current permissions can be checked. The path is therefore hidden from a guest unless its
-    /// parent directories are unchanged since `logIndex`, or `entry` is still at that path.
+    /// Returns whether the sender may see a path that existed at an earlier log index. For a guest (an
+    /// unprivileged local user), the old permissions cannot be checked. A guest therefore sees the path only if
+    /// the current permissions still apply to it. That is the case if the parent directories have not changed
+    /// since `logIndex`, or if `entry` is still at that path.
     public boolean maySee(RelativePath path, long logIndex, Optional<EntryId> entry) {
         if (!isGuest || !mayFind(path)) {
             return !isGuest;

@@ -20,7 +20,7 @@ public final class Fields {
     private static final Fields NONE = new Fields(Map.of(), false);
 
     private final Map<String, Fields> allowed;
-    /// Whether a string or number at this position in the response is shown.
+    /// Whether a string or number in the field that this object describes is shown instead of masked.
     private final boolean showsValues;
 
     private Fields(Map<String, Fields> allowed, boolean showsValues) {
@@ -29,8 +29,8 @@ public final class Fields {
     }
 
     /// Parses an allowlist such as `index found{path size}`. Braces enclose the fields of an object, or of the
-    /// objects in a list. Empty braces after the name of a list of strings mask all items, so the client learns
-    /// only whether the list is empty. `*` matches every field name.
+    /// objects in a list. For a list of strings, empty braces mask all items, so the client learns only whether
+    /// the list is empty. `*` matches every field name.
     public static Fields of(String text) {
         return parse(TOKEN.matcher(text).results().map(MatchResult::group).iterator());
     }

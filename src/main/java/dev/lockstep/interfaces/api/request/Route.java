@@ -14,9 +14,9 @@ public record Route(String method, String path, Role role, Needs needs, GuestRul
     /// The capability that a node needs to serve a route. A node that lacks the capability refuses the request.
     public enum Needs {
         NOTHING,
-        /// The route needs a copy of the folder. A witness has no copy, and refuses the request.
+        /// The route needs a copy of the folder. A witness node stores no files, so it refuses the request.
         FOLDER,
-        /// The node must be able to change files, so witnesses and readers refuse the request.
+        /// The route changes files, so witness nodes and read-only nodes refuse the request.
         WRITER
     }
 

@@ -105,8 +105,8 @@ public final class DashboardCommand implements Callable<Integer> {
             LogFormat.tell(String.valueOf(refused.getMessage()));
             return ExitCode.FAILED;
         }
-        // Request the node's status only if the folder's path will be printed. Otherwise, a busy node would
-        // needlessly delay the first link.
+        // Request the folder's path from the node only if the path will be printed. A busy node may be slow
+        // to answer, and would delay the output needlessly.
         String folder = isForAll || !links.isEmpty() ? node.status().folder() : "";
         int query = link.indexOf('?');
         links.add(
@@ -116,8 +116,8 @@ public final class DashboardCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /// Builds a sign-in link that contains the tokens of all folders. The token of `own` comes first, because
-    /// older nodes read only the first token.
+    /// Builds a link to the dashboard of the folder `own` that contains the sign-in tokens of all folders. The
+    /// token of `own` comes first, because nodes of older versions read only the first token.
     private static String address(Link own, List<Link> all) {
         return own.secret().isEmpty()
                 ? own.page()

@@ -44,7 +44,8 @@ public final class MembersCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return api.run(client -> {
             if (isJson) {
-                // This request makes the node ask the members for their versions, which the JSON output includes.
+                // The JSON output includes the Lockstep version of each member. This request makes the node
+                // fetch those versions.
                 var _ = client.get("/v1/cluster");
             }
             ApiClient.Answer response = client.get("/v1/members");

@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "sync", description = "Wait until all changes made in the node's folder so far are committed.")
 public final class SyncCommand implements Callable<Integer> {
     private static final Duration FIRST_ROUND = Duration.ofSeconds(5);
-    /// With `--from-all`, no further request is sent if less than this time remains. The other servers could not
-    /// respond in less time.
+    /// With `--from-all`, the command stops sending requests when less than this time remains until its timeout.
+    /// The other servers need at least this long to respond.
     private static final Duration LAST_ROUND_MIN = Duration.ofMillis(500);
     /// How much longer the client waits than the timeout that it sends to the node. After that timeout, the node
     /// still needs time to check which peers are alive and to collect late replies.
@@ -86,8 +86,8 @@ public final class SyncCommand implements Callable<Integer> {
         return api.run(isFromAll ? this::gather : this::commit);
     }
 
-    /// Implements `--from-all`. Repeats the request with a timeout that doubles each time. Between requests,
-    /// prints the files that are still pending.
+    /// Implements `--from-all`, which waits for the changes from all reachable servers. Repeats the request with
+    /// a timeout that doubles each time. Between requests, prints the files that are still pending.
     private int gather(ApiClient client) throws IOException {
         String uri = "/v1/gather/" + (path == null ? "" : PathArgument.uri(path, client));
         long deadline = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
@@ -163,8 +163,7 @@ public final class SyncCommand implements Callable<Integer> {
         return settled(report.done(), report.unsettled());
     }
 
-    /// Returns the last part of the success message. That part names the servers that have written the changes to
-    /// disk.
+    /// Returns the end of the success message, which says which servers have written the changes to disk.
     static String where(boolean isEverywhere, boolean isUp, SyncReport report) {
         List<String> skipped = new ArrayList<>(report.joining());
         if (isEverywhere) {

@@ -72,7 +72,8 @@ public final class TraceCommand implements Callable<Integer> {
                     .servers()
                     .forEach(server -> System.err.println(server.line()));
         } catch (ApiClient.Refused olderNode) {
-            // A node of version 1.0 does not have this route, so only the table is printed.
+            // A node that runs Lockstep 1.0 does not support this request. In that case, the command prints
+            // its table without the state on each server.
         }
     }
 }

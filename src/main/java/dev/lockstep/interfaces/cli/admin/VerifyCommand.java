@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
                 + " list of files), and list any differences.")
 public final class VerifyCommand implements Callable<Integer> {
     private static final Duration STEP = Duration.ofSeconds(2);
-    /// The client's timeout. It is very long because the node enforces its own timeouts, which grow with the size
-    /// of the folder.
+    /// How long the client waits for the node's response. This is very long because the node enforces its own
+    /// timeouts, which grow with the size of the folder.
     private static final Duration ANSWER_MAX = Duration.ofHours(4);
 
     @Mixin

@@ -92,9 +92,8 @@ public final class ApiClient {
             return body;
         }
 
-        /// Throws [Refused] if the response is an error. The exception to this rule is a timeout (504) whose body
-        /// is a progress report, such as the report of `sync`. Such a response is accepted, so that the caller
-        /// can print the report.
+        /// Throws [Refused] if the response is an error. A timeout response (504) does not count as an error
+        /// if its body is a progress report, as with `sync`. The caller can then print that report.
         public void requireSuccess() throws Refused {
             boolean isReport = statusCode == HttpURLConnection.HTTP_GATEWAY_TIMEOUT
                     && tree(body).has("done");
@@ -171,7 +170,8 @@ public final class ApiClient {
         return new ApiClient(address, UnixDomainSocketAddress.of(socket));
     }
 
-    /// Signals that no node responds. The message consists of the problem (`fact`) and the remedy (`wayOut`).
+    /// Signals that no node responds. The message has two parts: `fact` describes the problem, and `wayOut` tells
+    /// the user how to fix it.
     public static final class Unreachable extends IOException {
         private final String fact;
         private final String wayOut;
@@ -348,7 +348,7 @@ public final class ApiClient {
     }
 
     /// Checks a node name that the user typed. The name of a former member is valid too, as long as the journal
-    /// has records from that node.
+    /// of past changes still lists a change by that member.
     ///
     /// @param name the name to check, or null to skip the check
     /// @throws IllegalArgumentException if neither the cluster nor its journal has a node with this name
@@ -397,7 +397,9 @@ public final class ApiClient {
         return content(send("POST", path, JSON, RecordJson.write(asked), OPEN_TIMEOUT));
     }
 
-    /// @param ifMatch the revision that must be the current one, or null to restore unconditionally
+    /// Sends a request to restore a file.
+    ///
+    /// @param ifMatch the revision that the file must currently have, or null to restore unconditionally
     public Answer restore(String path, @Nullable String ifMatch, Duration timeout) throws IOException {
         return post(path, new RequestBodies.Timed(timeout.toMillis()), timeout, ifMatch);
     }

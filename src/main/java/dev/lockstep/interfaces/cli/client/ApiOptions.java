@@ -88,8 +88,8 @@ public final class ApiOptions {
         return meant.orElse(config);
     }
 
-    /// Returns the configuration file of the folder that the user selected. If the user selected none and the
-    /// default (first) folder was removed, falls back to the next folder.
+    /// Returns the configuration file of the folder that the user selected. If the user selected no folder and
+    /// the server's first folder was removed, returns the configuration file of the next folder.
     private Optional<Path> meant() {
         return named().or(
                         () -> isFirstRemoved() ? Folders.files(first()).stream().findFirst() : Optional.empty());
@@ -135,8 +135,8 @@ public final class ApiOptions {
                         .toList();
     }
 
-    /// Returns one set of options for each folder of this server, beginning with the selected folder. If the user
-    /// explicitly selected one folder or node, returns only these options.
+    /// Returns one `ApiOptions` for each folder of this server, beginning with the selected folder. If the user
+    /// explicitly selected one folder or node, the list contains only `this`.
     public List<ApiOptions> ofAllFolders() {
         if (isOneNamed()) {
             return List.of(this);
@@ -225,8 +225,8 @@ public final class ApiOptions {
         return run(client -> print(client.post(path, asked, timeout), done));
     }
 
-    /// Prints the success message `done`. If the response contains its own text, such as a command to run on
-    /// another server, that text is printed instead.
+    /// Prints the success message `done`. If the node's response contains a text for the user, such as a command
+    /// to run on another server, prints that text instead.
     public static int print(ApiClient.Answer answer, String done) throws IOException {
         try {
             Responses.Done result = answer.as(Responses.Done.class);

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// @param address the last known or the configured address of the node's API
 /// @param state the node's state directory, or null to accept any node at the address
 /// @param socket the Unix socket of the node's API, or null if only the address is known
-/// @param isNamed whether the user typed the address; if so, the owner of the port is not checked
+/// @param isNamed whether the user typed the address. If so, the command does not check which user is listening
+///     on the port.
 /// @param folder the folder that the node must replicate, or null to skip this check. The check is needed on a
 ///     machine with several folders, where another folder's node may be using the port.
 public record Candidate(
@@ -119,8 +120,8 @@ public record Candidate(
         return state == null ? Optional.empty() : ExitReason.of(state);
     }
 
-    /// Returns whether the process in the node's pid file is still running. The result is false for a node in a
-    /// container, because process ids inside a container differ from those on the host.
+    /// Returns whether the process in the node's pid file is still running. This check does not work for a node
+    /// in a container, because process ids inside a container differ from those on the host.
     private static boolean isAlive(Path state) {
         return ProcessHandle.of(pid(state)).map(ProcessHandle::isAlive).orElse(false);
     }

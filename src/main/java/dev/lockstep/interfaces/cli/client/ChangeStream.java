@@ -17,7 +17,9 @@ public final class ChangeStream {
     private final String question;
     private String since;
 
-    /// @param index the log index that this page reaches; all changes up to that index have been delivered
+    /// One batch of changes from the node.
+    ///
+    /// @param index the log index up to which all changes have been delivered, including this batch
     public record Page(String index, List<Received> changes) {}
 
     /// @param json the change exactly as the node sent it, for machine-readable output

@@ -30,7 +30,7 @@ public final class Moment {
 
     private Moment() {}
 
-    /// Formats an API timestamp without spaces, in a form that [#parse] accepts. Returns `-` for null.
+    /// Formats a timestamp from the API as one word that [#parse] accepts. Returns `-` if the timestamp is null.
     public static String whole(@Nullable String time, ZoneId zone) {
         return time != null
                 ? Instant.parse(time)

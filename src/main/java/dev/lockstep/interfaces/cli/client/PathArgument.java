@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// A command-line argument of the form `PATH` or `PATH@REV`. The path may contain `\xNN` escapes, because the
-/// commands print unprintable bytes in that form. If a file name itself looks like `name@1.2`, the user appends
-/// `@` to show that there is no revision.
+/// commands print unprintable bytes in that form. For a file that is really named `name@1.2`, the user writes
+/// `name@1.2@`, so that `1.2` is not read as a revision.
 ///
 /// @param uri the percent-encoded path, relative to the root of the folder
 /// @param revision the revision, or empty if the user gave none

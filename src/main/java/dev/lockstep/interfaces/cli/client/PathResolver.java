@@ -28,7 +28,9 @@ public final class PathResolver {
         }
     }
 
-    /// @param current the directory to which `typed` may be relative
+    /// Converts the path that the user typed into a path within the replicated folder.
+    ///
+    /// @param current the user's working directory
     /// @return the path relative to the root of the folder, without `.`, `..` or empty components. The result is
     ///     empty for the folder itself.
     /// @throws Outside if the path is not inside the folder
@@ -88,8 +90,8 @@ public final class PathResolver {
                 : parent.toRealPath().resolve(name);
     }
 
-    /// Returns the root of the replicated folder that contains the path, or null if there is none. A root is
-    /// recognized by its marker (see [FolderMarker]).
+    /// Returns the root of the replicated folder that contains the path, or null if there is none. The root is
+    /// the directory that has a [FolderMarker].
     private static @Nullable Path marked(Path path) {
         for (Path each = path; each != null; each = each.getParent()) {
             if (Files.isDirectory(each) && FolderMarker.isIn(each)) {

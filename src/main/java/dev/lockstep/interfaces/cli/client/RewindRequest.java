@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Asks a node for a preview of a rewind, and then asks the node to perform that rewind.
+/// Asks a node for a preview of a rewind, and then asks the node to perform that rewind. A rewind reverts files
+/// to their state at an earlier point in time.
 ///
 /// @param path the percent-encoded path to rewind
 /// @param to the point in time to revert to: a log index, an ISO 8601 time, or `deletion` for the state before

@@ -24,8 +24,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// Lets the volume code talk to a node through the HTTP API. Each operation opens a new connection, because the
-/// node may have restarted.
+/// Gives the drivers and commands for container volumes access to a node through the HTTP API. Each operation
+/// opens a new connection, because the node may have restarted.
 public final class VolumeNode implements NodeApi {
     private static final Duration ASK_AGAIN = Duration.ofMillis(250);
     /// How much longer the client waits than the timeout that it sends to the node. After that timeout, the node

@@ -32,9 +32,9 @@ public final class VolumeOption {
         return path.isEmpty() ? directory : directory + "/" + path;
     }
 
-    /// Finds a volume by its own name or by the name of its Kubernetes claim.
+    /// Finds a volume by its own name or by the name of its Kubernetes PersistentVolumeClaim.
     ///
-    /// @param preferred the volume state to prefer if the claim name matches several volumes
+    /// @param preferred if several volumes match the name of the claim, a volume in this state is preferred
     public static VolumeName meant(String typed, Volumes volumes, Volume.State preferred) throws IOException {
         VolumeName name = new VolumeName(typed);
         if (volumes.find(name).isPresent()) {

@@ -27,8 +27,8 @@ public record FolderSwitch(Path config) {
         return config.resolveSibling(config.getFileName() + ".switch");
     }
 
-    /// Returns the stored state, or an empty string if the switch was never set. Each "on" state includes a
-    /// timestamp, so that a repeated start request can be detected.
+    /// Returns the stored state of the switch, or an empty string if the switch was never set. The state "on"
+    /// includes a timestamp, so that a second request to start the node is also seen as a change.
     public String setting() {
         try {
             return Files.readString(file()).strip();

@@ -95,8 +95,8 @@ public final class Folders {
         return all;
     }
 
-    /// Returns the configuration file of the folder whose root is `folder`. To select a configuration file that
-    /// cannot be read, pass the path of that file as `folder`.
+    /// Returns the configuration file of the folder whose root is `folder`. An unreadable configuration file does
+    /// not reveal its folder. Such a file matches if `folder` is the path of the file itself.
     public static Optional<Path> of(Path folder, Path first) {
         return files(first).stream()
                 .filter(file -> Files.exists(file) && real(name(file)).equals(real(folder)))
@@ -149,8 +149,8 @@ public final class Folders {
         return file;
     }
 
-    /// Finds a port that no other folder on this machine uses for `setting`, counting up from the port of
-    /// `usual`. Returns `usual` with that port.
+    /// Returns the address `usual` with a port that no other folder on this machine uses for `setting`. The
+    /// search starts at the port of `usual` and counts upwards.
     ///
     /// @param own the configuration file of the folder that needs the address
     static Address free(Address usual, Setting<Address> setting, Path own, Path first) {

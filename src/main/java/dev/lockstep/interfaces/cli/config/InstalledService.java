@@ -34,8 +34,8 @@ public final class InstalledService {
     private static final int REFUSED = 77;
     private static final long ASK_AGAIN_MILLIS = 200;
 
-    /// How long to wait for systemd to report the service as active, once the node's API responds. A small folder
-    /// catches up within this time.
+    /// How long to wait for systemd to report the service as active, once the node's API responds. The service
+    /// becomes active when the node has caught up with the cluster, and this time is enough for a small folder.
     private static final long CATCH_UP_SECONDS = 5;
 
     private static final Path SYSTEMD_RUNS = Path.of("/run/systemd/system");
@@ -143,9 +143,10 @@ public final class InstalledService {
         }
     }
 
-    /// Restarts the service. Returns when the service is active, or a few seconds after the new process first
-    /// responds. The second condition is needed because the service is not active until the node has caught up,
-    /// and catching up can take hours. Terminating `systemctl` early does not cancel the start.
+    /// Restarts the service, and waits until systemd reports it as active. The service is not active until the
+    /// node has caught up with the cluster, which can take hours. The method therefore stops waiting a few
+    /// seconds after the new process first responds. Terminating `systemctl` at that point does not cancel the
+    /// start.
     ///
     /// @return true if the node answers but the service is not active yet
     private static boolean restartUntil(Polling.Attempt<Boolean, IOException> answers)
@@ -188,8 +189,8 @@ public final class InstalledService {
         }
     }
 
-    /// Returns the node's last user-facing message in the most recent run of the service, as `journalctl` shows
-    /// it.
+    /// Returns the last message that the node printed for the user during the most recent run of the service. The
+    /// message is read with `journalctl`.
     private static Optional<String> lastLine() throws InterruptedException {
         tryToRun("journalctl", "--sync");
         String id = invocation();

@@ -67,9 +67,9 @@ public final class NodeOptions {
         return config == null ? ConfigFile.usual() : config;
     }
 
-    /// Returns the configuration of an existing node. The configuration file may be missing in two cases: `peers`
-    /// lists the nodes of a single-machine cluster, or the folder and the listen address are given as options or
-    /// environment variables.
+    /// Returns the configuration of an existing node. This needs a configuration file, except in two cases. In
+    /// the first case, `peers` lists the nodes of a single-machine cluster. In the second case, options or
+    /// environment variables give the folder and the listen address.
     public NodeConfig configured(@Nullable String peers) throws InvalidConfiguration {
         if (peers == null
                 && config == null
@@ -159,8 +159,8 @@ public final class NodeOptions {
                         "https needs a certificate: set https-certificate and https-key; see docs/api.md"));
     }
 
-    /// Chooses the folder for a new witness, unless the user has given one. The folder of a witness is a private
-    /// directory that stays empty.
+    /// Chooses a folder for a new witness, unless the user has given a folder. A witness is a node that votes but
+    /// stores no files, so its folder is a private directory that stays empty.
     public void withoutFolder() throws IOException, InvalidConfiguration {
         if (!isGivenWithoutFile(SettingsTable.FOLDER)) {
             String state = options.given().get(SettingsTable.STATE);
@@ -211,8 +211,9 @@ public final class NodeOptions {
         var _ = ReloadableSettings.limits(settings);
         config.check(Machine.real());
         Optional<Secret> secret = config.secret();
-        // Release 1.0.0 accepted a secret file that contains only comments. Do not reject such a file on an
-        // existing member, because containers and Ansible run `lockstep up` at every start.
+        // A secret file that contains only comments is normally rejected, but release 1.0.0 accepted it. An
+        // existing member must keep accepting it, because containers and Ansible run `lockstep up` at every
+        // start.
         if (secret.isPresent()
                 && !(secret.get().hasOnlyComments()
                         && Identity.read(config.state()).isPresent())) {
@@ -221,8 +222,9 @@ public final class NodeOptions {
         return config;
     }
 
-    /// Makes the settings of a configuration from [#fresh] reloadable. A reload reads the configuration file, so
-    /// the command-line options must already have been saved in that file.
+    /// Takes a configuration that [#fresh] has returned, and returns a copy whose settings can be reloaded. A
+    /// reload reads the configuration file, so the command-line options must already have been saved in that
+    /// file.
     public NodeConfig following(NodeConfig used) throws InvalidConfiguration {
         return used.tunedBy(new ReloadableSettings(readAgain(Map.of()), file(), () -> readAgain(Map.of())));
     }
@@ -315,8 +317,8 @@ public final class NodeOptions {
         return new ConfigFile(file(), values);
     }
 
-    /// Returns the settings that are normalized before they are saved. For example, paths are made absolute. A
-    /// setting that maps to an empty `Optional` is not saved.
+    /// Returns the normalized values to save for some settings, such as absolute paths instead of relative paths.
+    /// A setting that maps to an empty `Optional` is not saved.
     private Map<Setting<?>, Optional<?>> resolved(NodeConfig used) throws InvalidConfiguration {
         boolean hasHttps = settings.has(SettingsTable.HTTPS);
         Map<Setting<?>, Optional<?>> resolved = new LinkedHashMap<>();

@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/// The settings that a running node can read again. The rate limits are applied whenever the configuration file
-/// is saved. The other settings are applied only by `lockstep reload`. Otherwise, saving a half-typed history
-/// limit could delete old versions.
+/// The settings that a running node can reload. The rate limits are applied whenever the configuration file is
+/// saved. The other settings are applied only by `lockstep reload`, because saving a half-typed history limit
+/// could otherwise delete old file versions.
 final class ReloadableSettings implements Tuning {
     private final Path file;
     private final Reading reading;
@@ -51,7 +51,8 @@ final class ReloadableSettings implements Tuning {
         Duration age = settings.get(SettingsTable.HISTORY_AGE);
         long count = settings.get(SettingsTable.HISTORY_COUNT);
         OptionalLong bytes = settings.get(SettingsTable.HISTORY_BYTES);
-        // Writing the default history limits into the file must have the same effect as omitting them.
+        // By default, the limit on the number of old versions grows with the folder. This must also apply if
+        // the user has written the default limits into the configuration file.
         boolean isCountAsFolder =
                 !settings.has(SettingsTable.HISTORY_COUNT) || (bytes.isEmpty() && count == Retention.COUNT_FLOOR);
         return new Retention(

@@ -36,8 +36,8 @@ record SettingValue(String text, String origin, boolean isSaved) {
 
     /// Parses the value as `HOST:PORT`.
     ///
-    /// @param example if the user gave only a host or only a port, the error message suggests the missing part
-    ///     from this address
+    /// @param example a sample address. If the user omitted the host or the port, the error message takes the
+    ///     missing part from this sample.
     Address address(Address example) throws InvalidConfiguration {
         return parse(typed -> Address.typed(typed, example));
     }
@@ -89,8 +89,8 @@ record SettingValue(String text, String origin, boolean isSaved) {
         return Optional.of(path.toAbsolutePath().normalize());
     }
 
-    /// Returns whether the invisible characters in the path are intentional. They count as intentional if the
-    /// path exists up to the last component that contains such a character.
+    /// Returns whether the invisible characters in the path are intentional. They count as intentional if every
+    /// file or directory whose name contains such a character already exists.
     private static boolean isBelowExisting(Path path) {
         Path rest = path;
         while (rest != null

@@ -31,8 +31,8 @@ public final class TomlFile {
     }
 
     /// Rejects non-ASCII values in a file that is not UTF-8. The encoding of such a file has to be guessed, and a
-    /// wrong guess could create a folder with a garbled name. However, if one of the non-ASCII values is an
-    /// existing path, the guess is confirmed and the file is accepted.
+    /// wrong guess could create a folder with a garbled name. The file is accepted if one of the non-ASCII values
+    /// is an existing path, because that shows that the guess was right.
     public static void requireCertain(Path path, SavedText saved, Collection<String> values)
             throws InvalidConfiguration {
         List<String> doubtful = values.stream()

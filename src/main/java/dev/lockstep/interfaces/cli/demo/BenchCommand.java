@@ -212,9 +212,9 @@ public final class BenchCommand implements Callable<Integer> {
         return one.get(0);
     }
 
-    /// Copies the files twice, and prints both durations. The first run is the baseline: a plain local copy for
-    /// each receiving node. The second run copies the files into the first node's folder, and waits until all
-    /// other nodes have them.
+    /// Measures copying the files without and with Lockstep, and prints both durations. The first measurement
+    /// makes one plain local copy for each receiving node. The second measurement copies the files into the first
+    /// node's folder, and waits until all other nodes have the files.
     private static void copies(LocalNodes cluster, Path alone, Path sources, List<Path> names, String what)
             throws IOException, InterruptedException {
         long start = System.nanoTime();

@@ -30,8 +30,8 @@ final class DemoRecord {
         }
     }
 
-    /// Checks that the options are the same as at the first start, because the members identify each other by
-    /// their ports.
+    /// Checks that the number of nodes and their ports are the same as at the demo's first start. They must not
+    /// change, because the members identify each other by their ports.
     ///
     /// @throws IOException if the options differ; the message says how to fix that
     static void requireSameOptions(Path data, int nodes, int raftPort, int httpPort) throws IOException {

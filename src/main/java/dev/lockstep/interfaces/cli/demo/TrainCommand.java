@@ -105,7 +105,8 @@ public final class TrainCommand implements Callable<Integer> {
         trainServers(Files.createDirectory(home.resolve("servers")));
     }
 
-    /// Exercises code that a single-machine demo does not use: keys, configuration files and joining a cluster.
+    /// Runs the code for keys, configuration files and joining a cluster, so that the ahead-of-time cache covers
+    /// it. A single-machine demo does not use this code.
     private void trainServers(Path home) throws IOException, StartRefused, InterruptedException {
         NodeConfig first = configured(home, "first");
         try (Joining joining = new Joining(first.home(), first.address(), first.bound())) {

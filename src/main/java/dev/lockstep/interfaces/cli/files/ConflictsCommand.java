@@ -94,8 +94,9 @@ public final class ConflictsCommand implements Callable<Integer> {
             return api.run(this::settle);
         }
 
-        /// Resolves the conflicts in rounds, and lists the conflicts again after each round. A file can have
-        /// several conflict copies, and resolving one copy can change the file's revision.
+        /// Resolves the conflicts in rounds, and fetches a new list of conflicts after each round. One round
+        /// may not be enough: resolving one conflict copy can change the file's revision, which makes the
+        /// requests for the file's other conflict copies stale.
         private int settle(ApiClient client) throws IOException, InterruptedException {
             String top = path == null ? "" : PathResolver.find(path, Path.of(""), client);
             client.requireKnown(node);

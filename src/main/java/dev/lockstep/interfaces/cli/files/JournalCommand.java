@@ -29,8 +29,9 @@ public final class JournalCommand implements Callable<Integer> {
             List.of("created", "edited", "moved", "attributes", "conflict", "deleted", "forgotten", "erased");
 
     private static final int PAGE = 1_000;
-    /// How many rows to look back for the deletion of a file's parent directory. The two deletions are then shown
-    /// as one row. This works for up to this many directories that are deleted concurrently.
+    /// The deletions of a directory and of its files are shown as one row. This is the number of preceding rows
+    /// that are searched for the deleted directory. Several rows are searched because several directories may
+    /// have been deleted concurrently.
     private static final int JOINED_MAX = 10;
 
     @Mixin
@@ -122,8 +123,8 @@ public final class JournalCommand implements Callable<Integer> {
         System.out.print(table);
     }
 
-    /// Adds a row for a change. A deleted directory and its deleted contents are merged into one row. The merge
-    /// works in either order, because a commit may list the contents before the directory.
+    /// Adds a row for a change. A deleted directory and its deleted files are merged into one row, regardless of
+    /// which deletion is listed first.
     private void add(List<Row> rows, ChangeStream.Received change) {
         Row row = new Row(change);
         if (!isJson) {

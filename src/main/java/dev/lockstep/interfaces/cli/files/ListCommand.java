@@ -124,8 +124,9 @@ public final class ListCommand implements Callable<Integer> {
         return text.toString();
     }
 
-    /// Formats the deleted files. Sizes and times are shown only on a terminal or with `--long`, because existing
-    /// scripts parse the output without these columns. A node of an older version sends only the paths.
+    /// Formats the list of deleted files. Sizes and times are shown only on a terminal or with `--long`, because
+    /// existing scripts do not expect these columns. They are also omitted if the node runs an older version that
+    /// sends only the paths.
     private String deleted(Listing listing) {
         StringBuilder text = new StringBuilder();
         if ((isLong || Screen.OUT.isTerminal()) && !listing.deletedFiles().isEmpty()) {

@@ -96,8 +96,8 @@ public final class PublishCommand implements Callable<Integer> {
                     folder.relativize(release) + ": " + made.files() + (made.files() == 1 ? " file" : " files"));
         }
         if (releases.isDirectory()) {
-            // Wait until the release has been replicated. A server that lacks the release's files cannot replace
-            // the old directory with the symlink in one step.
+            // A real directory is about to be replaced with a symlink to the release. Wait until all servers
+            // have the release's files, because a server can only then make that replacement in one step.
             var _ = client.sync(ANSWER_MAX);
         }
         releases.publish(release);

@@ -94,8 +94,8 @@ record RewindText(String path, @Nullable String node) {
                 .stripTrailing();
     }
 
-    /// Returns whether the example paths cover all affected files, so that no "..." is needed. This is true if
-    /// there are fewer than three examples and all are directories.
+    /// Returns whether the example paths cover all affected files, so that the printed list does not have to end
+    /// with "...". This is true if there are fewer than three examples and all are directories.
     private static boolean isWhole(List<String> some) {
         return some.size() < 3 && some.stream().allMatch(one -> one.endsWith("/"));
     }

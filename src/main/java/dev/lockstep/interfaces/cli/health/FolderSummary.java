@@ -29,8 +29,8 @@ public record FolderSummary(Path folder, String state, int code, String text) {
         }
     }
 
-    /// Returns the headline of `lockstep status`, followed by each node that has a non-urgent problem. The nodes
-    /// are listed because the headline omits some problems, such as a failing hook.
+    /// Returns the headline of `lockstep status`, followed by the name and the problem of each node that has a
+    /// non-urgent problem. The headline alone would omit some problems, such as a failing hook.
     private static String text(ClusterView cluster) {
         return cluster.verdict().title()
                 + cluster.nodes().stream()

@@ -96,8 +96,8 @@ public final class PlaceOffers {
                         + selection());
     }
 
-    /// Returns the `--api` or `--folder` option that makes the suggested command use this node, regardless of the
-    /// working directory. Returns an empty string if no option is needed.
+    /// Returns the `--api` or `--folder` option to add to the suggested `lockstep place` command. The option
+    /// selects this node regardless of the working directory. Returns an empty string if no option is needed.
     private String selection() {
         String folder = cluster.folder();
         Path first = Candidate.usualConfiguration();

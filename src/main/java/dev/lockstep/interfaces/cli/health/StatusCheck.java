@@ -65,8 +65,8 @@ final class StatusCheck {
         return place.directory() + " is not replicated: " + place.reason();
     }
 
-    /// Returns the `lockstep place` command that repairs the bind mount of a directory that is no longer
-    /// replicated.
+    /// Returns the command that repairs a directory that was added with `lockstep place` but has lost its bind
+    /// mount.
     static String repairCommand(LoosePlace place) {
         return "sudo lockstep place " + ShellWord.of(place.directory());
     }

@@ -89,8 +89,8 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private int printJson(ApiClient client) throws IOException {
-        // Request `/v1/cluster` first. That request makes the node fetch the other members' versions for the
-        // status.
+        // The status includes the Lockstep versions of the other members. Request `/v1/cluster` first,
+        // because that request makes the node fetch those versions.
         ApiClient.Answer cluster = client.get("/v1/cluster");
         ApiClient.Answer response = client.get("/v1/status");
         try {

@@ -39,7 +39,7 @@ final class StatusText {
     }
 
     /// Formats the output of `status --wide`. For compatibility with scripts, this table keeps the columns of
-    /// release 1.0 in their original order.
+    /// Lockstep 1.0 in their original order.
     static String wide(ClusterView cluster, Map<String, NodeStatus> statuses) {
         return of(cluster, statuses, WIDE_HEAD);
     }

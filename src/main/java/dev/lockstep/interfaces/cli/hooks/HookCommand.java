@@ -87,8 +87,9 @@ final class HookCommand {
                 .waitFor();
     }
 
-    /// Stops the running hook command when the hook service shuts down. systemd does not do this: it is
-    /// configured to signal only the main process, so that daemons started by earlier hooks keep running.
+    /// Stops the running hook command when the hook service shuts down. systemd signals only the service's main
+    /// process, so that daemons started by hooks keep running. The service therefore has to stop the command
+    /// itself.
     private static void stop(Process process) {
         try {
             signal("TERM", process);

@@ -41,7 +41,8 @@ public final class HookRunner {
     /// The maximum number of changes that are passed to one run. If there are more, the command gets no list and
     /// has to process all files.
     private static final int CHANGES_MAX = 100_000;
-    /// Even if no change matches the hook, the hook's position in the log is saved after this many log entries.
+    /// A hook saves the log index that it has reached even if no change matches its paths. In that case, the
+    /// index is saved each time it has advanced by this amount.
     private static final long SAVE_EVERY_INDEXES = 1_000;
 
     private final Hook hook;
@@ -50,9 +51,9 @@ public final class HookRunner {
     private final String path;
     private final Deque<Instant> ownRuns = new ArrayDeque<>();
     private final List<ChangeStream.Received> changes = new ArrayList<>();
-    /// True if the next run gets no list of changes, and so has to process all files. This happens if the list is
-    /// too long or no longer available, after a restart that follows a failed run, and on the first run of an
-    /// `at-start` hook.
+    /// True if the next run of the hook gets no list of changes, and so has to process all files. This happens in
+    /// three cases: (1) the list is too long or no longer available, (2) the service was restarted after a failed
+    /// run, or (3) an `at-start` hook runs for the first time.
     private boolean isAll;
 
     private Instant lastEnded = Instant.EPOCH;
@@ -75,9 +76,11 @@ public final class HookRunner {
         return state;
     }
 
+    /// Runs the hook after each matching change, until the thread is interrupted.
+    ///
     /// @param since the log index or time to start from if there is no saved state; null to start from the
     ///     present
-    /// @param begun called once the starting point is fixed, so that no later change can be missed
+    /// @param begun called as soon as the starting log index is known. From then on, no change can be missed.
     public void run(@Nullable String since, Runnable begun) throws IOException, InterruptedException {
         HookState before = stateFile == null ? null : HookState.read(stateFile);
         if (before == null) {
@@ -123,8 +126,8 @@ public final class HookRunner {
         return new ChangeStream(connection, path, hook.paths(), false, since);
     }
 
-    /// Returns the current log index. First waits up to 20 s until the folder contains all changes up to that
-    /// index. A file that a program keeps open may still be outdated.
+    /// Returns the current log index, after waiting up to 20 s for all changes up to that index to be written to
+    /// the folder. The wait does not cover a file that a program keeps open.
     private String now() throws IOException, InterruptedException {
         String index = Long.toString(connection
                 .patiently("/v1/changes")

@@ -84,16 +84,16 @@ public final class HooksCommand implements Callable<Integer> {
         }
     }
 
-    /// Maps absolute paths to paths inside a folder. The keys are the roots of this server's folders, and the
-    /// directories that were added with `lockstep place`.
+    /// Returns a map from the absolute path of each replicated directory to its path inside its folder. The map
+    /// covers the roots of this server's folders, and the directories that were added with `lockstep place`.
     private Map<Path, String> mounted() {
         Map<Path, String> mounted = new LinkedHashMap<>();
         Folders.all(api.first()).forEach(one -> Folders.folder(one).ifPresent(top -> mounted.put(top, "")));
         for (Places.Mount place : Places.ofMachine().all()) {
             mounted.put(place.directory(), "/" + place.point().getFileName());
         }
-        // Skip a directory such as `/sites` that is also `/sites` inside the folder. A pattern with that path
-        // needs no correction.
+        // The map is used to suggest corrections for hook patterns. Remove each directory whose absolute path
+        // equals its path inside the folder, because a pattern with that path is already correct.
         mounted.entrySet().removeIf(one -> one.getKey().toString().equals(one.getValue()));
         return mounted;
     }
@@ -105,8 +105,8 @@ public final class HooksCommand implements Callable<Integer> {
         Map<ApiClient.Connection, List<Hook>> byNode = new LinkedHashMap<>();
         if (!api.isFirstRemoved()) {
             nodes.put(api.configuration(), api.connection());
-            // Report to the default node even if it has no hooks. The empty report clears any hook failures that
-            // the node still shows.
+            // Include the default node even if it has no hooks. The node then receives an empty list of
+            // failing hooks, which clears any old failures from its status.
             byNode.put(nodes.get(api.configuration()), new ArrayList<>());
         }
         for (Hook hook : hooks) {
@@ -158,8 +158,8 @@ public final class HooksCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /// Runs the hooks until an error occurs. Tells systemd that the service is ready once every hook has a
-    /// starting point, so that no later change can be missed.
+    /// Runs the hooks until an error occurs. Tells systemd that the service is ready once every hook knows the
+    /// log index to start from. From then on, no change can be missed.
     private int run(Map<ApiClient.Connection, List<Hook>> byNode)
             throws IOException, InvalidConfiguration, InterruptedException {
         if (Folders.containing(file, api.first()).isPresent()) {

@@ -16,8 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Finds the files below a directory that exist in the cluster but not on this server. Once the node accepts a
-/// new mount at that directory, the node treats the missing files as deleted, and deletes them on all servers.
+/// Finds the files below a directory that exist in the cluster but not on this server. Such files are at risk
+/// when `lockstep place` mounts another directory at that path. The node would treat them as deleted, and would
+/// delete them on all servers.
 ///
 /// @param waiting the paths that the node has not written to the folder yet. The node will fetch these paths
 ///     rather than delete them. The node reports at most 100 such paths, so any further paths are counted as
@@ -30,7 +31,7 @@ record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
         waiting = Set.copyOf(waiting);
     }
 
-    /// @param directory a path inside the folder, in the API's notation
+    /// @param directory a path inside the folder, written as in API responses
     /// @param copies the local directories that will be merged into `directory`
     /// @return the paths of the missing files, symlinks and empty directories
     List<String> below(String directory, List<Path> copies) throws IOException {
@@ -53,9 +54,9 @@ record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
         return missing;
     }
 
-    /// Returns whether the node still has to write the entry to the folder. For a new directory, `waiting` lists
-    /// only the directory and not its contents. A recently committed entry below such a directory therefore
-    /// counts as waiting, too.
+    /// Returns whether the node still has to write the entry to the folder. If a whole directory has not been
+    /// written yet, the set `waiting` contains only the directory's path. The method therefore also returns true
+    /// for a recently committed entry below such a directory.
     private boolean isWaiting(String path, Listing.ListedEntry entry) {
         return waiting.contains(path)
                 || (Revision.parse(entry.revision()).logIndex() > placedIndex

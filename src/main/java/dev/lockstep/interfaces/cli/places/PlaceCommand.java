@@ -33,9 +33,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Bind-mounts a directory into the folder, or unmounts it. The node does not touch a new mount at first, because
-/// the mount looks like an unknown disk. This command copies the files, and then tells the node to accept the
-/// mount.
+/// Bind-mounts a directory into the folder, or unmounts it. The node does not replicate a new mount on its own,
+/// because the mount looks like an unknown disk. This command copies the cluster's files into the directory, and
+/// then tells the node to start replicating the mount.
 @Command(
         name = "place",
         description = "Replicate a directory that is outside the folder, without moving it. The directory is"
@@ -123,8 +123,9 @@ public final class PlaceCommand implements Callable<Integer> {
         });
     }
 
-    /// Prints the directories that only other servers have added. The list goes to standard error, so that
-    /// scripts that read standard output see only this server's directories. An unreachable node is not an error.
+    /// Prints the directories that were added with `lockstep place` on other servers but not on this server. The
+    /// list goes to standard error, so that scripts that read standard output see only this server's directories.
+    /// An unreachable node is not an error.
     private void tellOffers() throws InterruptedException {
         for (ApiOptions folder : api.ofAllFolders()) {
             try {
@@ -197,12 +198,13 @@ public final class PlaceCommand implements Callable<Integer> {
         boolean wasMounted = isSame(real, mount.point());
         try (SecondMount bare = SecondMount.of(mount.folder())) {
             Path hidden = hidden(mount, bare);
-            // The user may have renamed or replaced the directory. The bind mount then still refers to the old
-            // directory, so the old directory has the cluster's current files.
+            // The user may have replaced the directory with a new directory at the same path. The bind mount
+            // then still shows the old directory, which has the cluster's current files.
             boolean hasFormer = !wasMounted && known(real).isPresent() && isCovered(mount, hidden);
             Path theirs = hasFormer ? mount.point() : hidden;
             // Ignore --theirs when resuming an interrupted run. That run may already have moved some of the
-            // cluster's files into the directory, and --theirs would move them aside as local-only files.
+            // cluster's files into the local directory. With --theirs, these files would be mistaken for
+            // local files and moved to the backup directory.
             Precedence precedence =
                     isOurs ? Precedence.OURS : isTheirs && !wasMounted ? Precedence.THEIRS : Precedence.LOG;
             if (!wasMounted) {
@@ -252,9 +254,9 @@ public final class PlaceCommand implements Callable<Integer> {
         }
     }
 
-    /// Switches from a replaced directory to its replacement. Unmounts the old directory, and then copies its
-    /// files into the new directory. The unmount comes first, because the node keeps writing to the old directory
-    /// until then.
+    /// Handles a mounted directory that the user has replaced with a new directory. Unmounts the old directory,
+    /// and then copies its files into the new directory. The unmount comes first, because the node keeps writing
+    /// to the old directory while it is mounted.
     private static void takeFormer(
             Places.Mount mount, Path hidden, Precedence precedence, PlaceNode node, DiskPermissions rights)
             throws IOException, InterruptedException {
@@ -282,8 +284,9 @@ public final class PlaceCommand implements Callable<Integer> {
         return Files.exists(directory) && !isEmpty(directory);
     }
 
-    /// Checks that the merge is allowed, before anything is changed. Then creates the local directory or the
-    /// mount point if either is missing, with the owner and permissions of the existing counterpart.
+    /// Checks that the merge is allowed, before anything is changed. Then makes sure that both the local
+    /// directory and the mount point exist. If one of them has to be created, it gets the owner and permissions
+    /// of the other.
     private void prepare(TreeMerge merge) throws IOException {
         boolean hasOurs = Files.exists(merge.ours());
         boolean hasTheirs = Files.exists(merge.theirs());
@@ -321,8 +324,8 @@ public final class PlaceCommand implements Callable<Integer> {
     }
 
     /// Refuses a merge that would let more users read the files. This can happen for two reasons. First, the bind
-    /// mount makes the files reachable through other parent directories. Second, the merge can replace strict
-    /// permissions with the looser permissions of the preferred copy.
+    /// mount makes the files reachable through other parent directories. Second, the copy that wins the merge may
+    /// have looser permissions than the copy that it replaces.
     private void requireNothingOpened(TreeMerge merge, boolean hasOurs, boolean hasTheirs) throws IOException {
         Path winner = hasOurs && (isOurs || !hasTheirs) ? merge.ours() : merge.theirs();
         if (hasOurs) {
@@ -344,8 +347,8 @@ public final class PlaceCommand implements Callable<Integer> {
         }
     }
 
-    /// Refuses the merge if the files are protected only by a restrictive parent directory of `from`. The path
-    /// `to` would bypass that protection.
+    /// Refuses the merge if only a parent directory of `from` keeps other users away from the files. After the
+    /// bind mount, these users could reach the same files through `to`.
     ///
     /// @param winner the directory whose permissions both paths will have
     private static void requireNoBarrier(Path from, Path to, Path winner, DiskPermissions rights) throws IOException {
@@ -386,7 +389,8 @@ public final class PlaceCommand implements Callable<Integer> {
         PlaceNode node = nodeOf(mount);
         try (SecondMount bare = SecondMount.of(mount.folder())) {
             Path hidden = hidden(mount, bare);
-            // If the directory was replaced, the cluster's files are in the old directory that is still mounted.
+            // If the user has replaced the directory with a new directory, the cluster's files are still in
+            // the old directory. The old directory is reachable through the mount point.
             Path files = isCovered(mount, hidden) ? mount.point() : real;
             if (node != null) {
                 node.requireComplete(mount, List.of(files, hidden));

@@ -25,7 +25,8 @@ import java.util.stream.Collectors;
 /// from the cluster, the user has to consent first. Not thread-safe.
 final class PlaceNode {
     private static final Duration SYNC_MAX = Duration.ofMinutes(10);
-    /// The node's maximum retry delay for files that it could not write while the directory was unmounted.
+    /// The longest time that the node waits before it retries a failed write. Writes to a directory fail while
+    /// the directory is unmounted.
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
 
     private static final Duration ASK_AGAIN = Duration.ofMillis(100);
@@ -51,9 +52,10 @@ final class PlaceNode {
         return client.post("/v1/sync", scan, SYNC_MAX).as(SyncReport.class);
     }
 
-    /// Asks the user to confirm the deletion of files that the cluster has below the mount point, but that are in
-    /// none of the `copies`. The user is asked only if the node has halted deletions, as it does when the mount
-    /// changes. While the original mount is in place, a missing file is just an ordinary pending change.
+    /// Asks the user for consent if accepting the mount would delete files from the cluster. These are the
+    /// cluster's files below the mount point that exist in none of the directories in `copies`. The user is asked
+    /// only if the node has stopped replicating deletions, which it does when a mount changes. Otherwise, a
+    /// missing file is just an ordinary pending change.
     ///
     /// @throws IOException if the user does not agree
     void requireComplete(Places.Mount place, List<Path> copies) throws IOException {

@@ -47,7 +47,7 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
     }
 
     /// Returns the relative paths of private files and directories that the merge would make readable by more
-    /// users. This happens if the preferred copy has looser permissions.
+    /// users. This happens if the copy that wins the merge has looser permissions than the other copy.
     List<Path> opened(Precedence precedence) throws IOException {
         List<Path> opened = new ArrayList<>();
         if (precedence != Precedence.THEIRS) {
@@ -56,9 +56,9 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
         return opened;
     }
 
-    /// Collects in `opened` the paths below `directory` that would become readable by more users. A local file is
-    /// skipped if the cluster has an identical file with looser permissions, because other users can already read
-    /// that content.
+    /// Finds the paths below `directory` that the merge would make readable by more users, and adds them to the
+    /// list `opened`. A local file is skipped if the cluster has an identical file with looser permissions,
+    /// because other users can already read the cluster's file.
     ///
     /// @return whether the directory contains entries that exist only in `ours`
     private boolean findOpened(Path directory, boolean isOurs, List<Path> opened) throws IOException {

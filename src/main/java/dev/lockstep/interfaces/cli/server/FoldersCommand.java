@@ -44,8 +44,8 @@ public final class FoldersCommand implements Callable<Integer> {
     /// to disk before it stops.
     private static final Duration WAIT_MAX = Duration.ofSeconds(90);
 
-    /// The maximum time that a running `lockstep node` process needs to notice a changed [FolderSwitch], even on
-    /// a busy machine.
+    /// How long to wait for a running `lockstep node` process to notice that a folder was switched on. If nothing
+    /// has happened by then, the command assumes that Lockstep is not running.
     private static final Duration UNSUPERVISED_MAX = Duration.ofSeconds(15);
 
     @Option(names = "--config", description = CONFIG)

@@ -184,9 +184,9 @@ public final class JoinCommand implements Callable<Integer> {
         }
     }
 
-    /// Builds the new node's configuration. If the listen address does not belong to this machine, the method
-    /// assumes that a router with that address forwards the port. The inviting member verifies that the address
-    /// is reachable.
+    /// Builds the new node's configuration. If the listen address does not belong to this machine, it is assumed
+    /// to belong to a router that forwards the port. The member that issued the invitation later checks that the
+    /// address is reachable.
     private NodeConfig configuration(Address asked) throws InvalidConfiguration, IOException {
         NodeConfig config = options.fresh(() -> OwnAddress.towards(asked));
         return config.address().equals(config.listen()) && OwnAddress.isForeign(config.listen())
@@ -196,8 +196,9 @@ public final class JoinCommand implements Callable<Integer> {
 
     private record Admitted(StoreId store, NodeConfig config) {}
 
-    /// @return the new member's store id (its identity in the cluster) and configuration; empty if the user did
-    ///     not confirm
+    /// Shows the user what joining will do, and joins the cluster if the user confirms.
+    ///
+    /// @return the unique id and the configuration of the new member, or empty if the user did not confirm
     private Optional<Admitted> join(NodeConfig config, Address asked, Invitation invitation)
             throws StartRefused, IOException, InterruptedException {
         try (Joining joining = new Joining(config.home(), config.address(), config.bound())) {
@@ -368,7 +369,7 @@ public final class JoinCommand implements Callable<Integer> {
         return isReader ? members.hasJoined() : isVoter(members, self);
     }
 
-    /// Returns whether this node is a voter. The node is identified by its unique store id, not by its name.
+    /// Returns whether this node is a voter. The node is looked up by its unique `StoreId`, not by its name.
     /// Until the node has caught up, its member list may still show a former voter with the same name.
     static boolean isVoter(Responses.Roster roster, StoreId self) {
         return roster.members().stream().anyMatch(member -> member.store().equals(self.value()) && member.votes());

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// Runs one node in this process until it is stopped.
 public final class NodeRun {
     /// The time limit for stopping the node. After this time, the process exits without recording a clean
-    /// shutdown, so the node assumes a power loss after the next boot. The limit is long because the node flushes
-    /// all written data to disk, but it is below systemd's limit of 90 s.
+    /// shutdown. If the machine then reboots, the node assumes that the power has failed. The limit is long
+    /// because the node flushes all written data to disk, but it is below systemd's limit of 90 s.
     private static final long STOP_SECONDS = 80;
 
     private NodeRun() {}
@@ -68,8 +68,8 @@ public final class NodeRun {
     }
 
     /// @param isFirst whether this node serves the first folder of this process
-    /// @param started called after this node has started. It returns true when all nodes of the process have
-    ///     started (see [ServiceReport]).
+    /// @param started returns true when all nodes of the process have started. It is called only after this node
+    ///     has started (see [ServiceReport]).
     /// @param failed  receives the cause if the node cannot continue
     static void untilStopped(
             NodeConfig config,
@@ -85,9 +85,9 @@ public final class NodeRun {
         while (true) {
             AtomicBoolean isRenewed = new AtomicBoolean();
             Consumer<Throwable> ended = cause -> {
-                // During a key renewal, the node is removed from the cluster on purpose and then restarts.
-                // Several components may report that removal, even after the restart, so restart only for the
-                // first report.
+                // During a key renewal, the node is deliberately removed from the cluster, and then has to
+                // restart. Several components may report that removal, even after the restart. Only the first
+                // report triggers the restart.
                 if (!(isRenewed.get() && Node.isRemoval(cause)) && !isRenewal(config, cause)) {
                     failed.accept(cause);
                 } else if (!isRenewed.getAndSet(true)) {

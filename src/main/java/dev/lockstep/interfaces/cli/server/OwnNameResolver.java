@@ -15,8 +15,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
-/// Answers [InetAddress#getLocalHost()] without a long wait for DNS. Libraries call that method only to name the
-/// process. Without this resolver, a server whose name is not in DNS would wait ten seconds at every start.
+/// Answers [InetAddress#getLocalHost()] without a long wait for DNS. Libraries call that method only to build a
+/// name for the process. Without this resolver, a server whose name is not in DNS would wait ten seconds at every
+/// start.
 ///
 /// The answer must still be usable, because Java caches it for all lookups of the host name, including the lookup
 /// of the node's own address. The resolver therefore returns the DNS result if it arrives within 100 ms.

@@ -48,7 +48,8 @@ public final class RenewKeyCommand implements Callable<Integer> {
         });
     }
 
-    /// Asks the node to begin the key renewal. Returns the node's new store id, which identifies the new key.
+    /// Asks the node to begin the key renewal. Returns the member id (`StoreId`) that the node will have with its
+    /// new key.
     private static String begin(ApiClient client) throws IOException {
         try {
             return client.post("/v1/members/renew", new RequestBodies.Empty(), ORDER_TIMEOUT)

@@ -29,8 +29,8 @@ final class ServiceReport {
     private final BooleanSupplier started;
     private boolean isServiceReady;
 
-    /// @param started polled after this node has started. It returns true when all nodes of the process have
-    ///     started.
+    /// @param started returns true when all nodes of the process have started. It is polled only after this node
+    ///     has started.
     ServiceReport(Node node, FolderRegistry board, BooleanSupplier started) {
         this.board = board;
         this.node = node;

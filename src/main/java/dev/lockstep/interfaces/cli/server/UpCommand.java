@@ -108,8 +108,8 @@ public final class UpCommand implements Callable<Integer> {
             while (invited.isPresent() && !join(joining, invited.get())) {
                 invited = search(joining, seeds, secret);
             }
-            // It is safe if the process is killed before the settings are saved. The next `lockstep up` finds the
-            // state directory and saves the settings.
+            // If the process is killed before it saves the settings, no harm is done. The next `lockstep up`
+            // finds the state directory and saves the settings.
             boolean _ = options.toKeep(config).write();
             LogFormat.tell(config.node() + (invited.isEmpty() ? " has founded the cluster" : " is admitted")
                     + "; settings are in " + options.file());
@@ -141,7 +141,8 @@ public final class UpCommand implements Callable<Integer> {
             var _ = invited.join(TERMS, false);
             return true;
         } catch (IOException refused) {
-            // Retry less often here, because each attempt adds an invitation to the replicated log.
+            // Pause ten times longer than usual before retrying, because each attempt to join adds an
+            // invitation to the replicated log.
             pause("not admitted yet: " + refused.getMessage(), RETRY.multipliedBy(10));
             return false;
         }

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// characters other than line breaks and tabs are printed as `\xNN`. Raw bytes are written unchanged, so that
 /// `lockstep cat` can output binary files.
 public final class EscapingStream extends PrintStream {
-    /// Lockstep writes this placeholder instead of ESC in its own escape sequences, and the stream converts it to
-    /// ESC. The placeholder is an unpaired surrogate, so it cannot occur in decoded text.
+    /// A placeholder for the ESC character. Lockstep uses it in its own escape sequences, such as colours, and
+    /// this stream converts it to a real ESC. The placeholder is an unpaired surrogate, so it cannot occur in
+    /// file names or other decoded text.
     static final char ESCAPE = '\udb7f';
 
     EscapingStream(PrintStream out) {

@@ -38,8 +38,8 @@ public final class ExitCode {
     }
 
     public static int of(ClusterView cluster) {
-        // A "tone" is a severity level. Check each member's tone too, because the cluster's overall tone ignores
-        // failing hooks.
+        // The field `tone` holds a severity level. Check the severity of each member too, because the
+        // severity of the whole cluster does not reflect failing hooks.
         List<String> tones = new ArrayList<>(List.of(cluster.verdict().tone()));
         cluster.nodes().forEach(node -> tones.add(node.tone()));
         return tones.contains("now") ? NOW : tones.contains("later") ? LATER : OK;

@@ -22,8 +22,8 @@ public final class ShellWord {
         if (VISIBLE.matcher(text).matches()) {
             return "'" + text.replace("'", "'\\''") + "'";
         }
-        // Use the ANSI-C quoting of bash(1). Quote characters are hex-escaped too. A shell without this syntax
-        // therefore cannot mistake one for the end of the word.
+        // Use bash's `$'...'` quoting. Quote characters are hex-escaped too, so that they cannot end the word
+        // early in a shell that lacks this syntax.
         StringBuilder word = new StringBuilder("$'");
         for (byte one : text.getBytes(StandardCharsets.UTF_8)) {
             String letter = Character.toString(Byte.toUnsignedInt(one));

@@ -135,8 +135,8 @@ final class OpenApiIT {
         assertThat(described).containsExactlyInAnyOrderElementsOf(routes.toList());
     }
 
-    /// Several routes may share one allowlist of fields. The test therefore compares each allowlist with the
-    /// combined documented fields of all routes that use it.
+    /// Several routes may share one allowlist of the fields that guests may see. The test therefore collects the
+    /// documented fields of all these routes, and compares them with the shared allowlist.
     @Test
     void fieldsVisibleToGuestsMatchTheDocumentation() {
         Map<Set<String>, Set<String>> describedByListed = new HashMap<>();
@@ -214,8 +214,8 @@ final class OpenApiIT {
     private static void describe(Route route, Fields shown, Map<Set<String>, Set<String>> describedByListed) {
         Set<String> described =
                 describedByListed.computeIfAbsent(shown.names().collect(Collectors.toSet()), _ -> new TreeSet<>());
-        // Error responses consist only of a `$ref`, so this loop skips them. That is correct, because no field of
-        // an error is hidden from guests.
+        // This loop skips error responses, because the document describes them only with a `$ref`. They need
+        // no check, because guests may see all fields of an error.
         for (JsonNode response :
                 Objects.requireNonNull(operations().get(name(route))).path("responses")) {
             response.path("content").forEach(body -> described.addAll(shownFields(body.path("schema"), "")));

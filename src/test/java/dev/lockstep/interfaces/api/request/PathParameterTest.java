@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class PathParameterTest {
     @Test
-    void namesArePercentEncodedBytes() {
+    void percentEncodedFileNamesAreDecodedToBytes() {
         assertThat(PathParameter.decode("a/b%20c/%c3%a4")).isEqualTo(RelativePath.of("a/b c/\u00e4"));
         Bytes raw = Bytes.wrap(new byte[] {(byte) 0xff, '\\'});
         assertThat(PathParameter.decode("%FF%5C")).isEqualTo(RelativePath.ROOT.child(new Name(raw)));

@@ -80,8 +80,8 @@ final class RecordJsonTest {
         assertThat(older.undone().changes()).isZero();
     }
 
-    /// A JSON value of the wrong type must not become `false` or 0, because `plan: false` performs a rewind and 0
-    /// is a valid log index.
+    /// A JSON value of the wrong type must not be read as `false` or 0, because both values have a meaning.
+    /// `plan: false` performs a rewind instead of previewing it, and 0 is a valid log index.
     @ParameterizedTest
     @ValueSource(strings = {"\"yes\"", "\"\"", "{}", "[true]"})
     void valueOfTheWrongTypeIsTreatedAsMissing(String value) {

@@ -12,7 +12,7 @@ final class SyncCommandTest {
     }
 
     @Test
-    void syncAllMessageNamesTheSkippedMembers() {
+    void successMessageListsTheMembersThatWereSkipped() {
         assertThat(SyncCommand.where(true, false, report(List.of(), List.of()))).isEqualTo(", in every folder");
         assertThat(SyncCommand.where(true, false, report(List.of(), List.of("web4"))))
                 .isEqualTo(", on all members except web4");
@@ -21,7 +21,7 @@ final class SyncCommandTest {
     }
 
     @Test
-    void syncUpMessageNamesTheServerThatIsStillJoining() {
+    void successMessageMentionsAServerThatIsStillJoining() {
         assertThat(SyncCommand.where(false, true, report(List.of("web3"), List.of("web4"))))
                 .isEqualTo(", in the folder of every server that answers, except web4");
     }

@@ -100,8 +100,8 @@ class PathResolverTest {
         "shared/docs, ./a/b, docs/a/b",
         "shared/docs, ../a/b, a/b",
         "shared/docs, docs/c, docs/c",
-        // An ambiguous path is resolved from the root of the folder, even if the file at that location was
-        // deleted.
+        // If a path exists below both the working directory and the folder's root, the root wins. This
+        // applies even if the file below the root was deleted.
         "shared/docs, a/b, a/b",
         "shared/docs, gone, gone",
         "node2/docs, a/b, a/b",
@@ -115,7 +115,7 @@ class PathResolverTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"HOME/other/docs/c", "./c", "./docs", ".", "HOME/sharedx", "/etc/passwd", "../x", ".."})
-    void pathOutsideTheFolderIsRejectedWithTheFolderLocation(String typed) {
+    void errorForAPathOutsideTheFolderSaysWhereTheFolderIs(String typed) {
         assertThatThrownBy(
                         () -> PathResolver.find(typed.replace("HOME", home.toString()), home.resolve("other"), client))
                 .isInstanceOf(PathResolver.Outside.class)
@@ -124,7 +124,7 @@ class PathResolverTest {
                         home.resolve("shared").toString());
     }
 
-    /// `./a` refers to the file in the current directory, not to the entry with the same name in the folder.
+    /// `./a` refers to the file `a` in the working directory, not to the file `a` in the replicated folder.
     @Test
     void fileOutsideTheFolderIsNotMistakenForAReplicatedFile() throws Exception {
         Files.createFile(home.resolve("a"));

@@ -108,7 +108,7 @@ class ConfigFileTest {
 
     @ParameterizedTest
     @EnumSource
-    void valuesDoNotDependOnEncodingOrLineEndings(SavedForm form) throws IOException, InvalidConfiguration {
+    void parsedValuesDoNotDependOnEncodingOrLineEndings(SavedForm form) throws IOException, InvalidConfiguration {
         String text = "# It's mine\n\u00a0id\u00a0= \"web1\"\nfolder =\u202f'/srv/a\u00a0b'\n";
         Path path = Files.write(directory.resolve("lockstep.toml"), form.of(text));
 

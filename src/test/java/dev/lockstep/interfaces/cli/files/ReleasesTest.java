@@ -67,7 +67,7 @@ final class ReleasesTest {
     }
 
     @Test
-    void publishingOverADirectoryKeepsTheDirectoryAsARelease() throws Exception {
+    void directoryReplacedByPublishingIsKeptAsAnEarlierRelease() throws Exception {
         Files.writeString(Files.createDirectory(site).resolve("old"), "old");
         publish("new");
         assertThat(site.resolve("css/a.css")).hasContent("new");

@@ -46,7 +46,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void wideStatusTableKeepsTheColumnsOfVersion1() {
+    void wideStatusTableHasTheSameColumnsAsInLockstep1() {
         ClusterView cluster = cluster("""
                 {"node": "web1", "role": "leader", "placed": 7, "why": "in step", "note": null, "behind": 1,
                  "pending": 2, "toPlace": 3, "entries": 4, "address": "10.0.0.1:8001"}""");
@@ -92,7 +92,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void statusReportsRevertedChangesOnAReadOnlyNode() {
+    void statusShowsChangesThatAReadOnlyNodeReverted() {
         assertThat(checked("""
                 , "undone": {"changes": 0, "lastWritten": null, "files": 0, "bytes": 0, "unsent": 0, "isLarge": false}
                 """)).isEmpty();
@@ -107,7 +107,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void statusReportsDamageFoundByTheSelfCheck() {
+    void statusShowsDamageFoundByTheIntegrityCheck() {
         assertThat(checked("")).as("an older version reports no self-check").isEmpty();
         assertThat(checked("""
                 , "selfCheck": {"isOn": true, "finishedMillis": 0, "repaired": 0, "differences": []}

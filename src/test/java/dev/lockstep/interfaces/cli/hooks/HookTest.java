@@ -131,7 +131,7 @@ final class HookTest {
     }
 
     @Test
-    void savedHookStateIsReadBackUnlessDamaged() throws Exception {
+    void savedHookStateCanBeLoadedUnlessTheFileIsDamaged() throws Exception {
         Path file = directory.resolve("state");
         HookState.Ran ran = new HookState.Ran("7", Instant.parse("2026-12-21T14:03:11Z"));
         for (HookState state : List.of(

@@ -20,7 +20,7 @@ final class JoinCommandTest {
     /// A new node can replace an old server with the same name. Until the new node has caught up, its member list
     /// still shows the old server.
     @Test
-    void joiningNodeIsNotMistakenForAPredecessorWithTheSameName() {
+    void joiningNodeIsNotMistakenForAnOldMemberWithTheSameName() {
         assertThat(JoinCommand.isVoter(members("11aa", true), SELF)).isFalse();
         assertThat(JoinCommand.isVoter(members(SELF.value(), false), SELF)).isFalse();
         assertThat(JoinCommand.isVoter(members(SELF.value(), true), SELF)).isTrue();

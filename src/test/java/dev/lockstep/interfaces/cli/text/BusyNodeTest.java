@@ -173,8 +173,8 @@ final class BusyNodeTest {
         assertThat(said()).isEqualTo("lockstep: the node responded with HTTP status 503\n");
     }
 
-    /// The command is expected to reject the hooks file for being inside the folder. That rejection proves that
-    /// the command retried, because only a successful response reveals the folder's path.
+    /// The hooks file is inside the replicated folder, so the command must reject it. The command can only know
+    /// the folder's path from a successful response, so the rejection proves that the command retried.
     @Test
     void hooksCommandRetriesUntilTheBusyNodeResponds() throws IOException {
         Files.writeString(home.resolve("hooks.toml"), "[reload]\nrun = \"true\"\n");

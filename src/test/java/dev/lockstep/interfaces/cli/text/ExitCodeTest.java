@@ -96,13 +96,13 @@ class ExitCodeTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0, 0", "0, 8, 8", "8, 3, 3", "3, 9, 9", "1, 8, 1", "0, 5, 5"})
-    void moreSevereOfTwoExitStatusesWins(int one, int other, int code) {
+    void combiningTwoExitStatusesReturnsTheMoreSevereStatus(int one, int other, int code) {
         assertThat(List.of(ExitCode.worse(one, other), ExitCode.worse(other, one)))
                 .containsOnly(code);
     }
 
-    /// Tests the exit status of `--check`. The status must reflect each server's severity ("tone") as well as the
-    /// cluster's, because a failing hook raises only the severity of one server.
+    /// Tests the exit status of `--check`. The status depends on the severity (`tone`) of the cluster and of each
+    /// server. Both are needed, because a failing hook raises only the severity of one server.
     @ParameterizedTest
     @CsvSource({"ok, ok, 0", "busy, off, 0", "later, off, 8", "ok, later, 8", "now, off, 9"})
     void clusterHealthDeterminesTheExitStatus(String verdict, String ofOneServer, int code) {
