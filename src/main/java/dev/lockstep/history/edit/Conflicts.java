@@ -56,8 +56,8 @@ public final class Conflicts {
             for (Entry copy : view.conflictCopies(limit)) {
                 RelativePath path = weight < Limits.LIST_WEIGHT_MAX ? view.path(copy.id()) : null;
                 if (path != null) {
-                    // The result keeps the path only as a string, so it needs less heap than `path.weight()`
-                    // would estimate.
+                    // `weight` estimates the heap usage of the result. `path.weight()` would be too high,
+                    // because the result stores each path only as a string.
                     weight += 4L * path.toBytes().size();
                     conflicts.add(conflict(view, path, copy));
                 }

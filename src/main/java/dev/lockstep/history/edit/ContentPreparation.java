@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Makes the content of a current or old version available, so that a new proposal can reuse the content.
+/// Makes the content of a current or old file version available, so that a new proposal can reuse the content.
 /// Thread-safe; the methods block.
 public record ContentPreparation(ContentSearch search, Edits edits) {
     private static final Duration GROUP_PATIENCE = Duration.ofSeconds(2);
@@ -84,8 +84,9 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
         return answer.isPresent();
     }
 
-    /// Returns the nodes that have reverted a local change with this content at this path. A rewind calls this
-    /// method for every file, so the method avoids [NameHistory], which reads the whole journal.
+    /// Returns the nodes on which this file content was written locally at this path and then reverted. This
+    /// method avoids [NameHistory], which reads the whole journal, because a rewind calls the method for every
+    /// file.
     private Set<NodeId> undoers(Content.File file, RelativePath path) {
         return FolderHistory.undoers(edits.read(view -> view.history(path, NameHistory.RECORDS_MAX)).stream()
                 .filter(line -> line.state().map(HistoryRecord.State::content).equals(Optional.of(file))));

@@ -14,7 +14,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Runs [EqualCopies] on a background thread. The thread exists only while conflict copies are being compared.
+/// Runs [EqualCopies], which deletes conflict copies that equal their originals, on a background thread. The
+/// thread exists only while conflict copies are being compared.
 public final class CopyRemoval implements AutoCloseable {
     public static final Duration REVIEW_EVERY = Duration.ofHours(1);
 
@@ -34,8 +35,8 @@ public final class CopyRemoval implements AutoCloseable {
     private volatile @Nullable EqualCopies copies;
 
     public void start(Catalog catalog, Consensus consensus, FolderReplica replica) {
-        // There is no need to check the folder for uncommitted edits of the copy, because a concurrent edit wins
-        // over a deletion.
+        // The conflict copy may have an uncommitted edit in the folder. This needs no check, because a
+        // concurrent edit wins over a deletion.
         EqualCopies started = new EqualCopies(
                 catalog,
                 () -> consensus.status().role() == RaftRole.LEADER,

@@ -58,7 +58,8 @@ public final class EqualCopies {
     private final AtomicBoolean isReviewDue = new AtomicBoolean();
 
     private final AtomicReference<Phase> activity = new AtomicReference<>(Phase.IDLE);
-    /// The progress of the comparison. Only the worker's tasks use this field, and they never run concurrently.
+    /// How far the comparison of conflict copies with their originals has progressed. Only the worker's tasks use
+    /// this field, and they never run concurrently.
     private Position position = START;
 
     private enum Phase {
@@ -68,10 +69,10 @@ public final class EqualCopies {
         BEHIND
     }
 
-    /// The progress of the comparison.
+    /// How far the comparison of conflict copies with their originals has progressed.
     ///
-    /// @param copy the last compared copy while all conflict copies are being compared; otherwise null
-    /// @param logIndex the log index up to which the changes have been compared
+    /// @param copy the last compared conflict copy during a pass over all copies; null at other times
+    /// @param logIndex the log index up to which the commits have been checked for copies that became equal
     private record Position(@Nullable EntryId copy, long logIndex) {}
 
     /// @param isLast whether the comparison has reached the last commit in the catalog
@@ -105,8 +106,8 @@ public final class EqualCopies {
         }
     }
 
-    /// Compares all conflict copies again. This finds the copies that have by now been equal to their originals
-    /// for long enough to be deleted.
+    /// Compares all conflict copies with their originals again. A copy is deleted if it has been equal to its
+    /// original for long enough.
     public void review() {
         isReviewDue.set(true);
         passed();

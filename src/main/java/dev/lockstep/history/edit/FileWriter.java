@@ -40,7 +40,8 @@ public final class FileWriter {
     /// exist.
     @FunctionalInterface
     public interface Condition extends Predicate<Optional<Revision>> {
-        /// Gives the condition a chance to update itself after it has rejected the current revision.
+        /// Called after this condition has rejected the file's current revision. The condition may then
+        /// update what it expects.
         ///
         /// @return true if the condition has changed, so that the write should be attempted again
         default boolean renew() throws IOException, InterruptedException {
@@ -122,8 +123,8 @@ public final class FileWriter {
             return new Edits.Intent.Settled(why);
         }
 
-        /// Makes the change conditional, so that it applies only if the path still has the entry and revision in
-        /// `live`.
+        /// Wraps the change in a condition. The change then takes effect only if the path still has the same
+        /// entry and revision as `live`, or is still unused if `live` is empty.
         Edits.Intent propose(EntryPath entryPath, Optional<Entry> live, Change change) {
             Change.Expected asPlanned = new Change.Expected(
                     entryPath, live.map(Entry::id), live.map(Entry::revision).orElse(Revision.NONE));

@@ -14,8 +14,8 @@ public record NewAttributes(Attributes file, Attributes directory) {
     /// The default attributes. The catalog creates missing directories with these attributes automatically.
     public static final NewAttributes USUAL = new NewAttributes(new Attributes(0644, 0), new Attributes(0755, 0));
 
-    /// The maximum number of directories with non-default attributes that one request may create. One commit can
-    /// create only a few such directories.
+    /// The maximum number of directories with non-default attributes that one request may create. The limit is
+    /// low because each commit can create only a few such directories.
     private static final int DIRECTORIES_MAX = 64;
 
     /// Returns a change that creates the topmost missing parent directories of a path, or empty if no separate

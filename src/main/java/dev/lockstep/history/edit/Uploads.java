@@ -129,8 +129,8 @@ public final class Uploads {
                 long at = upload.takeOver(this);
                 upload.write(this, ByteBuffer.wrap(first));
                 isInterrupted = true;
-                // An earlier request may have delivered more bytes after the client asked where to resume. Skip
-                // these bytes.
+                // An earlier request for this upload may have delivered more bytes after the client asked for
+                // the resume offset. Skip the bytes that the node already has.
                 stream.skipNBytes(at - offset);
                 byte[] buffer = new byte[BUFFER_BYTES];
                 long checkSpaceAt = 0;

@@ -20,24 +20,24 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Erases from this node all file contents that the catalog does not refer to (mark and sweep). Offline members
-/// therefore need no list of erased contents. A content that another path still uses is kept automatically. Not
-/// thread-safe.
+/// Erases from this node all file contents that the catalog does not refer to (mark and sweep). A member that was
+/// offline therefore needs no list of what to erase. A file content that another path still uses is kept
+/// automatically. Not thread-safe.
 ///
 /// The catalog does not yet refer to the content of a pending change, but the proposing node may rely on this
-/// node's copy. A content is therefore erased only after these steps, in this order:
+/// node's copy. A file content is therefore erased only after these steps, in this order:
 ///
-/// 1. This node asks all members, and no member reports that a pending change needs the content (a *claim*).
+/// 1. This node asks all members whether a pending change needs the content (a *claim*). No member claims it.
 /// 2. This node applies every commit that was made before these answers.
-/// 3. The sessions of the members that did not answer are revoked (fencing). These members then have to send the
-///    contents of their pending changes again.
-/// 4. This node checks that no proposer has requested the copy since step 1.
+/// 3. The Raft client sessions of the members that did not answer are revoked (fencing). These members then have
+///    to send the contents of their pending changes again.
+/// 4. This node checks that no proposing node has requested its copy since step 1.
 final class ContentSweep {
     private static final int ASKED_MAX = 4096;
 
-    /// How long to wait while a member reports that a pending change needs a content. If the change was already
-    /// committed or replaced, the member stops reporting it within this time. Otherwise, the change really is
-    /// pending, and the content is not erased.
+    /// How long the erasure waits for a file content that a member still needs for a pending change. If that
+    /// change was already committed or replaced, the member releases the content within this time. Otherwise, the
+    /// change really is pending, and the content is not erased.
     private static final long CLAIM_PATIENCE_NANOS = Duration.ofSeconds(45).toNanos();
 
     private final ErasingMember member;
@@ -45,11 +45,11 @@ final class ContentSweep {
     private final CopyLeases.Observer leases;
     private final RecordedContents recorded;
 
-    /// The unreferenced contents that were stored when this node first listed its contents. Contents that arrive
-    /// later belong to newer changes, and are not erased.
+    /// The file contents that may be erased. The catalog does not refer to them, and they were already on disk at
+    /// the first listing. Contents that arrive later belong to newer changes, and are not erased.
     private final SpillingSet<Digest> candidates;
 
-    /// The candidates for erasure about which this node has not asked the other members yet.
+    /// The file contents in `candidates` for which this node still has to ask whether another member needs them.
     private final SpillingSet<Digest> unasked;
 
     private OptionalLong listedNanos = OptionalLong.empty();
@@ -66,7 +66,7 @@ final class ContentSweep {
         this.unasked = scope.set(Codec.DIGEST);
     }
 
-    /// @return whether all unreferenced contents have been erased
+    /// @return whether all unreferenced file contents have been erased
     boolean step() throws IOException {
         if (inquiry != null && !inquiry.commitIndex().isCompletedExceptionally()) {
             if (member.catalog().appliedIndex() < inquiry.commitIndex().getNow(Long.MAX_VALUE)) {
@@ -86,13 +86,14 @@ final class ContentSweep {
         return false;
     }
 
-    /// Returns whether more than one batch of contents is left. If so, the caller can call [#step] again without
-    /// a pause.
+    /// Returns whether more than one batch of file contents is left. If so, the caller can call [#step] again
+    /// without a pause.
     boolean hasFurtherParts() {
         return unasked.size() > ASKED_MAX;
     }
 
-    /// Lists the stored contents to find the remaining candidates, and returns whether the listing was complete.
+    /// Lists the stored file contents, and queues those that still have to be erased. Returns whether the listing
+    /// was complete.
     private boolean list() throws IOException {
         boolean isComplete = contents.forEach(content -> {
             if ((listedNanos.isEmpty() || candidates.contains(content)) && !recorded.contains(content)) {
@@ -107,8 +108,8 @@ final class ContentSweep {
     }
 
     private void eraseUnclaimed(Inquiry answered) throws IOException {
-        // A proposal relies only on the copies on voters. A reader can therefore erase its copy without revoking
-        // any session.
+        // Pending proposals rely only on file contents that are stored on voters. A non-voting node can
+        // therefore erase its copy without first revoking the sessions of unreachable members.
         List<Proposal> revocations = member.search().isVoter(member.self().node())
                 ? revocations(answered.claimants().unreached())
                 : List.of();

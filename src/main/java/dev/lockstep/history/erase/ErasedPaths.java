@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/// Selects which saved copies of reverted local changes have to be erased, given a set of erasures. Not
-/// thread-safe.
+/// When a node reverts a local change, it saves a copy of the changed file. This class selects the copies that
+/// the given erasures have to remove. Not thread-safe.
 final class ErasedPaths implements ErasableCopies.Choice {
     private final RecordedContents recorded;
     private final Map<Digest, Long> untilMillis = new HashMap<>();

@@ -75,8 +75,9 @@ public final class Eraser {
                         "no history was found for " + path + "; use `lockstep search` to find deleted files");
     }
 
-    /// Converts a time to a log index, if the journal does not reach back to that time. Every version that was
-    /// superseded up to the returned index was superseded before the given time.
+    /// Converts a time to a log index by using the history records. This is the fallback if the journal does not
+    /// reach back to that time. Every file version that was superseded up to the returned index was superseded
+    /// before the given time.
     public long supersededBefore(Instant time) {
         return catalog.walk(view -> {
             Cursor<HistoryRecord> records = new Cursor<>(view::superseded);
@@ -121,9 +122,10 @@ public final class Eraser {
                 : new ReadResult.NoQuorum<>();
     }
 
-    /// Builds the permanent record of an erasure. The record includes a cutoff time for the saved copies of
-    /// reverted local changes. The cutoff is the time of the last erased history record. No affected copy is
-    /// newer, because a node saves each copy before it proposes the history record.
+    /// Builds the permanent record of an erasure. The record includes a cutoff time, which is the time of the
+    /// newest erased history record. Nodes use the cutoff to decide which saved copies of reverted files to
+    /// erase. No affected copy is newer than the cutoff, because a node saves each copy before it proposes the
+    /// copy's history record.
     public static Erasure record(Catalog.View view, ErasureTarget target, HistoryRecord.Signature by, String person) {
         long untilMillis = target.untilIndex() == target.plannedIndex() ? Long.MAX_VALUE : 0;
         Cursor<HistoryRecord> records = new Cursor<>(view::superseded);

@@ -40,7 +40,7 @@ public final class ErasureLoop {
     private Duration pause = PAUSE_MIN;
 
     /// @param hasStoppedCopying receives the log index of an erasure, and reports whether this node has stopped
-    ///     copying the erased contents from other nodes
+    ///     copying the erased file contents from other nodes
     public ErasureLoop(ErasingMember member, LongPredicate hasStoppedCopying) {
         this.member = member;
         this.hasStoppedCopying = hasStoppedCopying;

@@ -19,10 +19,10 @@ import java.util.TreeSet;
 
 /// Splits an [ErasureSelection] into commands of limited size. Not thread-safe.
 ///
-/// After a change of leader, the new leader computes the selection again from the remaining records. The records
-/// that show that an entry was at the erased path must therefore be erased last. For this reason, an entry's
-/// history is erased in the same command as the entry's last journal records, and deleted directories are erased
-/// after all files.
+/// After a change of leader, the new leader computes the selection again from the remaining records. Some records
+/// are the only evidence that an entry was at the erased path, and these must be erased last. For this reason, an
+/// entry's history is erased in the same command as the entry's last journal records, and deleted directories are
+/// erased after all files.
 final class ErasureParts {
     /// The target number of history and journal records in one command. A command can be larger, because the
     /// history of one entry is never split.

@@ -10,7 +10,8 @@ import java.util.List;
 /// @param bytes the total size of the erased versions
 /// @param some the paths of the first few files that lose versions
 /// @param current the number of current files at or below the path, which are not erased
-/// @param shared a few paths that will still have one of the erased contents, in a current or an old version
+/// @param shared a few other paths that keep the same file content as an erased version, in a current or an old
+///     version
 /// @param hasMoreShared whether more such paths exist than `shared` lists
 public record ErasurePlan(
         long now,

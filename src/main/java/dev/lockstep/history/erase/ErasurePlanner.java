@@ -30,8 +30,9 @@ final class ErasurePlanner {
     /// each save through a temporary file creates a new entry.
     private final SpillingSet<Long> files;
 
-    /// The checksums of the versions (entry and content) that have been counted. This set prevents double
-    /// counting, because most versions appear both in the history and in the journal.
+    /// The checksums of the file versions that have been counted, each computed from the entry id and the
+    /// content. This set prevents double counting, because most versions appear both in the history and in the
+    /// journal.
     private final SpillingSet<Long> versions;
 
     private final SpillingSet<Long> contents;
@@ -72,9 +73,9 @@ final class ErasurePlanner {
                 shared.size() > SHARED_MAX);
     }
 
-    /// Visits the old versions that are erased, or the old versions that are kept, depending on `isErased`. This
-    /// method reads both the history and the journal, because a version may have expired from only one of the
-    /// two.
+    /// Visits the old versions that will be erased if `isErased` is true, and otherwise the old versions that
+    /// will be kept. This method reads both the history and the journal, because a version may have expired from
+    /// one and still be in the other.
     private void forEachOldVersion(boolean isErased, VersionVisitor visitor) {
         view.forEachHistory(records -> {
             for (HistoryRecord record : records) {

@@ -53,7 +53,7 @@ final class ErasureSelection {
     private final SpillingMap<EntryId, CatalogName> deletedDirectories;
     private final Map<EntryId, Optional<RelativePath>> directories = new HashMap<>();
 
-    /// For each entry, the log index up to which the entry belongs to the erased path.
+    /// For each entry, the last log index at which the entry counts as being at or below the path to erase.
     private final SpillingMap<EntryId, Long> belongsUntil;
 
     private final SpillingMap<EntryId, Long> erasedUntil;
@@ -84,8 +84,8 @@ final class ErasureSelection {
         return erasedUntil;
     }
 
-    /// Returns whether the erasure includes the change of an entry at a log index. If so, both the journal record
-    /// of the change and the version that the change superseded are erased.
+    /// Returns whether the erasure includes the change that was made to this entry at this log index. If so, both
+    /// the journal record of the change and the version that the change superseded are erased.
     boolean covers(EntryId entry, long logIndex) {
         return logIndex <= Objects.requireNonNullElse(erasedUntil.get(entry), -1L);
     }
@@ -119,9 +119,9 @@ final class ErasureSelection {
         }
     }
 
-    /// Remembers the entry of a journal record if the entry belongs to the erased path. The record has the path
-    /// at the time of the commit, and a parent directory may have been renamed since. The entry is therefore also
-    /// looked up by id.
+    /// Adds the entry of a journal record to `belongsUntil` if the entry is at or below the path to erase. The
+    /// record has the path at the time of the commit, and a parent directory may have been renamed since. The
+    /// entry is therefore also looked up by id.
     private void noteIfAtPath(JournalLine line) {
         Entry before = line.before().orElseThrow();
         boolean hasParent = !before.parent().equals(EntryId.ROOT);
@@ -168,8 +168,8 @@ final class ErasureSelection {
         }
     }
 
-    /// Returns whether the entry was at or below the erased path. The check uses the path that the entry's parent
-    /// directory had when the erasure was planned.
+    /// Returns whether the entry was at or below the path to erase. The check uses the path that the entry's
+    /// parent directory had when the erasure was planned.
     boolean isAtPath(@Nullable Entry entry) {
         if (entry == null) {
             return false;

@@ -34,8 +34,9 @@ final class LocalErasure implements AutoCloseable {
         /// Waits until the folder is up to date. If the folder still had an erased version, updating the file
         /// would move that version into the history again.
         FOLDER,
-        /// Erases the saved copies of reverted local changes. A copy that is not erased may depend on a stored
-        /// content for its first bytes, and such a content is kept.
+        /// Erases the copies that the node saved when it reverted local changes. A copy that remains may
+        /// store only appended bytes, and refer to a stored file content for the rest. That file content is
+        /// kept.
         UNDONE_COPIES,
         CONTENTS,
         /// Syncs the disk, because a power loss could otherwise undo the removals.
@@ -91,8 +92,8 @@ final class LocalErasure implements AutoCloseable {
         };
     }
 
-    /// Returns whether no file in the folder has an erased version. Files that are merely out of date do not
-    /// delay the erasure.
+    /// Returns whether the folder is free of erased file versions. Files that are merely out of date do not delay
+    /// the erasure.
     private boolean isFolderUpToDate() throws InterruptedException {
         ReplicaStatus status = Futures.awaitOrCancel(member.replica().compared(), ANSWER_MAX)
                         .isPresent()

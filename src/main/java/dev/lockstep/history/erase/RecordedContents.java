@@ -9,8 +9,8 @@ import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.SpillingSet;
 import dev.lockstep.disk.index.Workspace;
 
-/// The set of contents that the catalog refers to in an entry, a history record or a journal record. This is the
-/// mark phase of a mark-and-sweep collection. The set is updated automatically with later commits. Not
+/// The set of file contents that the catalog refers to in an entry, a history record or a journal record. This is
+/// the mark phase of a mark-and-sweep collection. The set is updated automatically with later commits. Not
 /// thread-safe.
 final class RecordedContents {
     private final Catalog catalog;
@@ -24,8 +24,8 @@ final class RecordedContents {
         this.keys = scope.set(Codec.NUMBER);
     }
 
-    /// Returns whether the catalog refers to the content. A content remains in this set even if the catalog drops
-    /// its last reference after the first call.
+    /// Returns whether the catalog refers to the file content. Once the result is true for a file content, it
+    /// remains true, even if the catalog later drops its last reference.
     boolean contains(Digest content) {
         if (readIndex < catalog.appliedIndex() && !keys.contains(content.shortKey())) {
             readIndex = catalog.walk(this::read);

@@ -137,8 +137,8 @@ public final class Archives {
         private final ZipWriter zip;
         private final Instant now = Instant.now();
         private final List<String> leftOut = new ArrayList<>();
-        /// The names in the current directory that contain a percent sign. Escaping produces `%NN`, so only these
-        /// names can collide with another name in the archive.
+        /// The names in the current directory that contain a percent sign. Non-text bytes in a name are
+        /// escaped as `%NN`, so only names with a percent sign can collide in the archive.
         private final Set<String> ambiguous = new HashSet<>();
         private EntryId current = EntryId.ROOT;
         private @Nullable Receiver overflow;

@@ -33,7 +33,7 @@ public final class Changes {
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
     private static final Polling BACKOFF = Polling.backingOff(Duration.ofMillis(1), Duration.ofMillis(100));
-    /// A search for the newest changes begins by reading this many log indexes at the end of the journal.
+    /// A search for the newest changes first reads the journal records of this many of the latest commits.
     private static final long SEARCHED_MIN = 64;
     /// The minimum time between two wake-ups of a waiting client while the log is busy.
     private static final long WAKE_MILLIS = 2;
@@ -92,7 +92,7 @@ public final class Changes {
     }
 
     /// Returns the first log index from which the journal has no gaps. An erased record also counts as a gap,
-    /// because a client could miss the deletion of one of its files. Such a client must start over.
+    /// because a client that has not read the record could miss a file deletion. Such a client must start over.
     private static long firstWithoutGap(Catalog.View view) {
         return Math.max(view.journalSince(), view.erasureProgress().lastErasedLine()) + 1;
     }
@@ -108,7 +108,7 @@ public final class Changes {
         return catalog.walk(Catalog.View::erasures).subMap(after, false, Math.max(after, before), false);
     }
 
-    /// Returns the error message for a requested time to which the journal does not reach back.
+    /// Returns the error message for a request for a time that is before the start of the journal.
     public static String unknown(long oldestMoment) {
         return "the journal does not reach back that far; the oldest available point in time is log index "
                 + oldestMoment;
@@ -146,8 +146,8 @@ public final class Changes {
     }
 
     /// Returns the log index of the last change that was proposed before a time. Each commit has a timestamp from
-    /// the proposing node, and one node's clock may be wrong. This method therefore chooses the index that agrees
-    /// with the most timestamps.
+    /// the proposing node, and one node's clock may be wrong. This method therefore chooses the index that puts
+    /// the most commits on the correct side of the given time.
     ///
     /// @return empty if the journal may not reach back to that time
     public OptionalLong before(Instant time) {

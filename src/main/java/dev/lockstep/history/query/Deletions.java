@@ -34,8 +34,8 @@ public final class Deletions {
     private final Map<RelativePath, Boolean> existing = new HashMap<>();
     private final Map<Cause, Group> latest = new HashMap<>();
     private final List<Group> groups = new ArrayList<>();
-    /// For each node, the time of the node's most recently read deletion. Deletions are read from newest to
-    /// oldest.
+    /// For each node, the time of the last deletion by that node that this listing has read. Deletions are read
+    /// from newest to oldest.
     private final Map<NodeId, Long> reached = new HashMap<>();
 
     /// A group of files that were deleted together.
@@ -154,8 +154,9 @@ public final class Deletions {
                 .orElse(0);
     }
 
-    /// Returns whether the first `limit` groups cannot grow any more, so that no older deletions have to be read.
-    /// Clocks may disagree, so each group is compared only with timestamps from the node that deleted the files.
+    /// Returns whether the first `limit` groups of deleted files cannot grow any more, so that no older deletions
+    /// have to be read. Clocks may disagree, so each group is compared only with timestamps from the node that
+    /// deleted the files.
     private boolean isComplete(int limit) {
         return groups.size() > limit
                 && groups.stream()

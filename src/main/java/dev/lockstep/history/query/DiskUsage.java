@@ -11,7 +11,7 @@ import java.util.function.Function;
 /// Reports the size of the current files and of the old versions for each entry of a directory. Thread-safe; the
 /// methods block.
 ///
-/// @param kept selects the contents that have not been pruned
+/// @param kept selects the file contents that have not been pruned
 public record DiskUsage(
         Catalog catalog, ReadPoint readPoint, Function<List<Digest>, Set<Digest>> kept, Workspace workspace) {
     /// @param limit the maximum number of entries in the report

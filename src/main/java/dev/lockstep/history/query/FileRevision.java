@@ -24,8 +24,8 @@ public final class FileRevision implements AutoCloseable {
     /// Specifies how much of the content the caller needs.
     public enum Extent {
         NONE,
-        /// A byte range. Normally only that range is read. The rest of the file is read only if the file changes
-        /// in the meantime.
+        /// The caller needs a byte range, and normally only that range is read. The rest of the file is read
+        /// only if the file changes during the read.
         PART,
         /// The whole content. The content is verified before the first byte is sent, so that a damaged local copy
         /// can be replaced by a copy from a peer.

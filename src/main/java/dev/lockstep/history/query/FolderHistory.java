@@ -105,8 +105,8 @@ public final class FolderHistory {
         return line.what() == HistoryRecord.What.UNDONE;
     }
 
-    /// Returns the nodes on which any of these versions was a local change that the node reverted. No other node
-    /// may have the content of such a version.
+    /// Returns the nodes that reverted any of these file versions as a local change. Such a node may be the only
+    /// node that has the content of the version.
     public static Set<NodeId> undoers(Stream<HistoryRecord> lines) {
         return lines.filter(FolderHistory::isUndone)
                 .map(line -> line.by().node())

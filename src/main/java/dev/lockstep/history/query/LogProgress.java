@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 /// applied. Thread-safe.
 public final class LogProgress implements AutoCloseable {
     private static final long MARK_EVERY_NANOS = 1_000_000_000;
-    /// The maximum number of remembered times at which a log index was applied. One time is recorded per second,
-    /// so they cover the last 30 seconds.
+    /// The maximum number of samples that are kept. A sample is a log index with the time at which it was
+    /// applied. At most one sample is taken per second, so the samples cover at least the last 30 seconds.
     private static final int MARKS_MAX = 30;
 
     private final Deque<Mark> marks = new ArrayDeque<>();

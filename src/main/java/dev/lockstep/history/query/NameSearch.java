@@ -147,7 +147,7 @@ public final class NameSearch {
         }
     }
 
-    /// @param end the history record of the deletion of a file that was in the directory
+    /// @param end the history record that describes the deletion of a file in `directory`
     private void compare(RelativePath directory, HistoryRecord end) {
         String name = comparable(directory.name().toString());
         int rank = rank(name);

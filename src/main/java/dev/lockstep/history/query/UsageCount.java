@@ -38,8 +38,8 @@ final class UsageCount {
     private final Function<List<Digest>, Set<Digest>> kept;
     private final SpillingMap<Name, Sizes> entries;
 
-    /// The checksums of the versions (report row and content) that have been counted. Identical versions are
-    /// counted only once in each row of the report.
+    /// The checksums of the file versions that have been counted, each computed from the report row and the
+    /// content. Identical versions are counted only once in each row of the report.
     private final SpillingSet<Long> counted;
 
     private final List<OldVersion> unasked = new ArrayList<>();

@@ -37,8 +37,8 @@ record AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<Comple
         return Futures.awaitOrCancel(compared.get(), PATIENCE).isPresent();
     }
 
-    /// Selects those of the given contents that still have to be written to the folder. Each selected content is
-    /// mapped to one entry that needs the content. In the worst case, this reads all entries of the catalog.
+    /// Returns those of the given file contents that still have to be written to the folder. The result maps each
+    /// such content to one catalog entry that needs it. In the worst case, this reads all entries of the catalog.
     Map<Digest, EntryId> among(Set<Digest> contents) {
         Map<Digest, EntryId> awaited = new HashMap<>();
         EntryId after = EntryId.ROOT;
@@ -60,7 +60,8 @@ record AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<Comple
         return awaited;
     }
 
-    /// Returns whether an entry that [#among] has returned still needs the content.
+    /// Returns whether the entry `id`, which [#among] has returned, still has to be written to the folder with
+    /// this file content.
     boolean isAwaitedBy(Digest content, EntryId id) {
         Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(id));
         return entry != null
@@ -72,8 +73,8 @@ record AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<Comple
     /// Returns the next files that still have to be written to the folder according to the folder index, sorted
     /// by id.
     ///
-    /// @param count the number of files to return. The result can have up to one page of entries more. It has
-    ///     fewer only at the end of the catalog
+    /// @param count the number of files to return. The result may exceed this number by up to one page of
+    ///     entries. The result is shorter only at the end of the catalog
     List<Entry> filesAfter(EntryId after, int count) {
         List<Entry> files = new ArrayList<>();
         List<Entry> page = page(after);

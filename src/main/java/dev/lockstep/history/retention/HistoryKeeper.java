@@ -22,7 +22,8 @@ public final class HistoryKeeper {
     /// The pause between two calls of [#work] while more work is waiting, for example after a start. The pause is
     /// short so that checking a long history does not take minutes.
     private static final Duration BEHIND_PAUSE = Duration.ofMillis(50);
-    /// The pause between two calls of [#work] while another thread is waiting for an up-to-date [HolderCount].
+    /// The pause between two calls of [#work] while another thread is waiting for an up-to-date count of the
+    /// under-replicated file contents ([HolderCount]).
     private static final Duration AWAITED_PAUSE = Duration.ofMillis(250);
     /// The maximum wait for the next commit. Pruning has to run even without commits, because other programs may
     /// fill the disk.
@@ -68,7 +69,7 @@ public final class HistoryKeeper {
         this.pruneAtNanos = parts.clock().getAsLong();
     }
 
-    /// Returns the disk usage of this node's old contents. Any thread may call this.
+    /// Returns the disk usage of this node's old file versions. Any thread may call this.
     public long bytes() {
         return pruner.bytes();
     }
@@ -83,12 +84,12 @@ public final class HistoryKeeper {
         return redundancy.knownErasure();
     }
 
-    /// Returns the component that frees disk space by pruning old contents.
+    /// Returns the component that frees disk space by pruning old file versions.
     public AvailableSpace.Reclaimer spaceReclaimer() {
         return pruner;
     }
 
-    /// Returns the current count of under-replicated contents. Any thread may call this.
+    /// Returns the current count of under-replicated file contents. Any thread may call this.
     public HolderCount holders() {
         return redundancy.count();
     }
@@ -110,7 +111,8 @@ public final class HistoryKeeper {
         return Optional.of(redundancy.isOutdated() && pause.equals(PAUSE) ? AWAITED_PAUSE : pause);
     }
 
-    /// Prunes old contents if that is due, and then counts and copies under-replicated contents.
+    /// Prunes old file versions if pruning is due. Then counts the under-replicated file contents, and copies
+    /// them from other nodes.
     ///
     /// @return how long to wait before the next call
     public Duration work() throws InterruptedException {

@@ -18,16 +18,17 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Begins each new period for which the catalog tracks the peak size of the folder ([PeakSizes]). Only the leader
-/// does this. The length of a period is a fraction of the leader's `history-age` setting, and downtime does not
-/// count. Only one thread may call [#round].
+/// The catalog tracks the peak size of the folder in consecutive time periods ([PeakSizes]). On the leader, this
+/// class proposes the start of each new period. The length of a period is a fraction of the leader's
+/// `history-age` setting, and downtime does not count. Only one thread may call [#round].
 ///
 /// The first period needs log format 6, which release 1.0.0 cannot read. The first period therefore begins only
 /// once the folder approaches the fixed history limits of that release. Later periods begin only while the folder
 /// is smaller than its recorded peak size, so that an idle folder adds nothing to the log.
 public final class HistoryPeriods {
 
-    /// Tracking of peak sizes begins when the folder exceeds one fifth of a fixed history limit.
+    /// The catalog starts to track the folder's peak size when the folder exceeds one fifth of the default
+    /// history size or of the maximum number of records.
     private static final int APPROACH_PART = 5;
 
     private static final Logger log = LoggerFactory.getLogger(HistoryPeriods.class);
@@ -57,8 +58,9 @@ public final class HistoryPeriods {
         this.age = age;
     }
 
-    /// Proposes to begin the next period of [PeakSizes], if the period is due. Call this soon after commits, and
-    /// periodically when there are no commits. A failed proposal is repeated by a later call.
+    /// Proposes to begin a new period for tracking the folder's peak size ([PeakSizes]), if a new period is due.
+    /// Call this soon after commits, and periodically when there are no commits. A failed proposal is repeated by
+    /// a later call.
     public void round() {
         if (proposed.isDone()) {
             catalog.read(this::next)

@@ -14,7 +14,7 @@ record HistorySpace(Retention configured, FolderSize folder) {
     /// One tenth of the disk is kept free, even if the history is then too small to restore the whole folder.
     private static final long FREE_PART = 10;
 
-    /// Returns the limits that result from the settings.
+    /// Returns the history limits that result from the settings.
     Retention allowed() {
         return new Retention(
                 configured.age(),
@@ -22,8 +22,9 @@ record HistorySpace(Retention configured, FolderSize folder) {
                 configured.countMax() + (configured.isCountAsFolder() ? folder.entries() : 0));
     }
 
-    /// Returns the limits that result from the free disk space. The history may use half of the space that would
-    /// be free if the history were empty. The history may use more if a full copy of the folder needs more.
+    /// Returns the history limits that result from the free disk space. The history may use half of the space
+    /// that would be free if the history were empty. The history may use more if a full copy of the folder needs
+    /// more.
     ///
     /// @param withoutHistory the space that would be free if the history were empty
     /// @param wantedBytes the space that is needed for a new file. The value is ignored if the file would not fit

@@ -7,7 +7,8 @@ import java.util.List;
 ///
 /// @param logIndex the log index up to which the numbers are complete. After a membership change, it is -1 until
 ///     all earlier commits have been examined again
-/// @param few the number of current and old contents that at least one server has, but fewer than a majority
+/// @param few the number of current and old file contents that are on at least one server, but on fewer than a
+///     majority of the servers
 /// @param isLasting whether `few` has not decreased for a minute
 /// @param nowhere the number of files whose content no voter has
 /// @param leaving the files and old versions that are stored only on the voter that is being removed

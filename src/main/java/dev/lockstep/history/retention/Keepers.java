@@ -24,21 +24,21 @@ record Keepers(List<NodeId> servers, Optional<NodeId> leaving) {
                 .toList();
     }
 
-    /// Returns how many more copies a content needs in order to be on a majority of the servers.
+    /// Returns how many more copies a file content needs in order to be on a majority of the servers.
     int missing(Set<NodeId> holders) {
         return servers.size() / 2
                 + 1
                 - (int) servers.stream().filter(holders::contains).count();
     }
 
-    /// Returns the servers in an order that depends on the content and is the same on all nodes (rendezvous
+    /// Returns the servers in an order that depends on the file content and is the same on all nodes (rendezvous
     /// hashing).
     Stream<NodeId> inOrder(Digest content) {
         return servers.stream()
                 .sorted(Comparator.comparing((NodeId one) -> Digest.of(Bytes.utf8(content + " " + one))));
     }
 
-    /// Returns the reachable servers that do not have a content, sorted as by [#inOrder].
+    /// Returns the reachable servers that do not have a file content, sorted as by [#inOrder].
     List<NodeId> lacking(Digest content, Holders holders) {
         return inOrder(content)
                 .filter(one -> !holders.of(content).contains(one)
@@ -46,7 +46,7 @@ record Keepers(List<NodeId> servers, Optional<NodeId> leaving) {
                 .toList();
     }
 
-    /// Returns whether the voter that is being removed is the only node that has a content.
+    /// Returns whether the voter that is being removed is the only node that has a file content.
     boolean isLeavingWith(Set<NodeId> holders) {
         return leaving.isPresent() && holders.equals(Set.of(leaving.get()));
     }

@@ -10,9 +10,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Finds the old contents that this server must keep because it may have the last copy. For each content, the
-/// first of the servers that have the content, in the order of [Keepers], keeps its copy. One copy therefore
-/// survives even if all servers prune simultaneously. Each call blocks until the servers have answered.
+/// Finds the old file contents that this server must keep because it may have the last copy. [Keepers] defines an
+/// order of the servers for each file content. The first server in that order that has a copy must keep it. One
+/// copy therefore survives even if all servers prune simultaneously. Each call blocks until the servers have
+/// answered.
 record LastCopies(NodeId self, Supplier<List<NodeId>> servers, ContentSearch search) implements Pruner.OtherHolders {
     @Override
     public Set<Digest> keptHere(List<Digest> contents) {

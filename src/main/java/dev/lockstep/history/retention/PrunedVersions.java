@@ -27,8 +27,9 @@ final class PrunedVersions {
 
     private final HistoryNotes notes;
 
-    /// For each reason for pruning, when the newest pruned version entered the history, in milliseconds since
-    /// 1970. The keys are the names under which `HistoryNotes` saves these times.
+    /// Maps each reason for pruning to a time in milliseconds since 1970. It is the time at which the newest
+    /// version pruned for that reason had entered the history. `HistoryNotes` saves these times under the same
+    /// keys.
     private final Map<String, Long> newest = new ConcurrentHashMap<>();
 
     private final Set<String> unsaved = new TreeSet<>();
@@ -56,8 +57,8 @@ final class PrunedVersions {
         }
     }
 
-    /// Saves the times of the newest pruned versions. Logs a warning if the last old version of a file was pruned
-    /// before `history-age`. Call this at the end of each pruning run.
+    /// Saves the times of the newest pruned versions. Logs a warning if the newest old version of a file was
+    /// pruned before `history-age`. Call this at the end of each pruning run.
     synchronized void save() {
         unsaved.forEach(note -> notes.set(note, newest(note)));
         unsaved.clear();

@@ -29,8 +29,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Prunes old contents from this node's history. Pruning only frees disk space on this node. Unlike an erased
-/// content, a pruned content may still exist on other nodes and in the log. Thread-safe.
+/// Prunes the contents of old file versions from this node's history. Pruning only frees disk space on this node.
+/// Unlike erased data, pruned data may still exist on other nodes and in the log. Thread-safe.
 ///
 /// [HistoryKeeper] runs a pruning pass over all old contents every minute (every ten minutes if there are more
 /// than 10,000 contents), and whenever the free space halves. A write that does not have enough free space also
@@ -38,25 +38,26 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. It removes the contents that are older than the [Retention] allows, by default 30 days.
 /// 2. It removes the contents with the lowest [RetentionRank] until the total size and count are within the
-///    retention. Contents younger than a minute are spared.
+///    retention limits. Contents younger than a minute are spared.
 /// 3. It removes more contents, including young ones, until enough disk space is free ([HistorySpace]). If no
 ///    other server keeps a file's last version ([LastCopies]), that version is pruned only to free space for the
 ///    Raft log, and not for a new file.
 ///
-/// A content that this node still has to write to its folder is never removed. The content of a pending proposal
-/// is not affected either, because such a content remains in the staging directory ([StagedSweep]).
+/// A file content that this node still has to write to its folder is never removed. The content of a pending
+/// proposal is not affected either, because such a content remains in the staging directory ([StagedSweep]).
 final class Pruner implements AvailableSpace.Reclaimer {
-    /// Contents that entered the history less than this long ago are kept, unless the disk needs the space.
+    /// A file version is kept for at least this long after it enters the history, unless the disk is short of
+    /// space.
     private static final Duration FRESH = Duration.ofMinutes(1);
     /// The maximum time by which file timestamps may lag behind the clock.
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /// The maximum number of contents that are held in memory while pruning. The history directory is read again
-    /// for each further batch.
+    /// The maximum number of file contents that are held in memory while pruning. The history directory is read
+    /// again for each further batch.
     static final int PART_CONTENTS = 20_000;
     private static final int ASKED_AT_ONCE = 2048;
-    /// While the history uses at most this fraction of its limits, this node copies old contents from other nodes
-    /// regardless of their rank.
+    /// While the history uses at most this fraction of its limits, this node accepts any old file version from
+    /// other nodes. Above that, it accepts only versions with a high enough [RetentionRank].
     private static final double FULL = 0.8;
 
     private static final Retention EVERYTHING = new Retention(Retention.UNLIMITED_AGE, Long.MAX_VALUE, Long.MAX_VALUE);
@@ -75,25 +76,25 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
     @FunctionalInterface
     interface OtherHolders {
-        /// @return those of the given contents that this server must keep, because no other server is
+        /// @return those of the given file contents that this server must keep, because no other server is
         ///     guaranteed to keep them
         Set<Digest> keptHere(List<Digest> contents);
     }
 
-    /// The checks that can prevent a content from being pruned.
+    /// The checks that can prevent a file content from being pruned.
     ///
     /// @param isSyncingFailing reports whether fsync is failing. If so, a power loss could destroy the new
     ///     versions in the folder, and only the old versions in the history would remain
     record Holds(AwaitedContents awaited, BooleanSupplier isSyncingFailing, OtherHolders otherHolders) {}
 
-    /// The state of the history, as updated after each pruning run and for each content that is copied from
-    /// another node.
+    /// The size and the limits of the history. The values are updated after each pruning run, and whenever a file
+    /// content is copied from another node.
     ///
-    /// @param leastWorth the lowest rank that survived the last pruning by rank. It is [Long#MAX_VALUE] if no
-    ///     content survived, and [RetentionRank#NONE] if nothing had to be pruned yet
+    /// @param leastWorth the lowest [RetentionRank] that was kept when the history last exceeded its limits. It
+    ///     is [Long#MAX_VALUE] if nothing was kept, and [RetentionRank#NONE] if nothing had to be pruned yet
     private record Last(Use use, Retention bounds, AvailableSpace room, long leastWorth) {}
 
-    /// The number of old contents and their disk usage.
+    /// The number of old file contents and their disk usage.
     private record Use(long count, long bytes) {
         Use with(long diskBytes) {
             return new Use(count + 1, bytes + diskBytes);
@@ -112,9 +113,9 @@ final class Pruner implements AvailableSpace.Reclaimer {
         }
     }
 
-    /// @param clock the wall clock, which is used to rank contents
+    /// @param clock the wall clock, which is needed to compute each [RetentionRank]
     /// @param age converts a file timestamp (in nanoseconds since 1970) to the time that has elapsed since. The
-    ///     result must be unaffected by jumps of the wall clock, because contents are pruned by their age
+    ///     result must be unaffected by jumps of the wall clock, because file versions are pruned by their age
     Pruner(
             Catalog catalog,
             ContentStore store,
@@ -167,14 +168,15 @@ final class Pruner implements AvailableSpace.Reclaimer {
     }
 
     /// Returns whether the free space or the number of free inodes has doubled since the last pruning run. If so,
-    /// there may be space to copy pruned contents back from other nodes.
+    /// there may be space to copy pruned file contents back from other nodes.
     boolean hasFreeSpaceDoubled() throws IOException {
         AvailableSpace now = store.room();
         AvailableSpace before = last.room();
         return now.bytes() / 2 > before.bytes() || now.files() / 2 > before.files();
     }
 
-    /// Prunes the history once, and tries to make `bytes` of free space available. Periodic pruning passes 0.
+    /// Prunes the history once, and tries to make `bytes` of free space available. For periodic pruning, `bytes`
+    /// is 0.
     @Override
     public boolean reclaimSpace(long bytes) throws IOException {
         try (Workspace.Scope scope = workspace.scope()) {
@@ -188,7 +190,7 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
     /// A candidate for pruning. Candidates are pruned in their natural order.
     ///
-    /// @param fits false if this content alone exceeds the size limit
+    /// @param fits false if this file content alone exceeds the size limit
     private record Evictable(OldContent content, boolean fits, long worth) implements Comparable<Evictable> {
         private static final Comparator<Evictable> ORDER = Comparator.comparing(Evictable::fits)
                 .thenComparingLong(Evictable::worth)
@@ -207,12 +209,12 @@ final class Pruner implements AvailableSpace.Reclaimer {
         boolean visit(Evictable candidate) throws IOException;
     }
 
-    /// One pruning pass over all old contents.
+    /// One pruning pass over all old file contents.
     private final class Pass {
         private final Retention retention = configured.get();
         private final long begunNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
         private Use use = new Use(0, 0);
-        /// The number and size of the contents that exceed the limits, but are too young to be pruned.
+        /// The number and size of the file contents that exceed the limits, but are too young to be pruned.
         private Use spared = new Use(0, 0);
 
         private boolean hasRemoved;
@@ -228,12 +230,13 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
         /// @param wantedBytes the space that should be free afterwards, in addition to the space that is
         ///     always kept free
-        /// @return whether any content was pruned
+        /// @return whether any file content was pruned
         boolean run(long wantedBytes) throws IOException {
-            // `allowed` is the configured limits plus the size of the folder. `kept` equals `allowed`, except
-            // that it is unlimited while fsync fails. `fitting` is the limits that the free disk space imposes.
-            // `bounds` is the stricter of `allowed` and `fitting`, and decides which contents are copied from
-            // other nodes.
+            // This method computes four sets of history limits:
+            // - `allowed`: the configured limits, plus the size of the folder.
+            // - `kept`: the same as `allowed`, but unlimited while fsync fails.
+            // - `fitting`: the limits that the free disk space imposes.
+            // - `bounds`: the stricter of `allowed` and `fitting`. It restricts copying from other nodes.
             synchronized (Pruner.this) {
                 boolean keepsAll = isSyncingFailing.getAsBoolean();
                 removeOlderThan(keepsAll ? EVERYTHING.age() : retention.age());
@@ -263,8 +266,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
                     });
         }
 
-        /// Prunes the lowest-ranked contents until the history is within both the configured limits (`kept`)
-        /// and the limits of the disk (`fitting`).
+        /// Prunes the file contents with the lowest [RetentionRank] until the history is within both the
+        /// configured limits (`kept`) and the limits of the disk (`fitting`).
         ///
         /// @return the lowest rank among the remaining contents, or [Long#MAX_VALUE] if none remains
         private long shrink(Retention kept, Retention fitting) throws IOException {
@@ -289,9 +292,9 @@ final class Pruner implements AvailableSpace.Reclaimer {
             return leastWorth[0];
         }
 
-        /// Returns whether the content is the last version of a file, and no other server is guaranteed to
-        /// keep a copy. To save requests, this method also asks the peers about the next candidates, and
-        /// caches the answers.
+        /// Returns whether the candidate is the newest old version of a file, and no other server is
+        /// guaranteed to keep a copy. To save requests, this method also asks the peers about the next
+        /// candidates for pruning, and caches the answers.
         private boolean isLastCopy(Evictable one) {
             Digest content = one.content().digest();
             if (RetentionRank.isLastVersion(one.worth()) && !lastCopies.containsKey(content)) {
@@ -307,9 +310,9 @@ final class Pruner implements AvailableSpace.Reclaimer {
             return RetentionRank.isLastVersion(one.worth()) && lastCopies.getOrDefault(content, false);
         }
 
-        /// Prunes a candidate if the history still exceeds the limits. A candidate that is too young is
-        /// kept, but is subtracted from the size of the history anyway. Otherwise, a higher-ranked content
-        /// would be pruned instead.
+        /// Prunes a file version if the history still exceeds the limits. A version that is too young to
+        /// prune is kept, but its size is counted as freed. Otherwise, a more valuable version would be
+        /// pruned in its place.
         ///
         /// @return false if the history is already within the limits
         private boolean thinOut(Evictable one, Retention bounds) throws IOException {
@@ -325,8 +328,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
             return true;
         }
 
-        /// Visits the chosen contents in pruning order, skipping contents that still have to be written to the
-        /// folder.
+        /// Visits the chosen file contents in pruning order, skipping contents that still have to be written
+        /// to the folder.
         private void inOrder(
                 Predicate<OldContent> isChosen, Function<OldContent, Evictable> ranking, EvictableVisitor visitor)
                 throws IOException {
@@ -336,7 +339,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
             } while (after != null);
         }
 
-        /// Reads the history directory to find the next batch of candidates. This also recomputes [#use].
+        /// Reads the history directory to find the next batch of candidates for pruning. This also recomputes
+        /// [#use].
         private List<Evictable> partAfter(
                 @Nullable Evictable after, Predicate<OldContent> isChosen, Function<OldContent, Evictable> ranking)
                 throws IOException {
@@ -378,18 +382,19 @@ final class Pruner implements AvailableSpace.Reclaimer {
             return age.apply(one.sinceNanos());
         }
 
-        /// Returns whether a content was already older than [#FRESH] when this pruning run began. Contents
-        /// that arrived during the run have not been ranked, and must not be pruned by rank.
+        /// Returns whether a file version had been in the history for longer than [#FRESH] when this pruning
+        /// run began. The run computes each [RetentionRank] only once. A version that arrives later has no
+        /// rank, and must not be mistaken for the least valuable version.
         private boolean isSettled(OldContent one) {
             return age(one).minus(age.apply(begunNanos)).compareTo(FRESH) > 0;
         }
 
-        /// Returns whether a content may be pruned to gain free space. A very new content is kept, because a
-        /// commit that has not reached the catalog yet may need the content.
+        /// Returns whether a file content may be pruned to gain free space. A very new content is kept,
+        /// because a commit that has not reached the catalog yet may need the content.
         private boolean isEvictable(OldContent one) {
             Duration since = age(one);
-            // The content may have just come from the staging directory, and a pending proposal may rely on this
-            // copy.
+            // The file content may have just been moved from the staging directory to the history. A pending
+            // proposal may then still rely on this node's copy.
             boolean mayBeProposed = !one.wasPlaced() && since.compareTo(FRESH) <= 0;
             return !mayBeProposed && since.compareTo(TICK) > 0;
         }
@@ -407,11 +412,11 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
     // --- copies ---
 
-    /// Selects the old contents that this node should copy from other nodes. While the history is nearly full, a
-    /// content is selected only if it outranks the lowest-ranked stored content. Otherwise, this node would copy
-    /// and prune the same contents over and over.
+    /// Selects the old file contents that this node should copy from other nodes. While the history is nearly
+    /// full, a file content is selected only if its [RetentionRank] is above the lowest rank in the history.
+    /// Otherwise, this node would copy and prune the same contents over and over.
     ///
-    /// @return a predicate that the caller has to test just before copying each content
+    /// @return a predicate that the caller has to test just before copying each file content
     Predicate<Content.File> welcome(List<Content.File> contents) {
         Map<Digest, Long> worth = new HashMap<>();
         return content -> admit(content, () -> {

@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
 /// Ensures that each file content is stored on a majority of the servers (anti-entropy). Copies on readers do not
 /// count. Only one thread may call [#round].
 ///
-/// 1. Each server reads new history records as they arrive, and rereads all records every ten minutes. For each
-///    old content that the server does not have, the server asks the voters which of them have a copy
-///    ([Shortfall], with backoff).
+/// 1. Each server reads new history records as they arrive, and rereads all records every ten minutes. If the
+///    server lacks the content of an old file version, it asks the voters which of them have a copy ([Shortfall],
+///    with backoff).
 /// 2. If too few servers have the content, rendezvous hashing ([Keepers]) selects the servers that copy it. If
 ///    copies are still missing after four lookups, any server copies the content.
-/// 3. A content is not copied if it is older than the retention allows, or if the [Pruner] would remove it
+/// 3. A file content is not copied if it is older than the retention allows, or if the [Pruner] would remove it
 ///    immediately.
 ///
 /// The contents of current files are not copied here, because each server fetches them for its folder anyway.
@@ -42,18 +42,18 @@ import org.jspecify.annotations.Nullable;
 public final class Redundancy {
     private static final int BATCH_RECORDS = 256;
     private static final int ASKED_FOR_MAX = 2 * BATCH_RECORDS;
-    /// The maximum size of `Pass.unreplaced`. Further versions are checked when all history records are read
-    /// again.
+    /// The maximum number of superseded file versions that `Pass.unreplaced` tracks. Any further versions are
+    /// checked later, when all history records are read again.
     private static final int UNREPLACED_MAX = 1024;
 
     static final int NAMED_MAX = 5;
     private static final long PASS_EVERY_NANOS = Duration.ofMinutes(10).toNanos();
-    /// One call of [#round] stops copying after this time, so that the published [HolderCount] remains up to
-    /// date.
+    /// One call of [#round] stops copying file contents after this time. The count of under-replicated contents
+    /// ([HolderCount]) is updated only after the copying, and would otherwise become stale.
     private static final long COPYING_NANOS = Duration.ofMillis(500).toNanos();
 
-    /// The maximum time for which reading new history records is postponed during a burst of commits, or while
-    /// the folder catches up.
+    /// New history records are not read during a burst of commits, or while the folder catches up. This is the
+    /// maximum length of that delay.
     private static final long FOLLOWING_NANOS = Duration.ofSeconds(30).toNanos();
 
     private static final long LASTING_NANOS = Duration.ofMinutes(1).toNanos();
@@ -88,22 +88,22 @@ public final class Redundancy {
         this.pruner = pruner;
     }
 
-    /// Returns the log index of the last erasure that this class has noticed. The contents that this or an
-    /// earlier erasure removed are not copied any more. Any thread may call this.
+    /// Returns the log index of the last erasure that this class has noticed. This class has stopped copying the
+    /// file contents that were erased up to that index. Any thread may call this.
     long knownErasure() {
         return knownErasure;
     }
 
-    /// Returns the most recent count of under-replicated contents. If the set of servers has changed since that
-    /// count, the result is marked as incomplete. Any thread may call this.
+    /// Returns the most recent count of under-replicated file contents. If the set of servers has changed since
+    /// that count, the result is marked as incomplete. Any thread may call this.
     public HolderCount count() {
         Published last = published;
         return last.keepers().equals(keepers()) ? last.count() : HolderCount.UNKNOWN;
     }
 
-    /// Makes this node treat a voter as already removed, so that the voter's contents are copied to the other
-    /// servers. Returns the current count of under-replicated contents. The caller has to repeat this call for as
-    /// long as the removal is in progress. Any thread may call this.
+    /// Makes this node treat a voter as already removed, so that the voter's file contents are copied to the
+    /// other servers. Returns the current count of under-replicated contents. The caller has to repeat this call
+    /// for as long as the removal is in progress. Any thread may call this.
     public HolderCount countWithout(NodeId voter) {
         leaving = new Leaving(voter, parts.clock().getAsLong());
         return count();
@@ -124,7 +124,7 @@ public final class Redundancy {
         return !last.keepers().equals(keepers()) || last.keepers().leaving().isPresent();
     }
 
-    /// Returns whether no lookups or copies are pending.
+    /// Returns whether this node has no file contents left to look up on other nodes or to copy from them.
     boolean isIdle() {
         return pass != null && pass.isIdle() && !parts.store().files().hasLost();
     }
@@ -140,15 +140,15 @@ public final class Redundancy {
         if (pass == null || !pass.keepers.equals(keepers)) {
             pass = new Pass(keepers, pass == null);
         } else if (erasure != knownErasure) {
-            // Start over after an erasure, because erased contents may already be queued for copying.
+            // Start over after an erasure, because erased file contents may already be queued for copying.
             pass = new Pass(keepers, pass.isAlone);
         }
         knownErasure = erasure;
         return pass.round();
     }
 
-    /// The progress of finding and copying under-replicated contents. It is replaced when the set of servers
-    /// changes.
+    /// The progress of finding and copying under-replicated file contents. A new instance is created when the set
+    /// of servers changes.
     private final class Pass {
         private final Keepers keepers;
         private final boolean isKeeper;
@@ -167,8 +167,8 @@ public final class Redundancy {
         private long latestMillis;
 
         private long againNanos = parts.clock().getAsLong() + PASS_EVERY_NANOS;
-        /// Contents whose copy on this node was found damaged. This node fetches them again, even if
-        /// rendezvous hashing would select another server.
+        /// The file contents whose copy on this node was found damaged. This node fetches them again, even if
+        /// another server would normally be responsible for making the copy.
         private Set<Digest> damaged = Set.of();
         /// All history records that were superseded up to this log index have been read.
         private long readIndex = -1;
@@ -176,13 +176,14 @@ public final class Redundancy {
         private long countedIndex = -1;
         /// The applied index of the catalog at the previous call of [#round].
         private long seenIndex = -1;
-        /// The time since which at least one full batch of new history records has been waiting to be read.
+        /// When a backlog of unread history records began. Empty if less than one full batch of records is
+        /// waiting.
         private OptionalLong followingSinceNanos = OptionalLong.empty();
 
         private final UnplacedContents current;
 
-        /// @param isAlone whether this server starts over without the other servers, because it has just
-        ///     started or has regained free space
+        /// @param isAlone whether only this server restarts its search for under-replicated file contents.
+        ///     This happens when the server has just started or has regained free space
         Pass(Keepers keepers, boolean isAlone) {
             this.keepers = keepers;
             this.isAlone = isAlone;
@@ -203,8 +204,8 @@ public final class Redundancy {
         boolean round() throws IOException, InterruptedException {
             boolean isBehind;
             List<Digest> due;
-            // The removal of a voter waits for a complete count of the under-replicated contents. In that case,
-            // read all history records before copying anything.
+            // The removal of a voter has to wait for a complete count of the under-replicated file contents.
+            // While a voter is being removed, therefore read all history records before copying anything.
             do {
                 try (var _ = parts.store().stay()) {
                     isBehind = !shortfall.isFull() && read();
@@ -221,7 +222,7 @@ public final class Redundancy {
         // --- old contents ---
 
         /// Reads the next batch of history records. Reading restarts at the oldest record every ten minutes,
-        /// and whenever a damaged content is found.
+        /// and whenever a damaged file content is found.
         ///
         /// @return whether more records are waiting
         private boolean read() throws IOException, InterruptedException {
@@ -265,8 +266,8 @@ public final class Redundancy {
         }
 
         /// Returns whether this batch of history records should be postponed until the folder has caught up.
-        /// During a bulk deletion or rewrite, all nodes are still moving the old contents to their history.
-        /// Searching for these contents now would be useless, and would have to be repeated.
+        /// During a bulk deletion or rewrite, all nodes are still moving the old file contents to their
+        /// history. Searching for these contents now would be useless, and would have to be repeated.
         private boolean isAheadOfFolder(List<HistoryRecord> batch, long appliedIndex, long nowNanos)
                 throws InterruptedException {
             boolean isLogMoving = appliedIndex != seenIndex;
@@ -302,10 +303,12 @@ public final class Redundancy {
             }
         }
 
-        /// Queues an old content that this node does not have. After a start, this node may have lost the
-        /// content without the other servers noticing. This is assumed for the records that existed at the
-        /// start, and for the records that arrive within a minute. The latter matter if the disk was
-        /// restored from a backup, because the node then receives old records again.
+        /// Queues an old file content that this node does not have.
+        ///
+        /// A node that has just started may have lost the content without the other servers noticing. This
+        /// method assumes such a loss if the history record existed at startup, or arrived in the first
+        /// minute. The first minute is included because a node that was restored from a backup receives old
+        /// records again.
         private void addLacking(Content.File file, HistoryRecord line, long nowNanos) {
             boolean isEarlier = line.superseded().orElseThrow().by().logIndex() <= firstIndex
                     || nowNanos - beganNanos < LASTING_NANOS;
@@ -335,7 +338,7 @@ public final class Redundancy {
             }
         }
 
-        /// @return whether more contents are waiting to be copied
+        /// @return whether more file contents are waiting to be copied
         private boolean copy() {
             long untilNanos = parts.clock().getAsLong() + COPYING_NANOS;
             List<Shortfall.Waiting> mine = shortfall.mine(ASKED_FOR_MAX);

@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Ranks old contents by their value to users (their *worth*). The rank depends only on the catalog and the
-/// current time, so all nodes prefer the same versions. From highest to lowest:
+/// Ranks the contents of old file versions by their value to users (their *worth*). The lowest ranks are pruned
+/// first. The rank depends only on the catalog and the current time, so all nodes prefer the same versions. From
+/// highest to lowest:
 ///
 /// 1. The last version before a file was deleted or changed. A more recent deletion or change ranks higher, so
 ///    that the newest mistakes can be undone completely.
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///    bits to reach the same rank. The history of a constantly changing file therefore becomes sparser with age.
 /// 4. Partly written (*unfinished*) versions, unless the file has no complete version.
 final class RetentionRank {
-    /// The rank of a content that has no history record. Users cannot request such a content.
+    /// The lowest rank. It is given to a file content that has no history record, because users cannot request
+    /// such a content.
     static final long NONE = 0;
 
     private static final long UNFINISHED = NONE + 1;
@@ -32,7 +34,8 @@ final class RetentionRank {
     private static final int LAST_OF_QUIET_FILE = 3 * LAST_VERSION;
     private static final int TIME_BITS = 48;
 
-    /// A file is busy if it was saved this many times within the hour before its last change.
+    /// A file counts as frequently saved ("busy") if it was saved this many times within the hour before its last
+    /// change.
     private static final int BUSY_SAVES = 5;
 
     private static final long HOUR_MILLIS = 3_600_000;
@@ -40,7 +43,7 @@ final class RetentionRank {
     private RetentionRank() {}
 
     /// @param nowMillis the current time, in milliseconds since 1970
-    /// @return the rank of each content. A content with a higher rank should be kept longer
+    /// @return the rank of each file content. A content with a higher rank should be kept longer
     static Map<Digest, Long> of(Catalog.View view, Collection<Digest> contents, long nowMillis) {
         Map<Digest, Long> worth = new HashMap<>();
         contents.forEach(content -> worth.put(content, NONE));
@@ -48,7 +51,8 @@ final class RetentionRank {
         return worth;
     }
 
-    /// Returns whether a content with this rank is the last version before a file was changed or deleted.
+    /// Returns whether a file version with this retention rank is the last version before a file was changed or
+    /// deleted.
     static boolean isLastVersion(long worth) {
         return worth >> TIME_BITS >= LAST_VERSION;
     }
@@ -58,15 +62,15 @@ final class RetentionRank {
         return worth >> TIME_BITS >= LAST_OF_QUIET_FILE;
     }
 
-    /// Like [#of(Catalog.View, Collection, long)], but ranks all contents, using a bounded amount of memory.
+    /// Like [#of(Catalog.View, Collection, long)], but ranks all file contents, using a bounded amount of memory.
     static WorthTable ofAll(Catalog.View view, long nowMillis, Workspace.Scope scope) {
         WorthTable worth = new WorthTable(scope);
         rank(view, nowMillis, worth::add);
         return worth;
     }
 
-    /// @param worth receives each content with a rank. If it receives the same content several times, the highest
-    ///     rank applies
+    /// @param worth receives each file content with its retention rank. If the same content is passed several
+    ///     times, the highest rank applies
     private static void rank(Catalog.View view, long nowMillis, ObjLongConsumer<Digest> worth) {
         view.forEachHistory(lines -> {
             int last = last(view, lines);
@@ -77,8 +81,8 @@ final class RetentionRank {
                     && live.content() instanceof Content.File file
                     && state(lines.get(last)) instanceof Content.File before
                     && before.sizeBytes() < file.sizeBytes()) {
-                // The file may have been appended to. In that case, the stored copy of the current content also
-                // holds the last old version, and needs the same rank.
+                // If the file was appended to, the last old version is stored as the beginning of the current
+                // content. The current content therefore needs the same retention rank as that version.
                 worth.accept(file.digest(), ofLast);
             }
             boolean isAnyWhole = lines.stream().anyMatch(RetentionRank::isWhole);
@@ -88,8 +92,9 @@ final class RetentionRank {
                 long own = isAnyWhole && line.isUnfinished()
                         ? UNFINISHED
                         : i == last ? ofLast : of(line, i == 0 && last > 0, false, nowMillis);
-                // The versions of an appended file share one file on disk, so pruning the longest version removes
-                // them all. A longer version therefore ranks at least as high as the shorter versions.
+                // If a file was only appended to, its versions share one file on disk, and pruning the
+                // longest version removes them all. A longer version therefore gets at least the retention
+                // rank of the shorter versions.
                 before = isGrown(line) ? Math.max(before, own) : own;
                 Digest content = content(line);
                 if (content != null) {
@@ -109,11 +114,11 @@ final class RetentionRank {
                 : ((long) LAST_OF_QUIET_FILE << TIME_BITS) + end.by().logIndex();
     }
 
-    /// Returns the index of the newest version that differs from the current content of the file. Partly written
-    /// versions are skipped if the file has any complete version.
+    /// Returns the position in `lines` of the newest version that differs from the current content of the file.
+    /// Partly written versions are skipped if the file has any complete version.
     ///
-    /// @return -1 if there is no such version. Also -1 for a version that exists only in the history, and for a
-    ///     deleted file if a newer file at the same path was deleted too
+    /// @return -1 if there is no such version. The result is also -1 if the version was only ever stored in the
+    ///     history, or if the file was deleted and a newer file at the same path was deleted too
     private static int last(Catalog.View view, List<HistoryRecord> lines) {
         HistoryRecord end = lines.getLast();
         if (end.what().isLoser() || (end.what().isEnd() && !view.isLastDeleted(end))) {

@@ -15,19 +15,20 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Tracks the old contents that this node does not have. A content is tracked until a lookup shows that enough
-/// servers have a copy, or that no server has a copy. Not thread-safe.
+/// Tracks the old file contents that this node does not have. The node asks the other nodes which of them have a
+/// copy (a *lookup*). A file content is tracked until a lookup shows that enough servers have a copy, or that no
+/// server has a copy. Not thread-safe.
 ///
 /// The lookup of each content is retried with exponential backoff, because the answers may be incomplete. A
-/// stopped node does not answer. A running node can briefly miss a content that it is moving from its folder to
-/// its history.
+/// stopped node does not answer. A running node can briefly fail to find a file content while moving it from its
+/// folder to its history.
 final class Shortfall {
     private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /// The maximum number of retries (about two minutes) for a content that only an unreachable node may have.
-    /// The content is then ignored until all history records are read again.
+    /// The maximum number of retries (about two minutes) when no reachable node has a file content, but an
+    /// unreachable node may have it. The content is then ignored until all history records are read again.
     private static final int ATTEMPTS_MAX = 7;
-    /// After this many lookups, this node copies an under-replicated content even if rendezvous hashing has
-    /// selected another server.
+    /// Normally only selected servers copy an under-replicated file content. If copies are still missing after
+    /// this many lookups, this node copies the content even if it was not selected.
     private static final int PATIENT_ATTEMPTS = 4;
 
     private static final int WAITING_MAX = 10_000;
@@ -36,19 +37,19 @@ final class Shortfall {
     private final Keepers keepers;
     private final Map<Digest, Waiting> waiting = new LinkedHashMap<>();
 
-    /// An old content that is not on this node.
+    /// An old file content that is not on this node.
     static final class Waiting {
         private final Content.File content;
         private final HistoryRecord line;
         private int attempts;
         private long dueNanos;
         private SortedSet<NodeId> holders = new TreeSet<>();
-        /// The position of this node in the ordered list of the servers that lack the content. The first servers
-        /// in the list make the missing copies.
+        /// The position of this node in the ordered list of the servers that lack the file content. The first
+        /// servers in the list make the missing copies.
         private int rank;
 
         private boolean hasFailed;
-        /// Whether the other servers may still believe that this node has the content.
+        /// Whether the other servers may still believe that this node has the file content.
         private boolean isUnnoticed;
 
         private Waiting(Content.File content, HistoryRecord line, long dueNanos) {
@@ -75,7 +76,7 @@ final class Shortfall {
         this.keepers = keepers;
     }
 
-    /// Returns whether the queue is full, so that the caller should stop adding contents for the moment.
+    /// Returns whether the queue is full, so that the caller should stop adding file contents for the moment.
     boolean isFull() {
         return waiting.size() >= WAITING_MAX;
     }
@@ -84,20 +85,21 @@ final class Shortfall {
         return waiting.isEmpty();
     }
 
-    /// Queues a content for a lookup. A content that is already queued keeps its current backoff.
+    /// Queues a missing file content, so that this node will ask which nodes have a copy. If the content is
+    /// already queued, its retry delay is unchanged.
     void add(Content.File lacking, HistoryRecord line, long nowNanos) {
         waiting.putIfAbsent(lacking.digest(), new Waiting(lacking, line, nowNanos));
     }
 
-    /// Like [#add], but for a content that this node may have lost without the other servers noticing. If too few
-    /// servers have the content, this node reports the content as under-replicated and copies it, even if
-    /// rendezvous hashing selects another server.
+    /// Like [#add], but for a file content that this node may have lost without the other servers noticing. If
+    /// too few servers have the content, this node reports the content as under-replicated and copies it, even if
+    /// another server would normally be responsible.
     void addUnnoticed(Content.File lacking, HistoryRecord line, long nowNanos) {
         add(lacking, line, nowNanos);
         Objects.requireNonNull(waiting.get(lacking.digest())).isUnnoticed = true;
     }
 
-    /// Returns the contents whose next lookup is due.
+    /// Returns the queued file contents for which it is time to ask again which nodes have a copy.
     List<Digest> due(long nowNanos, int limit) {
         return waiting.values().stream()
                 .filter(one -> nowNanos - one.dueNanos >= 0)
@@ -107,12 +109,13 @@ final class Shortfall {
                 .toList();
     }
 
-    /// Returns whether the content has not been looked up yet.
+    /// Returns whether this node has not yet asked which nodes have the file content.
     boolean isNew(Digest content) {
         return Objects.requireNonNull(waiting.get(content)).attempts == 0;
     }
 
-    /// Records the result of a lookup, and schedules the next lookup if one is needed.
+    /// Records which nodes have reported a copy of the file content, and schedules the next lookup if one is
+    /// needed.
     ///
     /// @param isWanted whether this node wants a copy even if enough other servers have the content
     void answered(Digest content, Holders holders, boolean isWanted, long nowNanos) {
@@ -129,7 +132,7 @@ final class Shortfall {
         }
     }
 
-    /// Returns the contents that this node should copy.
+    /// Returns the under-replicated file contents that this node should copy from other nodes.
     List<Waiting> mine(int limit) {
         return held().filter(one -> !one.hasFailed)
                 .filter(one -> one.rank < keepers.missing(one.holders) || one.attempts > PATIENT_ATTEMPTS)
@@ -137,32 +140,33 @@ final class Shortfall {
                 .toList();
     }
 
-    /// Records that copying a content has failed. Before the next attempt, this node asks again which nodes have
-    /// the content.
+    /// Records that copying a file content has failed. Before the next attempt, this node asks again which nodes
+    /// have the content.
     void failed(Digest content) {
         Waiting one = Objects.requireNonNull(waiting.get(content));
         one.hasFailed = true;
     }
 
-    /// Removes a content from the queue.
+    /// Removes a file content from the queue.
     void settle(Digest content) {
         waiting.remove(content);
     }
 
-    /// Returns the number of under-replicated contents that this node has to report. Only one server reports each
-    /// content.
+    /// Returns this node's share of the count of under-replicated file contents. Each such content is counted by
+    /// only one server.
     long few() {
         return held().filter(one -> one.rank == 0).count();
     }
 
-    /// Returns the history records of the contents that are stored only on the voter that is being removed.
+    /// Returns the history records of the file contents that are stored only on the voter that is being removed.
     List<HistoryRecord> leaving() {
         return held().filter(one -> keepers.isLeavingWith(one.holders))
                 .map(Waiting::line)
                 .toList();
     }
 
-    /// Returns the log index up to which this node knows, for every old content, which nodes have a copy.
+    /// Returns the log index up to which the lookups are complete. For each file version that was superseded up
+    /// to this index, this node knows which nodes have a copy.
     long knownIndex() {
         return waiting.values().stream()
                 .filter(one -> one.holders.isEmpty() && one.attempts <= 1)

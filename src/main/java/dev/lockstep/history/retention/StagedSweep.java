@@ -36,14 +36,14 @@ import org.slf4j.LoggerFactory;
 /// Moves unneeded file contents from the staging directory to the history, where the [Pruner] may remove them
 /// later. Only one thread may call [#tryRound].
 ///
-/// A content remains staged while this node still has to write it to the folder, or while a member *claims* the
-/// content. A member claims the content of each of its pending changes, until the change is committed or
+/// A file content remains staged while this node still has to write it to the folder, or while a member *claims*
+/// the content. A member claims the content of each of its pending changes, until the change is committed or
 /// rejected.
 ///
-/// In each round, every 15 s, this node asks all members for their claims. A content is moved after two rounds
-/// without a claim, or after an hour if a voter does not answer. A member that does not answer may still rely on
-/// the content, so that member's session is revoked first (fencing). The member then has to send its proposals
-/// and their contents again.
+/// In each round, every 15 s, this node asks all members for their claims. A file content is moved after two
+/// rounds without a claim, or after an hour if a voter does not answer. A member that does not answer may still
+/// rely on the content, so that member's Raft client session is revoked first (fencing). The member then has to
+/// send its proposals and their contents again.
 ///
 /// A partial download that no member claims is deleted after ten minutes.
 public final class StagedSweep {
@@ -51,11 +51,12 @@ public final class StagedSweep {
     /// The number of rounds (ten minutes) for which a partial download is kept although no member needs it. A
     /// restarted sender has to read a large file again before it can resume the transfer.
     private static final int BEGUN_ROUNDS = 40;
-    /// The number of rounds (one hour) for which a staged content is kept because an unreachable node may need
-    /// it.
+    /// The number of cleanup rounds (one hour) for which a file content remains in the staging directory because
+    /// an unreachable node may need it.
     private static final int UNANSWERED_ROUNDS = 240;
 
-    /// The maximum number of staged contents that one round examines. Later rounds handle the rest.
+    /// The maximum number of file contents in the staging directory that one cleanup round examines. Later rounds
+    /// examine the rest.
     private static final int CONTENTS_MAX = 10_000;
     private static final Logger log = LoggerFactory.getLogger(StagedSweep.class);
 
@@ -67,18 +68,18 @@ public final class StagedSweep {
     private final AwaitedContents awaited;
     private final Log cluster;
     private final CopyLeases.Observer leases;
-    /// For each staged content that no member needs, the number of consecutive rounds in which no member has
-    /// needed the content.
+    /// Maps each unneeded file content in the staging directory to the number of consecutive cleanup rounds in
+    /// which no member has needed it.
     private Map<Digest, Idle> idle = Map.of();
-    /// Maps staged contents to an entry that still has to be written to the folder with that content. This cache
-    /// avoids repeated searches of the catalog.
+    /// Maps a file content in the staging directory to a catalog entry that still has to be written to the folder
+    /// with that content. This cache avoids repeated searches of the catalog.
     private final Map<Digest, EntryId> needed = new HashMap<>();
-    /// The commit index after the members were last asked which contents they need. A member stops needing a
-    /// content when its change is committed, and this index includes all such commits.
+    /// The commit index, read just after the members last reported which file contents they need. A member stops
+    /// reporting a file content once its change is committed. This index is high enough to include those commits.
     private CompletableFuture<Long> committed = new CompletableFuture<>();
 
-    /// The members that did not answer in the most recent round. `silentBefore` is the same for the previous
-    /// round.
+    /// The members that did not answer in the most recent cleanup round. `silentBefore` is the same for the
+    /// previous round.
     private Set<NodeId> silent = Set.of();
     private Set<NodeId> silentBefore = Set.of();
 
@@ -101,7 +102,7 @@ public final class StagedSweep {
         this.leases = store.leases().newObserver();
     }
 
-    /// Runs one round, and logs a failure instead of throwing it. Call this at the interval [#ROUND].
+    /// Runs one cleanup round, and logs a failure instead of throwing it. Call this at the interval [#ROUND].
     public void tryRound() throws InterruptedException {
         try {
             round();
@@ -140,17 +141,17 @@ public final class StagedSweep {
                 .toList();
     }
 
-    /// Cleans up the staged contents and partial downloads that no member has needed for a while, unless the
-    /// folder still needs them. That check is an expensive search of the catalog. It runs only now because most
-    /// staged contents are written to the folder much sooner.
+    /// Cleans up the staged file contents and partial downloads that no member has needed for a while. A file
+    /// content is kept if it still has to be written to this node's folder. Checking that requires an expensive
+    /// search of the catalog, so the check is done last, when most staged contents have already been written.
     private void sweep(List<Digest> staged, List<Digest> begun) throws IOException, InterruptedException {
         Set<Digest> all = new HashSet<>(staged);
         all.addAll(begun);
         if (all.isEmpty() || !awaited.awaitCatalog()) {
             return;
         }
-        // Read the sessions before searching the catalog. If a session has already ended, the search is then sure
-        // to see all commits of that session.
+        // Read the members' Raft client sessions before searching the catalog. If a session has already
+        // ended, the search is then sure to see all changes that were proposed in that session.
         List<NodeId> unfenced = Stream.concat(silent.stream(), silentBefore.stream())
                 .filter(node -> session(node).isRevocable())
                 .distinct()
@@ -158,8 +159,8 @@ public final class StagedSweep {
         needed.putAll(awaited.among(all));
         List<Digest> unneeded =
                 staged.stream().filter(content -> !needed.containsKey(content)).toList();
-        // A proposal relies only on the copies on voters. A reader can therefore remove its copy without revoking
-        // any session.
+        // Pending proposals rely only on file contents that are stored on voters. A non-voting node can
+        // therefore remove its copy without first revoking the sessions of unreachable members.
         if (unneeded.isEmpty() || unfenced.isEmpty() || !search.isVoter(self)) {
             for (Digest content : unneeded) {
                 leases.end(content, () -> store.staged().moveToHistory(content));

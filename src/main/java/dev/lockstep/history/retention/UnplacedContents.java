@@ -17,20 +17,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Counts how many nodes have each current file content that this node still has to write to its folder. These
-/// are the only current contents that a server can lack, because all others are in the server's folder. The
+/// Finds the current file contents that this node still has to write to its folder, and counts how many nodes
+/// have a copy. No other current content can be missing on this server, because the rest is in the folder. The
 /// search runs in batches, and only if the folder keeps lagging behind the log. Not thread-safe.
 final class UnplacedContents {
-    /// The interval between two searches for missing contents. Most files are written to the folder within this
-    /// time, so the peers never have to be asked about them.
+    /// The interval between two searches for file contents that are not in the folder yet. Most files are written
+    /// to the folder within this time, so the peers never have to be asked about them.
     private static final long EVERY_NANOS = Duration.ofSeconds(3).toNanos();
     /// To limit the load, the pause after a search lasts at least this many times as long as the search itself.
     private static final long PAUSE_FACTOR = 50;
-    /// The number of contents about which the peers are asked at a time. Only one such batch is looked up per
-    /// search, unless a voter is being removed.
+    /// The number of file contents in one request to the peers. Each search sends only one such request, unless a
+    /// voter is being removed.
     private static final int ASKED_MAX = 4096;
-    /// The maximum number of contents that are remembered individually as being on no node. Further such contents
-    /// are only counted.
+    /// The maximum size of `Census.unheld`, the set of file contents that no node has reported. Any further such
+    /// contents are counted, but not remembered individually.
     private static final int UNHELD_MAX = 20_000;
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -42,19 +42,20 @@ final class UnplacedContents {
     private long searchedNanos;
     private long searchTookNanos;
     private long logIndex = -1;
-    /// The log index that the control loop had processed when the contents were last counted.
+    /// The log index that the folder's control loop had processed when the under-replicated file contents were
+    /// last counted.
     private long seenIndex = -1;
 
     private boolean isEmpty = true;
     private Census last = new Census();
 
-    /// The result of one search for the contents that this node still has to write to its folder.
+    /// The result of one search for the file contents that this node still has to write to its folder.
     private static final class Census {
-        /// The contents that no node has reported. This can be a false alarm for one search, because a node
-        /// briefly misses a content that it is moving on its disk.
+        /// The file contents of which no node has reported a copy. A single such result can be a false alarm,
+        /// because a node briefly fails to find a file content while moving it on its disk.
         private final Set<Digest> unheld = new HashSet<>();
-        /// The sum of the hash codes of the unreported contents that do not fit into `unheld`. If two searches
-        /// have the same sum, they are assumed to have found the same contents.
+        /// A checksum (the sum of the hash codes) of the file contents that no node has, and that do not fit
+        /// into `unheld`. Two searches with the same checksum are assumed to have found the same contents.
         private long furtherUnheld;
 
         private final List<Digest> gone = new ArrayList<>();
@@ -62,8 +63,8 @@ final class UnplacedContents {
         private long few;
         private long nowhere;
         private long leaving;
-        /// The number of contents that were looked up. Contents that were on no node in the previous search do
-        /// not count.
+        /// The number of file contents that this search has asked the peers about. A file content is not
+        /// counted if no node had it in the previous search.
         private long asked;
 
         private boolean hasNewUnheld;
@@ -78,10 +79,10 @@ final class UnplacedContents {
         this.searchedNanos = countedNanos;
     }
 
-    /// Recounts the under-replicated contents, if a recount is due.
+    /// Recounts the under-replicated file contents, if a recount is due.
     ///
-    /// @param wantedIndex a log index that the result has to include. Until it does, each call recounts
-    ///     immediately instead of giving the folder time to catch up
+    /// @param wantedIndex a log index that the result has to include. Until the count has reached this index,
+    ///     each call recounts immediately, without giving the folder time to catch up
     void count(long wantedIndex) throws InterruptedException {
         boolean isUrgent = logIndex < wantedIndex || keepers.leaving().isPresent();
         if (isUrgent || parts.clock().getAsLong() - countedNanos >= EVERY_NANOS) {
@@ -109,8 +110,8 @@ final class UnplacedContents {
         } else {
             return;
         }
-        // While deletions are halted, this server also lacks files that it is not going to write. The search does
-        // not find these files, so the result is incomplete.
+        // If deletions are halted because files are missing from the folder, this server lacks those files
+        // but is not going to write them. The search does not find them, so its result is incomplete.
         boolean isWhole = !found.isPartial && (!isUrgent || status.deletionsHalted() == null);
         boolean isCertain =
                 !found.hasNewUnheld && (found.furtherUnheld == 0 || found.furtherUnheld == last.furtherUnheld);
@@ -119,7 +120,7 @@ final class UnplacedContents {
         last = found;
     }
 
-    /// @param dueIndex the contents of commits after this log index are skipped
+    /// @param dueIndex the search skips files that were committed after this log index
     private Census search(long dueIndex) {
         Census found = new Census();
         EntryId after = EntryId.ROOT;
@@ -170,7 +171,8 @@ final class UnplacedContents {
         }
     }
 
-    /// Records that no node has reported a content. Returns whether the previous search had the same result.
+    /// Records that no node has reported a copy of the file content. Returns whether the previous search had the
+    /// same result.
     private boolean addUnheld(Digest content, Census found) {
         if (found.unheld.size() >= UNHELD_MAX) {
             found.furtherUnheld += Integer.toUnsignedLong(content.hashCode()) + 1;
@@ -181,8 +183,8 @@ final class UnplacedContents {
         return last.unheld.contains(content);
     }
 
-    /// Returns whether too few nodes have a content. A copy on a witness counts, because the witness keeps a
-    /// current content until the servers have their own copies.
+    /// Returns whether too few nodes have a file content. A copy on a witness counts, because the witness keeps
+    /// the content of a current file until the servers have their own copies.
     private boolean isShort(Set<NodeId> holders) {
         long witnesses = holders.stream()
                 .filter(one ->
@@ -195,18 +197,18 @@ final class UnplacedContents {
         return isEmpty;
     }
 
-    /// Returns the log index up to which the numbers of this class are complete.
+    /// Returns the log index up to which the counts of under-replicated file contents are complete.
     long logIndex() {
         return logIndex;
     }
 
-    /// Returns the number of under-replicated contents that this node has to report. Only one server reports each
-    /// content.
+    /// Returns this node's share of the count of under-replicated file contents. Each such content is counted by
+    /// only one server.
     long few() {
         return last.few;
     }
 
-    /// Returns the number of contents that no voter has.
+    /// Returns the number of file contents that no voter has.
     long nowhere() {
         return last.nowhere;
     }

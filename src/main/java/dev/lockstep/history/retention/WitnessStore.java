@@ -18,21 +18,22 @@ import org.slf4j.LoggerFactory;
 /// witness has the log and the catalog but no folder, and acts as leader only while no server can. Only one
 /// thread may call [#tryRound].
 ///
-/// Small contents reach the witness in the log. A large content is sent to the witness only if a server is
-/// offline, slow or full (`QuorumWrites`), and only if 128 MiB remain free.
+/// The contents of small files reach the witness in the log. The content of a large file is sent to the witness
+/// only if a server is offline, slow or full (`QuorumWrites`), and only if 128 MiB remain free.
 ///
-/// Every 15 s, the witness asks the servers which contents they have. The witness removes a content once both
-/// servers have reported it twice in a row. The witness also removes a content after an hour in which the servers
-/// were up to date and no pending change needed the content. While a server is offline, the witness removes
-/// nothing, even if its disk is full.
+/// Every 15 s, the witness asks the servers which contents they have. The witness removes a file content once
+/// both servers have reported it twice in a row. The witness also removes a file content after an hour in which
+/// the servers were up to date and no pending change needed the content. While a server is offline, the witness
+/// removes nothing, even if its disk is full.
 public final class WitnessStore implements AvailableSpace.Reclaimer {
-    /// The disk space that is kept free for the log and small contents, so that a full witness can still vote.
+    /// The disk space that is kept free for the log and small files, so that a full witness can still vote.
     private static final long SPARE_BYTES = 128L << 20;
-    /// The interval at which the witness asks the servers for their contents. The interval is longer than a
-    /// server needs to make a written file durable.
+    /// The interval at which the witness asks the servers which file contents they have. The interval is longer
+    /// than a server needs to make a written file durable.
     public static final Duration ROUND = Duration.ofSeconds(15);
     /// The number of calls of [#tryRound] in an hour. If the servers have been up to date for this long and still
-    /// lack a content, either they have pruned the content or it was never proposed.
+    /// lack a file content, the witness removes its copy. The servers have then either pruned the content, or it
+    /// was never proposed.
     static final int ROUNDS_MAX = 240;
     private static final int CONTENTS_MAX = 50_000;
     private static final Logger log = LoggerFactory.getLogger(WitnessStore.class);
@@ -44,10 +45,10 @@ public final class WitnessStore implements AvailableSpace.Reclaimer {
 
     /// Queries the members that have a folder.
     public interface Servers {
-        /// @return the given contents that every server currently has
+        /// @return the given file contents that every server currently has
         Set<Digest> everywhere(List<Digest> contents) throws IOException;
 
-        /// @return the given contents that a member is about to propose
+        /// @return the given file contents that a member is about to propose
         Set<Digest> claimed(List<Digest> contents);
 
         /// Returns whether the folder of every server contains all commits that this witness knows.
@@ -61,8 +62,8 @@ public final class WitnessStore implements AvailableSpace.Reclaimer {
         this.servers = servers;
     }
 
-    /// Removes the contents that the witness does not need any more. A failure is logged and not thrown. Call
-    /// this at the interval [#ROUND].
+    /// Removes the file contents that the witness does not need any more. A failure is logged and not thrown.
+    /// Call this at the interval [#ROUND].
     public void tryRound() throws InterruptedException {
         try {
             round();
@@ -96,7 +97,7 @@ public final class WitnessStore implements AvailableSpace.Reclaimer {
         }
     }
 
-    /// Never frees any space. A content on a witness may be one of only two copies in the cluster.
+    /// Never frees any space. A file content on a witness may be one of only two copies in the cluster.
     @Override
     public boolean reclaimSpace(long bytes) {
         return false;

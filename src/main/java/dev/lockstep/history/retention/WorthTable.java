@@ -6,8 +6,8 @@ import dev.lockstep.disk.index.SpillingMap;
 import dev.lockstep.disk.index.Workspace;
 import java.util.Objects;
 
-/// Stores the [RetentionRank] of every content that has a history record. The ranks are kept in a primitive hash
-/// table of at most 4 MB, and further contents spill to disk. The key is the first 63 bits of the digest.
+/// Stores the [RetentionRank] of every file content that has a history record. The ranks are kept in a primitive
+/// hash table of at most 4 MB, and further contents spill to disk. The key is the first 63 bits of the digest.
 /// Contents with the same key share the higher rank.
 final class WorthTable {
     static final int HEAP_CONTENTS_MAX = 190_000;
@@ -21,7 +21,7 @@ final class WorthTable {
         further = scope.map(Codec.NUMBER, Codec.NUMBER);
     }
 
-    /// Sets the rank of a content, unless the content already has a higher rank.
+    /// Sets the retention rank of a file content, unless the content already has a higher rank.
     void add(Digest content, long worth) {
         long key = key(content);
         if (size < HEAP_CONTENTS_MAX || keys[slot(key)] != 0) {
@@ -31,7 +31,7 @@ final class WorthTable {
         }
     }
 
-    /// @return the rank of the content, or [RetentionRank#NONE] if it has no history record
+    /// @return the retention rank of the file content, or [RetentionRank#NONE] if it has no history record
     long of(Digest content) {
         int slot = slot(key(content));
         return keys[slot] != 0
@@ -71,7 +71,7 @@ final class WorthTable {
         return slot;
     }
 
-    /// Returns the key of a content. A key is never 0, because 0 marks a free slot.
+    /// Returns the hash table key of a file content. A key is never 0, because 0 marks a free slot.
     private static long key(Digest content) {
         return content.shortKey() | 1;
     }

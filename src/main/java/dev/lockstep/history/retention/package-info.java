@@ -1,7 +1,7 @@
-/// Keeps, repairs and prunes old contents. This package reads the catalog, and asks which contents each server
-/// has. It then copies each content to a majority of the servers (anti-entropy), and prunes the contents that
-/// exceed the retention limits. Pruning only frees disk space. To remove a version from all members and from the
-/// log, see the package `erase`.
+/// Keeps, repairs and prunes the contents of old file versions. This package reads the catalog, and asks which
+/// contents each server has. It then copies each content to a majority of the servers (anti-entropy), and prunes
+/// the contents that exceed the retention limits. Pruning only frees disk space. To remove a version from all
+/// members and from the log, see the package `erase`.
 ///
 /// May use `catalog`, `catalog.records`, `consensus`, `content`, `content.space`, `index`, `query`, `replica` and
 /// `transfer`.

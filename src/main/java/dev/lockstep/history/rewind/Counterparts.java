@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Matches the entries of an earlier tree to the entries of a later tree. Entries are normally matched by id. A
-/// deleted entry is matched to a new entry of the same kind at the same path. The match is called the
-/// *counterpart*. Not thread-safe.
+/// Matches the entries of the directory tree at an earlier time to the entries of the tree at a later time.
+/// Entries are normally matched by id. A deleted entry is matched to a new entry of the same kind at the same
+/// path. The match is called the *counterpart*. Not thread-safe.
 final class Counterparts {
     /// The cache of directories is cleared when it reaches this size.
     private static final int DIRECTORIES_MAX = 4096;

@@ -29,16 +29,16 @@ final class Rewind {
     /// The maximum total size of the small file contents in one result of [#next]. These contents are held in
     /// memory.
     private static final long BYTES_MAX = 8 << 20;
-    /// The maximum number of entries that are tracked as waiting for another entry to move. Further waiting
-    /// entries are tracked once there is capacity again.
+    /// The maximum size of `blockers`, which maps an entry to the entry that is in its way. Further blocked
+    /// entries are added once the map has space again.
     private static final int BLOCKERS_MAX = 20_000;
 
     private final Catalog.View then;
     private final Catalog.View planned;
     private final Counterparts atPlan;
 
-    /// The entries that are already at the right path, and only need their old content. `moving` holds all other
-    /// entries that have not been rewound yet.
+    /// The entries that are already at the right path, and only need their old file content restored. `moving`
+    /// holds all other entries that have not been rewound yet.
     private final SpillingSet<EntryId> filling;
 
     private final SpillingSet<EntryId> moving;
@@ -144,7 +144,7 @@ final class Rewind {
         }
     }
 
-    /// Returns the changes that give the original names back to entries that still have a temporary name.
+    /// Returns the changes that rename entries back, if the rewind has left them under a temporary name.
     private List<Reversal> returning(RewindRules rules) {
         return aside.stream()
                 .filter(returned::add)

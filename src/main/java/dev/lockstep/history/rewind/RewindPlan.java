@@ -34,8 +34,8 @@ public record RewindPlan(
         MOVED,
         /// The entry was created after the target point in time, and is deleted.
         GONE,
-        /// The entry cannot be rewound. Either no reachable node has the old content, or the journal has
-        /// discarded the record of the old version.
+        /// The entry cannot be rewound. Either no reachable node has the old content, or the old version is
+        /// missing from the journal.
         LOST,
         /// The rewind is limited to one node's changes, and skips this entry because another node changed the
         /// entry later.

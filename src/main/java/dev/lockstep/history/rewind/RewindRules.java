@@ -177,8 +177,8 @@ final class RewindRules {
         return new Change.Conditional(expected, List.of(new Change.Move(relocations)));
     }
 
-    /// Returns a change that moves an entry to a temporary name. This breaks a deadlock in which another entry
-    /// needs this entry's path, while this entry cannot move to its own target yet.
+    /// Returns a change that moves an entry to a temporary name. This breaks a deadlock: another entry needs this
+    /// entry's path, but this entry cannot move to its own target yet.
     ///
     /// @return empty if the rewind does not move or delete the entry, or if the entry is a directory that cannot
     ///     be emptied

@@ -96,8 +96,9 @@ final class RewindSelection {
                 || !isWanted(then.path(id), planned.path(id), earlier)) {
             return false;
         }
-        // The journal may have discarded the exact version. If the file is still at the same path, skip it. A
-        // deleted or moved file is rewound anyway, because a later version is more useful than no file.
+        // The journal may have discarded the version that was current at the target time, and have only a
+        // later version. In that case, skip a file that is still at the same path. A deleted or moved file is
+        // rewound anyway, because a later version is more useful than no file.
         if (kind == Fate.OLDER && isSamePlace && past.hasLaterVersion(earlier)) {
             return skip(Fate.LOST, earlier);
         }
@@ -143,8 +144,8 @@ final class RewindSelection {
         RelativePath path = earlier == null ? now : earlier;
         boolean isBelow =
                 (earlier != null && earlier.startsWith(wish.path())) || (now != null && now.startsWith(wish.path()));
-        // Do not rewind `.lockstepmarks`. It stores named points in time, which users need to return to a later
-        // state.
+        // Do not rewind `.lockstepmarks`. It stores named points in time, and users may need these names
+        // after the rewind to return to a later state.
         boolean isMarks =
                 path != null && path.equals(Rewinder.MARKS) && !wish.path().equals(path);
         return path != null

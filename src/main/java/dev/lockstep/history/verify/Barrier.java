@@ -138,8 +138,8 @@ public final class Barrier {
         }
     }
 
-    /// Returns the servers that the sync did not wait for because they were still joining. This includes a server
-    /// that became a voter during the sync.
+    /// Returns the servers that `lockstep sync` did not wait for, because they were still joining the cluster.
+    /// This includes a server that became a voter during the sync.
     static List<String> joining(NodeId self, MemberList members, List<NodeId> asked) {
         return members.all().stream()
                 .filter(member -> !members.witness().equals(Optional.of(member)))
@@ -218,8 +218,8 @@ public final class Barrier {
         }
     }
 
-    /// Obtains a read index, and retries until a leader answers. There is no leader just after a start or during
-    /// an election.
+    /// Obtains the leader's commit index (a Raft read index), and retries until a leader answers. There is no
+    /// leader just after a start or during an election.
     private long readIndex(long deadline) throws IOException, InterruptedException {
         try {
             return Polling.every(ASK_AGAIN)
@@ -234,7 +234,7 @@ public final class Barrier {
         return Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime()));
     }
 
-    /// Returns the other members that the sync skips because they do not respond.
+    /// Returns the other members that `lockstep sync` skips because they do not respond.
     private Set<NodeId> absent(Reach reach) throws InterruptedException {
         Set<NodeId> absent = new TreeSet<>(questions.addressees());
         absent.removeIf(
@@ -336,8 +336,8 @@ public final class Barrier {
         return Bytes.utf8(answer.toString());
     }
 
-    /// Waits until all commits up to `logIndex` have been written to this node's folder. An entry that this node
-    /// currently cannot write keeps the caller waiting.
+    /// Waits until all commits up to `logIndex` have been written to this node's folder. This method also waits
+    /// for entries that the node currently cannot write.
     ///
     /// @return the reason why commits are still missing at the timeout, or empty if all commits have been written
     public Optional<String> awaitPlaced(long logIndex, Duration timeout) throws InterruptedException {

@@ -26,8 +26,8 @@ public final class CatalogComparison {
 
     /// The digest of the catalog is recorded at every log index that is a multiple of this number.
     static final long EVERY_ENTRIES = 4096;
-    /// The maximum number of recorded digests. A member that lags further behind is compared once it has caught
-    /// up.
+    /// The maximum number of catalog digests that are kept. A member that lags behind the oldest of these digests
+    /// is compared once it has caught up.
     static final int KEPT_MAX = 64;
 
     public static final Duration ASK_EVERY = Duration.ofSeconds(20);

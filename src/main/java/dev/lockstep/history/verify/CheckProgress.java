@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 ///
 /// @param readDue when the next verification of all file contents should begin
 /// @param compareDue when the folder should next be compared with the catalog
-/// @param after the last file or old content that the current verification has read; empty if no verification is
+/// @param after the last file or old version that the current verification has read; empty if no verification is
 ///     in progress
 /// @param finishedMillis when the last verification finished, in milliseconds since 1970, for display; 0 if none
 ///     has finished

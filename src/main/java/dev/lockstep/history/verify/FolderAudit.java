@@ -89,8 +89,8 @@ public final class FolderAudit {
                         .map(directory -> directory.child(want.name()))
                         .orElse(null);
                 IndexRecord have = records.get(want.id());
-                // The folder index may have linked the entry to another file while the page was being read. If
-                // the record is missing, look it up again.
+                // The page may be stale: the entry may have been assigned to another file on disk during the
+                // read. If the entry's folder index record is missing, look it up again.
                 compare(want, have == null ? index.main(want.id()) : have, path, differences);
             }
         }
@@ -107,8 +107,8 @@ public final class FolderAudit {
         }
     }
 
-    /// Returns whether the folder index links this record's entry to a different file, so that the folder has two
-    /// files for one entry. This state is normally brief, and persists only after a fault.
+    /// Returns whether the folder has a second file for the same catalog entry, and the folder index treats that
+    /// other file as the entry's main file. This state is normally brief, and persists only after a fault.
     private boolean isSurplus(IndexRecord record) {
         IndexRecord main = index.main(record.id());
         return main != null && !main.inode().equals(record.inode());

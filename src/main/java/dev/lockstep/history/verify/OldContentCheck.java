@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Lists and verifies the old contents that this node stores.
+/// Lists and verifies the old file contents that this node stores.
 public interface OldContentCheck {
-    /// Returns the next page of old contents, sorted by digest.
+    /// Returns the next page of old file contents, sorted by digest.
     ///
     /// @param after the last digest of the previous page; null for the first page
     List<Digest> list(@Nullable Digest after, int limit) throws IOException;
 
-    /// Returns the number of contents that [#list] would return without a limit.
+    /// Returns the number of file contents that [#list] would return without a limit.
     long count(@Nullable Digest after) throws IOException;
 
-    /// Reads a content from the disk and verifies it. A damaged content is removed, and is later copied again
-    /// from another node.
+    /// Reads a file content from the disk and verifies it. A damaged content is removed, and is later copied
+    /// again from another node.
     ///
     /// @param pace receives the number of bytes after each read
     /// @return false if the content was damaged; true if it is intact or does not exist

@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
 /// Runs the periodic background checks of this node. For a verification that a user requests, see [DeepVerify].
 ///
 /// Once a day, this class compares the folder with the catalog, and repairs differences that persist for a
-/// minute. Every 30 days by default, it reads and verifies all contents at the pace of [ReadThrottle]. [Scrub]
-/// checks the files and restores damaged files from an intact copy, and [OldContentCheck] checks the history.
+/// minute. Every 30 days by default, it reads and verifies all file contents at the pace of [ReadThrottle].
+/// [Scrub] checks the files and restores damaged files from an intact copy, and [OldContentCheck] checks the
+/// history.
 ///
 /// Both intervals are measured in uptime of the node, and an interrupted verification continues after a restart.
 /// While the node is busy, the checks are postponed for up to an hour. Only one thread may call [#step], but any
@@ -38,8 +39,8 @@ public final class SelfCheck {
     private static final Duration IDLE_REST = Duration.ofMinutes(1);
     private static final Duration SAVE_EVERY = Duration.ofMinutes(10);
     private static final int LOGGED_MAX = 20;
-    /// The maximum number of old contents that are listed in memory. The history directory is read again for each
-    /// further batch.
+    /// The maximum number of old file contents that are listed in memory. The history directory is read again for
+    /// each further batch.
     static final int OLD_PART = 20_000;
     private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
 
@@ -84,8 +85,8 @@ public final class SelfCheck {
     /// The state of the checks, for the status report.
     ///
     /// @param isOn whether the periodic checks are enabled
-    /// @param finishedMillis when the last verification of all contents finished, in milliseconds since 1970; 0
-    ///     if none has finished
+    /// @param finishedMillis when the last verification of all file contents finished, in milliseconds since
+    ///     1970; 0 if none has finished
     /// @param filesLeft the number of contents that the current verification still has to read
     /// @param repaired the number of damaged or differing files that were repaired since the node started
     /// @param differences the problems that were not repaired, each as a path followed by a description
@@ -95,7 +96,8 @@ public final class SelfCheck {
         }
     }
 
-    /// @param every supplies the interval between two verifications of all contents. Zero disables all checks
+    /// @param every supplies the interval between two verifications of all file contents. Zero disables all
+    ///     checks
     /// @param saved the progress that was saved before the node restarted, or an empty string
     public SelfCheck(Supplier<Duration> every, String saved, Reading reading, Host host) {
         this.every = every;
@@ -183,7 +185,8 @@ public final class SelfCheck {
         save(now);
     }
 
-    /// Waits for [#CONFIRM_AFTER], and returns the given differences that still exist.
+    /// Waits for the time [#CONFIRM_AFTER]. Then returns those of the given differences between the folder and
+    /// the catalog that still exist.
     private List<String> lasting(List<String> found) {
         if (found.isEmpty()) {
             return found;
@@ -232,7 +235,8 @@ public final class SelfCheck {
         return lastOld;
     }
 
-    /// Begins a verification of all contents. An interrupted verification resumes after the last verified file.
+    /// Begins a verification of all file contents. An interrupted verification resumes after the last verified
+    /// file.
     private void begin(Duration now) throws IOException {
         String after = progress.after();
         if (after.isEmpty()) {

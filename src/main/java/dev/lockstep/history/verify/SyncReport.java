@@ -2,7 +2,7 @@ package dev.lockstep.history.verify;
 
 import java.util.List;
 
-/// The result of waiting for a [Barrier].
+/// The result of `lockstep sync`; see [Barrier].
 ///
 /// @param done whether every change before the call is committed and, if requested, written to the other folders
 /// @param index a log index that includes these changes

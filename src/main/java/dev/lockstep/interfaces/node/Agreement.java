@@ -24,7 +24,8 @@ import java.util.function.LongConsumer;
 /// The consensus subsystem of a node: the Raft log, the catalog that is built from the log, and the members of
 /// the cluster.
 ///
-/// @param questions sends requests to the voters that store the folder, and therefore not to the witness
+/// @param questions sends requests to the voters that store the folder. This excludes the witness, a voter
+///     without a folder
 /// @param withWitness sends requests to the servers and to the witness
 record Agreement(
         Consensus consensus,

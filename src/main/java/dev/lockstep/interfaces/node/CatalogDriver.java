@@ -41,8 +41,9 @@ public final class CatalogDriver implements ReplicatedState {
         this.failed = failed;
     }
 
-    /// Connects the replica, which receives every commit that is applied from now on. The replica does not need
-    /// the earlier commits, because it compares the folder with the whole catalog at startup.
+    /// Connects the replica, which updates the folder. The replica receives every commit that is applied after
+    /// this call. It does not need the earlier commits, because it compares the folder with the whole catalog at
+    /// startup.
     public void feeds(FolderReplica theReplica) {
         theReplica.advanced(catalog.appliedIndex());
         replica.complete(theReplica);
@@ -53,7 +54,8 @@ public final class CatalogDriver implements ReplicatedState {
         listener = theListener;
     }
 
-    /// Returns the log index of the last snapshot that this run has begun to install, or 0 if there is none.
+    /// Returns the log index of the last Raft snapshot that the node has begun to install since it started, or 0
+    /// if there is none.
     long installedIndex() {
         return installedIndex;
     }

@@ -60,8 +60,9 @@ public final class FolderCatchUp {
         if (reachedIndex.get() < wanted && await(replica.hasPlaced(wanted))) {
             reachedIndex.accumulateAndGet(wanted, Math::max);
         }
-        // If the node has halted deletions because many files are missing, an administrator has to decide about
-        // these files. The node is treated as caught up in the meantime.
+        // If many files are missing from the folder, the node stops replicating deletions until an
+        // administrator decides whether to restore the files. The node is treated as caught up in the
+        // meantime.
         return reachedIndex.get() >= wanted || await(replica.status()).deletionsHalted() != null;
     }
 

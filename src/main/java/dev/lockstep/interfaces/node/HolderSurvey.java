@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Checks whether a voter can leave the cluster safely. Asks each server which file contents would have too few
-/// copies without that voter. This class also answers the same question for other nodes. Thread-safe.
+/// copies without that voter. This class also answers such requests from other nodes. Thread-safe.
 public record HolderSurvey(NodeId self, PeerLink link, ContentSearch search, HistoryKeeper keeper)
         implements Departure.Survey {
     public static final String WITHOUT = Transfer.PREFIX + "without";

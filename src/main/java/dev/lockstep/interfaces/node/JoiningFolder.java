@@ -21,7 +21,8 @@ public record JoiningFolder(Precedence precedence, Supplier<OptionalLong> caught
 
     @FunctionalInterface
     public interface End {
-        /// @return the rule that decides, after the join, whether this node's files or the cluster's files win
+        /// Records durably that the node has finished joining.
+        /// @return the rule that applies after the join if this node's files differ from the cluster's files
         Precedence record() throws IOException;
     }
 

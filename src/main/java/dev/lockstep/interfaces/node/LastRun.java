@@ -89,8 +89,9 @@ public final class LastRun {
         return nowNanos > lastNanos ? nowNanos : lastNanos + MARGIN_NANOS;
     }
 
-    /// Returns the end of the period in which writes may have been lost. Files that were changed after this time
-    /// are intact, because the machine had already rebooted or an earlier run had already recorded the loss.
+    /// Returns the end of the period in which writes may have been lost. Files that were changed later are
+    /// intact. The period normally ends at the reboot, or at the time when an earlier run of the node recorded
+    /// the loss.
     private static long lossNanos(Machine machine, RunRecord before, NodeHome home, long nowNanos, long lastNanos)
             throws IOException {
         boolean hasBooted = System.getProperty(Machine.BOOT_ID) == null
@@ -106,8 +107,8 @@ public final class LastRun {
         return before.isRecovering() ? RunRecord.writtenNanos(home.state()).orElse(nowNanos) : nowNanos;
     }
 
-    /// Records that the state directory was restored from a backup. The node must then check every write since
-    /// the last sync to disk that the backup records.
+    /// Records that the state directory was restored from a backup. The backup states when the node last synced
+    /// its writes to disk. The node must check every write after that time.
     void markRestored() throws IOException {
         record = record.doubted();
         record.write(files, home.state());
@@ -116,9 +117,9 @@ public final class LastRun {
         powerLoss = Optional.of(PowerLoss.of(record.syncedIndex(), record.syncedMillis(), beforeNanos));
     }
 
-    /// Returns whether the recovery from lost writes is still incomplete. The recovery ends when the node next
-    /// records a sync to disk. If the process is killed before then, the next start repeats the recovery. A
-    /// repeated recovery can restore files that users have deleted in the meantime.
+    /// Returns whether the node is still recovering from lost writes, for example after a power loss. The
+    /// recovery ends once the node has recorded its next sync to disk. If the process is killed earlier, the next
+    /// start repeats the recovery, which can restore files that users have deleted in the meantime.
     boolean isRecovering(long handledIndex) {
         RunRecord now = record;
         return now.isRecovering() && handledIndex > now.syncedIndex();
@@ -128,7 +129,7 @@ public final class LastRun {
         return powerLoss;
     }
 
-    /// Returns the facts about the previous run that the replica needs.
+    /// Returns how the node's previous run ended, and which of its writes are known to be on disk.
     PreviousRun previousRun() {
         return new PreviousRun(syncedIndex(), wasKilled, durableNanos(), powerLoss);
     }
@@ -163,8 +164,8 @@ public final class LastRun {
         try {
             record.write(files, home.state());
         } catch (IOException failure) {
-            // This failure is harmless. The previous sync remains recorded, so the node merely checks more files
-            // after a power loss.
+            // This failure is harmless. The state directory still has the time of the previous sync to disk,
+            // so the node merely checks more files after a power loss.
             log.atWarn()
                     .addKeyValue("cause", failure.toString())
                     .log("the sync to disk could not be recorded in the state directory");

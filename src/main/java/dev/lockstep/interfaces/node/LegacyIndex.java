@@ -34,8 +34,9 @@ import org.slf4j.LoggerFactory;
 /// conversion.
 final class LegacyIndex {
     private static final byte BY_ENTRY = 'e';
-    /// The size of an encoded inode identity. The size of a value reveals the format of the index: under the same
-    /// keys, the current format stores inode identities and the old format stores whole records.
+    /// The size of an encoded inode identity. The size of a stored value reveals the format of the folder index.
+    /// In the current format, a `BY_ENTRY` key maps to an inode identity. In the old format, it maps to a whole
+    /// record.
     private static final int INODE_BYTES = 4 * Long.BYTES;
     /// The old format encodes the kind of a file as an index into this list.
     private static final List<Kind> KINDS = List.of(Kind.SPECIAL, Kind.FILE, Kind.DIRECTORY, Kind.SYMLINK);
@@ -45,8 +46,8 @@ final class LegacyIndex {
 
     private final IndexStore store;
     private final FolderRoot folder;
-    /// A cache of recently resolved directories. The value is null if the directory or one of its ancestors has
-    /// no record.
+    /// A cache of recently resolved directories. The value is null if the directory or one of its ancestors is
+    /// missing from the old folder index.
     private final Map<EntryId, @Nullable Directory> directories = new HashMap<>();
 
     private LegacyIndex(IndexStore store, FolderRoot folder) {
@@ -56,7 +57,7 @@ final class LegacyIndex {
 
     private record Directory(RelativePath path, Inode inode) {}
 
-    /// A decoded record of the old format.
+    /// A decoded record of the old folder index format.
     ///
     /// @param isSettled whether unchanged stat data proves that the content of the file is unchanged
     private record Held(
@@ -141,8 +142,8 @@ final class LegacyIndex {
         return directories.get(id);
     }
 
-    /// Returns the stat data of an old record, with the device and the group taken from the file on disk. Old
-    /// records contain no group, and identify the device differently than the current format does.
+    /// Returns the stat data of a record in the old folder index format. The group and the device are taken from
+    /// the file on disk, because the old format stores no group and identifies devices differently.
     private Stamp completed(Stamp old, RelativePath path) {
         long device = 0;
         int group = 0;

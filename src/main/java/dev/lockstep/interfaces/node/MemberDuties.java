@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
     /// Starts the tasks.
     ///
-    /// @return the object that tracks whether this node has finished joining; a node that founded the cluster has
-    ///     joined from the start
+    /// @return the object that tracks whether this node has finished joining the cluster. A founding node always
+    ///     counts as joined
     Promotion begin(Replication replication, HolderSurvey holders) throws IOException {
         NodeConfig config = run.config();
         Lifecycle life = run.life();
@@ -75,7 +75,7 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
     /// Begins to answer the calls that `lockstep up` needs.
     ///
     /// @return a loop that asks the leader to make this node a voter when the cluster has too few voters. The
-    ///     loop ends immediately if this node is not a candidate for that promotion.
+    ///     loop ends immediately if this node is not eligible to become a voter in this way.
     private Periodic.Round seat(BootstrapAnswers answers, Promotion promotion) {
         NodeConfig config = run.config();
         PeerPort port = endpoint.port();

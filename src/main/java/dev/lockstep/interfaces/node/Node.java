@@ -213,7 +213,8 @@ public final class Node implements AutoCloseable {
         replica.repairs().resumeDeletions();
     }
 
-    /// Rolls all nodes back to the files in this node's folder, after the folder was restored to an older state.
+    /// Makes the files on all nodes match this node's folder. Call this to accept the older files after this
+    /// folder was restored to an older state, for example from a backup.
     public void rollBack() throws IOException {
         if (!status().olderFolder()) {
             throw new IOException("the folder of " + id()
@@ -293,7 +294,7 @@ public final class Node implements AutoCloseable {
         return ignoreCheck;
     }
 
-    /// Returns the duration of the control loop's longest task; see
+    /// Returns the longest time that the folder's control loop has spent on one task; see
     /// [dev.lockstep.replication.replica.core.LongestTask].
     public Duration longestTask() {
         return replica.times().longestTask().get();

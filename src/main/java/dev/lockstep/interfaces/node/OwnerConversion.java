@@ -34,8 +34,8 @@ public final class OwnerConversion {
     private final Owners owners;
 
     /// @param converted the number of entries that were changed
-    /// @param left the number of entries that were not converted, because the file on this node does not have the
-    ///     recorded owner, or because the entry is being changed
+    /// @param left the number of entries that were not converted, because the file on this node has a different
+    ///     owner than the catalog entry, or because the entry is being changed
     public record Counts(long converted, long left) {}
 
     OwnerConversion(Catalog catalog, FolderIndex index, FolderReplica replica) {

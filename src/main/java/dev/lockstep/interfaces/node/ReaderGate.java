@@ -25,8 +25,8 @@ record ReaderGate(JoinTerms terms, NodeId node, Consensus consensus) {
     }
 
     /// Returns whether a command only adds history records for reverted changes. The no-op [Change#nothing] is
-    /// also accepted. A queued history record is replaced with that no-op if a member turns out to run a version
-    /// that is too old for the record.
+    /// also accepted, because it replaces such a record if some member's Lockstep version is too old to read the
+    /// record.
     static boolean changesNoEntry(Bytes command) {
         return CommandCodec.decode(command).orElse(null) instanceof Command.Propose(Proposal proposal)
                 && proposal.changes().stream()

@@ -80,8 +80,9 @@ record Replication(
                 transfer,
                 log,
                 members.formats()::encode);
-        // The replica and the watch refer to each other. The replica therefore gets the watch through a future.
-        // This is safe, because neither object calls the other before both have started.
+        // The replica and the inotify watch need references to each other. The replica therefore gets the
+        // watch through a future. This is safe, because neither object calls the other before both have
+        // started.
         CompletableFuture<FolderWatch> later = new CompletableFuture<>();
         FolderReplica replica = replica(run, storage.stores(), link, later::resultNow);
         FolderWatch watch = life.add(FolderWatch.open(

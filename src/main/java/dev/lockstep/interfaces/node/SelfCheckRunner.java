@@ -134,7 +134,7 @@ final class SelfCheckRunner implements AutoCloseable {
                 .toList();
     }
 
-    /// Lets the self-check list and verify the old file versions in the history.
+    /// Gives the periodic self-check access to the old file versions in the history, so that it can verify them.
     private final class Old implements OldContentCheck {
         private final ContentStore contents;
 

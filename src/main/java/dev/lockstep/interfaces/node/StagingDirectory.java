@@ -16,15 +16,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The directory that contains a node's staged files and old versions. The node moves these files into and out of
-/// the folder by renaming them. The files are stored in the state directory if renames between the state
-/// directory and the folder are possible. Otherwise they are stored in the directory [FolderRoot#HIDDEN] inside
-/// the folder.
+/// The directory that contains a node's staged files (new file contents that are not in the folder yet) and old
+/// file versions. The node moves these files into and out of the folder by renaming them. The files are stored in
+/// the state directory if renames between the state directory and the folder are possible. Otherwise they are
+/// stored in the directory [FolderRoot#HIDDEN] inside the folder.
 ///
 /// @param root the state directory or the folder
 record StagingDirectory(FolderRoot root, RelativePath directory) {
-    /// Chooses the staging directory. The directory of the previous run is kept, unless its files can no longer
-    /// be renamed into the folder. In that case [#takeFrom] moves the files to the new staging directory.
+    /// Chooses the staging directory. The node normally keeps the directory from its previous run. If files can
+    /// no longer be renamed from that directory into the folder, the node chooses a new directory, and
+    /// [#takeFrom] moves the files there.
     ///
     /// @throws StartRefused if the files would have to be moved from another disk, which may take a long time
     static StagingDirectory of(NodeConfig config, FolderRoot folder, FolderRoot home) throws IOException, StartRefused {

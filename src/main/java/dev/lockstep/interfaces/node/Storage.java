@@ -66,8 +66,8 @@ record Storage(FolderStores stores, NativeFolderRoot folder, StagingDirectory st
         return stores.contents();
     }
 
-    /// Checks that the opened folder has the marker that identifies it as a Lockstep folder. An earlier check has
-    /// read the marker by path, but the path may lead to a different directory by now.
+    /// Checks that the opened folder has the marker file that identifies it as a Lockstep folder. An earlier
+    /// check has read the marker by path, but the path may lead to a different directory by now.
     private static void requireMarker(NativeFolderRoot folder, NodeConfig config) throws IOException, StartRefused {
         if (!folder.isMarked()) {
             throw StartRefused.forNow("the Lockstep marker of the folder " + config.folder() + " disappeared while the"

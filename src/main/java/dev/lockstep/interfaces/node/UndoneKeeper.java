@@ -23,17 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Maintains the copies that a read-only node saves when it reverts (undoes) local changes. This class counts the
-/// copies, prunes them if `undone-age` is set, and logs summaries. It also fetches any missing base revision,
-/// which is the revision that the reverted change had modified. A single background thread calls [#round].
+/// copies, prunes them if `undone-age` is set, and logs summaries. It also fetches the base revision of a copy if
+/// this node lacks it. The base revision is the version of the file before the local change. A single background
+/// thread calls [#round].
 final class UndoneKeeper {
-    /// The node logs an error if the copies exceed this size or the file count below. The node does not delete
-    /// copies to stay within these limits.
+    /// The node logs an error if the saved copies of reverted files exceed this total size, or if there are more
+    /// than `FILES_MAX` copies. The node does not delete copies to stay within these limits.
     static final long BYTES_MAX = 1L << 30;
 
     static final long FILES_MAX = 100_000;
 
     private static final Duration PAUSE = Duration.ofSeconds(10);
-    /// The minimum ratio between the pause after a call of [#round] and the duration of that call.
+    /// The pause after a call of [#round] lasts at least this many times as long as the call itself.
     private static final int PAUSE_FACTOR = 200;
 
     private static final Duration SUMMARY_EVERY = Duration.ofMinutes(10);
@@ -47,11 +48,13 @@ final class UndoneKeeper {
     private final Fetcher bases;
     private final LongSupplier clock;
 
-    /// The base revisions of reverted files that this process has already fetched. A revision is fetched only
-    /// once. Otherwise the node would fetch it again whenever it is pruned from the history.
+    /// The base revisions that this process has already fetched. A base revision is the version of a file before
+    /// a reverted local change. Each revision is fetched only once, so that pruning it does not cause another
+    /// download.
     private final Set<Content.File> asked = new HashSet<>();
-    /// The base revisions that were missing in the previous call of [#round]. A revision is fetched only if it is
-    /// missing twice in a row, because it is also briefly missing while the node writes it back to the folder.
+    /// The base revisions (file versions before a reverted change) that this node lacked in the previous call of
+    /// [#round]. A revision is fetched only if it is missing in two consecutive calls, because a revision is also
+    /// briefly missing while the node writes it back to the folder.
     private Set<Content.File> lacking = Set.of();
 
     private long loggedChanges;

@@ -48,7 +48,7 @@ record WitnessedServers(PeerQuestions questions, ContentSearch search, Catalog c
     }
 
     /// Returns whether all servers have written the commits up to a log index to their folders. Always returns
-    /// false if there is only one server, because the witness then holds the second copy of each file.
+    /// false if there is only one server, because the witness must then keep its files as the only other copies.
     private boolean havePlaced(long logIndex) throws InterruptedException {
         Map<NodeId, Bytes> answers = questions.answers(
                 Barrier.PLACED, Bytes.utf8(logIndex + " " + PATIENCE.toMillis()), PATIENCE.plusSeconds(1));

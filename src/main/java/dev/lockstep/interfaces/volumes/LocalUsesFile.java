@@ -13,8 +13,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 
-/// Stores the list of this machine's volume mounts, which the code calls uses, in a local file. Only one process
-/// accesses the file. The file is not synced to disk, because no mount survives a reboot. Thread-safe.
+/// Stores the list of this machine's volume mounts in a local file. The code calls each mount a "use". Only one
+/// process accesses the file. The file is not synced to disk, because no mount survives a reboot. Thread-safe.
 final class LocalUsesFile {
     private final Path directory;
     private final Path file;

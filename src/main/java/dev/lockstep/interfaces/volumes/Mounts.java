@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Tracks which volumes are in use on this machine. A use is one mount of a volume by a container or pod. Each
-/// use is stored in a local file, so that a container can stop while the cluster is unavailable. Each use is also
-/// copied into the volume's replicated record, so that no other machine can remove the volume. Thread-safe.
+/// Tracks which volumes are in use on this machine. Each mount of a volume by a container or pod (called a "use")
+/// is stored in a local file, so that a container can stop while the cluster is unavailable. Each mount is also
+/// listed in the volume's replicated metadata file (its "record"), so that no other machine can remove the
+/// volume. Thread-safe.
 public final class Mounts {
     /// The minimum timeout when a mount waits for the files of a volume. A shorter timeout could expire before
     /// the other machines respond.
@@ -38,9 +39,9 @@ public final class Mounts {
         this.file = new LocalUsesFile(local);
     }
 
-    /// Records that this machine mounts a volume. Then waits until the files that the reachable machines have
-    /// saved in the volume have arrived on this machine. If the call fails, no mount is added. Calls with the
-    /// same `id` must not overlap.
+    /// Records that this machine mounts a volume. Then waits until this machine has the volume's latest files
+    /// from all reachable machines. If the call fails, no mount is added. Calls with the same `id` must not
+    /// overlap.
     ///
     /// @param mayBeStale whether to accept the possibly stale files on this machine if no majority is reachable
     /// @return the directory of the volume
@@ -75,8 +76,8 @@ public final class Mounts {
     }
 
     /// Writes this machine's mounts to the replicated record of the volume. The record is written even if it
-    /// already lists the mounts. An earlier compare-and-swap that removes one of them may still be in flight, and
-    /// the new write makes that compare-and-swap fail.
+    /// already lists the mounts. An earlier compare-and-swap that removes one of the mounts may still be in
+    /// flight. The new write makes that compare-and-swap fail.
     private void record(VolumeName name) throws IOException {
         VolumeRecords.repeat(name, () -> {
             Recorded read = records.read(name, Reading.AGREED).orElseThrow(() -> VolumeRefused.unknown(name));
@@ -129,11 +130,11 @@ public final class Mounts {
                         .equals(Set.copyOf(withOwnUses(volume, self).uses()));
     }
 
-    /// Returns a copy of `volume` in which the recorded mounts of this machine are replaced with the mounts from
-    /// the local list.
+    /// Returns a copy of `volume` with an updated list of mounts. The mounts of this machine are taken from the
+    /// local list, and the mounts of other machines are unchanged.
     ///
-    /// @param volume a volume that was read before this call. If a mount is recorded after that read, the
-    ///     caller's compare-and-swap fails instead of dropping the mount.
+    /// @param volume the volume as the caller has read it before this call. If a mount is added after that read,
+    ///     the caller's compare-and-swap fails, so the new mount is not lost.
     private Volume withOwnUses(Volume volume, String self) throws IOException {
         List<Use> uses = new ArrayList<>(volume.uses());
         uses.removeIf(use -> use.node().equals(self));

@@ -24,7 +24,8 @@ public interface NodeApi {
 
     record Child(String name, boolean isDirectory, String revision) {}
 
-    /// @param index the log index up to which every commit is in this folder, provided that `unsettled` is empty
+    /// @param index if `unsettled` is empty, all commits up to this log index have been written to the node's
+    ///     folder
     /// @param unsettled one line of text for each reason to keep waiting
     record Gathered(long index, List<String> unsettled) {}
 
@@ -57,8 +58,8 @@ public interface NodeApi {
     /// @return true if the directory does not exist afterwards
     boolean deleteDirectory(String path, String revision, long until) throws IOException;
 
-    /// Waits until this node has the changes that all nodes have made below `path`, as `lockstep sync --from-all`
-    /// does.
+    /// Waits until this node has received the changes below `path` from all other nodes, as `lockstep sync
+    /// --from-all` does.
     Gathered gather(String path, Duration patience) throws IOException;
 
     /// Restores the entries that a directory had at the log index `to`. Files that were created later are kept.

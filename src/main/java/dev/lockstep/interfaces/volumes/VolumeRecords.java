@@ -28,7 +28,7 @@ final class VolumeRecords {
     private static final int ATTEMPTS_MAX = 200;
 
     private final NodeApi node;
-    /// A cache of the record that [#all] last read for each volume.
+    /// Caches the metadata record of each volume, as [#all] last read it.
     private final Map<VolumeName, Recorded> listed = new ConcurrentHashMap<>();
 
     /// @param serial a counter of the writes to the record. The counter makes the content differ after every
@@ -36,13 +36,13 @@ final class VolumeRecords {
     ///     flight fails.
     /// @param wholeAt the log index just before a removal began to delete files; 0 if no deletion has begun
     record Recorded(Volume volume, String revision, long serial, long wholeAt) {
-        /// Returns the log index of the record's revision.
+        /// Returns the log index at which this revision of the volume's record was committed.
         long index() {
             return Long.parseLong(revision.substring(0, revision.indexOf('.')));
         }
     }
 
-    /// One attempt to change a record. Each attempt begins by reading the record.
+    /// One attempt to change the metadata record of a volume. Each attempt begins by reading the record.
     @FunctionalInterface
     interface Attempt {
         /// @return false if the attempt has to be repeated
@@ -69,8 +69,8 @@ final class VolumeRecords {
         return document.isEmpty() ? Optional.empty() : Optional.of(parse(name, document.get()));
     }
 
-    /// Returns all records, sorted by volume name. A damaged record is skipped, so that it does not affect other
-    /// volumes.
+    /// Returns the metadata records of all volumes, sorted by volume name. A damaged record is skipped, so that
+    /// it does not affect other volumes.
     List<Recorded> all(Reading reading) throws IOException {
         List<Recorded> all = new ArrayList<>();
         for (Map.Entry<VolumeName, String> one : revisions("", reading).entrySet()) {
@@ -111,7 +111,7 @@ final class VolumeRecords {
         return node.replace(path(volume.name()), Optional.empty(), text(volume, 1, 0));
     }
 
-    /// @return false if the record has changed since it was read
+    /// @return false if the volume's record has changed since it was read
     boolean replace(Recorded read, Volume next) throws IOException {
         return replace(read, next, next.state() == Volume.State.LIVE ? 0 : read.wholeAt());
     }

@@ -70,8 +70,8 @@ public final class Volumes {
         var _ = gather(name, GATHER_MAX);
     }
 
-    /// Makes the volume an ordered directory by adding a line to `.lockstepordered`. Call this before the first
-    /// file is written to the volume.
+    /// Enables ordered replication for the volume's directory, by adding a line to `.lockstepordered`. Call this
+    /// before the first file is written to the volume.
     public void order(VolumeName name) throws IOException {
         String list = OrderedDirectories.FILE.toString();
         String line = "/" + name.path() + "/";
@@ -189,7 +189,7 @@ public final class Volumes {
         var _ = gather(name, GATHER_MAX);
     }
 
-    /// Waits until this node's folder has the files that all reachable machines have saved in the volume.
+    /// Waits until this node's folder has the volume's latest files from all reachable machines.
     ///
     /// @return a log index at which all of these files are committed
     long gather(VolumeName name, Duration patience) throws IOException {

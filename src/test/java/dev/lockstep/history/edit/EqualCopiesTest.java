@@ -126,7 +126,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void oldConflictCopyIsDeletedAfterADayOfBeingIdentical() {
+    void oldConflictCopyIsDeletedAfterMatchingTheOriginalForADay() {
         edit("f", "one");
         String copy = conflict("f", "two");
         now = now.plus(Duration.ofDays(3));

@@ -91,7 +91,7 @@ final class ErasureTest {
         return plan;
     }
 
-    /// Returns the given contents that the catalog still refers to. The members would keep these contents.
+    /// Returns the given file contents that the catalog still refers to. The members would keep these contents.
     private List<String> recorded(String... texts) {
         RecordedContents recorded = new RecordedContents(catalog, MemoryIndexStore.scope());
         return Stream.of(texts)
@@ -182,7 +182,7 @@ final class ErasureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"old/sub/secret", "new/sub/secret", "new"})
-    void deletedFileIsErasedByEitherNameOfARenamedDirectory(String path) {
+    void erasureFindsADeletedFileUnderOldOrNewDirectoryName(String path) {
         save("old/sub/secret", "password");
         edited.delete("old/sub/secret", 2);
         edited.delete("old/sub", 2);
@@ -227,7 +227,7 @@ final class ErasureTest {
     }
 
     @Test
-    void confirmationOfAnEarlierErasureIsIgnored() {
+    void confirmingAnEarlierErasureDoesNotCompleteALaterErasure() {
         save("file", "one", "two");
         erase("file");
         HistoryCommand early = progress().confirmationBy(MEMBER);
@@ -239,7 +239,7 @@ final class ErasureTest {
     }
 
     @Test
-    void duplicateProposalWithFileContentMakesMembersEraseAgain() {
+    void erasureIsRepeatedIfAResentProposalContainsFileData() {
         edited.node = new NodeId("away");
         save("file", "password", "clean");
         erase("file");

@@ -31,7 +31,7 @@ final class ChangesTest {
     }
 
     @Test
-    void deepPathsShortenJournalPagesWithoutLosingRecords() {
+    void journalIsReadCompletelyInSmallerBatchesIfPathsAreLong() {
         for (int i = 1; i <= 300; i++) {
             edited.write("d/".repeat(1_000) + i, "text", i);
         }
@@ -52,7 +52,7 @@ final class ChangesTest {
     }
 
     @Test
-    void listOfDeletedFilesIsTruncatedIfPathsAreDeep() {
+    void listOfDeletedFilesIsTruncatedIfPathsAreVeryLong() {
         for (int i = 1; i <= 200; i++) {
             edited.write("d/".repeat(1_000) + i, "text", i);
             edited.delete("d/".repeat(1_000) + i, i);

@@ -15,8 +15,8 @@ final class NameSearchTest {
                 .toList();
     }
 
-    /// The search reads the names directory by directory. The ranking must follow the order of creation and not
-    /// that reading order.
+    /// Among equal names, the entry that was created first must rank first. The search reads the names directory
+    /// by directory, and that reading order must not affect the results.
     @Test
     void olderEntryRanksFirstIfNamesAreEqual() {
         for (String path : List.of("a/other", "b/report", "a/report", "a/reports")) {

@@ -37,7 +37,7 @@ final class PrunerTest {
     private static final Retention ALL = new Retention(Duration.ofDays(1), 1L << 40, 1_000);
     private static final int BLOCK = 4096;
     private static final Retention LOW_FLOOR = new Retention(Duration.ofDays(1), 2 * BLOCK, 2, true, true);
-    /// After this time, new contents may be pruned to free space, but have not reached `history-age` yet.
+    /// After this time, a new file version may be pruned to free space, but has not reached `history-age` yet.
     private static final Duration SOON = Duration.ofMinutes(10);
 
     @TempDir
@@ -68,9 +68,9 @@ final class PrunerTest {
         index = RocksIndexStore.open(directory.resolve("index"));
         disk = new SmallDisk(state, 1L << 40);
         store = new ContentStore(disk.root(), folder, new FolderIndex(index));
-        // File timestamps lag behind the clock by up to one kernel tick, so wait for the next tick. Otherwise, a
-        // new content could seem older than the `ContentStore`, and would be treated as left over from an earlier
-        // run.
+        // File timestamps lag behind the clock by up to one kernel tick, so wait for the next tick.
+        // Otherwise, a new file content could seem older than the `ContentStore`, and would be treated as
+        // left over from an earlier run.
         Instant opened = Instant.now();
         Path probe = directory.resolve("probe");
         Awaitility.await()
@@ -146,7 +146,7 @@ final class PrunerTest {
     }
 
     @Test
-    void nothingIsPrunedWithinTheLimits() throws IOException {
+    void nothingIsPrunedWhileTheHistoryIsWithinItsLimits() throws IOException {
         change("file", 5);
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 5 * BLOCK, 5));
         pruner.reclaimSpace(0);
@@ -157,7 +157,7 @@ final class PrunerTest {
     }
 
     @Test
-    void frequentlySavedFileDoesNotEvictADeletedFile() throws IOException {
+    void frequentSavesDoNotEvictADeletedFileFromHistory() throws IOException {
         change("contract", 0);
         delete("contract", 0);
         change("log", 200);
@@ -170,7 +170,7 @@ final class PrunerTest {
 
     /// A version is kept for its first minute in the history, no matter how often the file is saved.
     @Test
-    void recentVersionsDoNotEvictHigherRankedVersions() throws IOException {
+    void burstOfNewVersionsDoesNotEvictADeletedFileFromHistory() throws IOException {
         change("contract", 0);
         delete("contract", 0);
         change("log", 50);
@@ -184,7 +184,7 @@ final class PrunerTest {
     /// After a restart, the node cannot tell whether a pending proposal needs a recent version. Recent versions
     /// are therefore kept even if the disk is full.
     @Test
-    void deletedFileOutlastsFrequentSavesEvenAfterARestart() throws IOException {
+    void deletedFileStaysInHistoryDespiteFrequentSavesAndARestart() throws IOException {
         change("contract", 0);
         delete("contract", 0);
         change("log", 50);
@@ -222,7 +222,7 @@ final class PrunerTest {
     }
 
     @Test
-    void expiredVersionsArePrunedRegardlessOfRank() throws IOException {
+    void expiredVersionsArePrunedRegardlessOfRetentionRank() throws IOException {
         change("file", 2);
         later = Duration.ofDays(2);
         pruner(ALL).reclaimSpace(0);
@@ -261,8 +261,8 @@ final class PrunerTest {
         assertThat(kept("file", 3)).containsExactly(1);
     }
 
-    /// The oldest content must survive, because an entry at the end of the catalog still has to be written to the
-    /// folder with that content.
+    /// The oldest file content must not be pruned, because the node still has to write it to the folder. The
+    /// entry that needs it is at the end of the catalog.
     @Test
     void largeHistoryIsPrunedWithoutLoadingAllFileNames() throws IOException {
         int unranked = Pruner.PART_CONTENTS + 500;
@@ -285,7 +285,7 @@ final class PrunerTest {
     }
 
     @Test
-    void nothingIsRemovedWhileTheCatalogMayLackCommits() throws IOException {
+    void nothingIsPrunedUntilTheCatalogHasCaughtUp() throws IOException {
         change("file", 3);
         compared = new CompletableFuture<>();
         compared.completeExceptionally(new IOException("stopping"));
@@ -294,7 +294,7 @@ final class PrunerTest {
     }
 
     @Test
-    void limitsAreSuspendedWhileFsyncFails() throws IOException {
+    void historyLimitsAreSuspendedWhileFsyncFails() throws IOException {
         change("file", 3);
         isSyncingFailing = true;
         pruner(new Retention(Duration.ofDays(1), 0, 0)).reclaimSpace(0);
@@ -343,7 +343,7 @@ final class PrunerTest {
     }
 
     @Test
-    void deletedFolderThatFilledMostOfTheDiskIsKept() throws IOException {
+    void historyKeepsADeletedFolderThatFilledMostOfTheDisk() throws IOException {
         deleteWholeFolder(80);
         disk.sizeBytes = 100 * BLOCK;
         Pruner pruner = pruner(LOW_FLOOR);
@@ -376,7 +376,7 @@ final class PrunerTest {
     }
 
     @Test
-    void pruningIntermediateVersionsDoesNotShortenTheHistoryOfDeletions() throws IOException {
+    void deletionsRemainUndoableAfterIntermediateVersionsArePruned() throws IOException {
         edited.write("first", "first", startMillis - 3_600_000);
         change("log", 20);
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 1L << 40, 5));
@@ -413,7 +413,7 @@ final class PrunerTest {
     }
 
     @Test
-    void onlyCopyOfALastVersionIsNotPrunedToFreeSpace() throws IOException {
+    void newestOldVersionIsNotPrunedIfNoOtherServerHasACopy() throws IOException {
         isOnlyHolder = true;
         change("file", 20);
         disk.sizeBytes = 23 * BLOCK;
@@ -436,7 +436,7 @@ final class PrunerTest {
     }
 
     @Test
-    void fullDiskDoesNotEvictContentForAPendingProposal() throws IOException {
+    void fileDataOfAPendingProposalIsKeptOnAFullDisk() throws IOException {
         Bytes counted = Bytes.utf8("c".repeat(4 * BLOCK));
         receive(counted);
         store.staged().moveToHistory(Digest.of(counted));
@@ -457,7 +457,7 @@ final class PrunerTest {
     // --- copies ---
 
     @Test
-    void fullHistoryAcceptsOnlyCopiesThatOutrankAStoredVersion() throws IOException {
+    void fullHistoryFetchesOnlyMoreValuableVersionsFromPeers() throws IOException {
         change("log", 50);
         edited.write("contract", "signed", nextMillis());
         edited.delete("contract", nextMillis());

@@ -27,7 +27,7 @@ final class RetentionRankTest {
         return contents.stream().map(worth::get).toList();
     }
 
-    /// Returns the ranks of the versions that [#changeOften] has written.
+    /// Returns the retention ranks of the versions that [#changeOften] has written.
     private List<Long> worth(String name, int versions, long nowMillis) {
         return worth(IntStream.range(0, versions).mapToObj(i -> name + " " + i).toList(), nowMillis);
     }
@@ -56,7 +56,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void highlyRankedVersionsBecomeSparserWithAge() {
+    void olderVersionsAreRetainedAtWiderIntervals() {
         changeOften("log", 1_000);
         long now = START + minutes(1_000);
         List<Long> worth = worth("log", 999, now);
@@ -84,7 +84,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void newestOldVersionStillRanksHigherAfterAChmod() {
+    void chmodDoesNotDemoteThePreviousVersionOfAFile() {
         edited.write("file", "one", START);
         edited.write("file", "two", START + minutes(1));
         edited.write("file", "three", START + minutes(2));
@@ -121,7 +121,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void appendedVersionInheritsTheRankOfTheShorterVersion() {
+    void appendedFileHasTheSameRankAsItsPreviousVersion() {
         edited.write("log", "one", START);
         edited.write("log", "one, two", START + minutes(1));
 
@@ -129,7 +129,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void unfinishedVersionRanksLowUnlessAppendedToACompleteVersion() {
+    void partlyWrittenVersionRanksLowUnlessItExtendsACompleteVersion() {
         edited.write("dump", "monday", START);
         edited.write("dump", "tue", START + minutes(1), Change.Mark.UNFINISHED);
         edited.write("dump", "tuesday", START + minutes(2), Change.Mark.GROWN);
@@ -156,7 +156,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void laterDeletionRanksHigherEvenForAShortLivedFile() {
+    void mostRecentlyDeletedFileRanksHigherRegardlessOfFileAge() {
         edited.write("old", "old", START - minutes(1_000_000));
         edited.delete("old", START);
         edited.write("new", "new", START + 1);

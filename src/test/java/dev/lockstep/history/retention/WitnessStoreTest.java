@@ -67,7 +67,7 @@ final class WitnessStoreTest implements WitnessStore.Servers {
     }
 
     @Test
-    void witnessKeepsContentUntilAllServersConfirmACopyTwice() throws Exception {
+    void witnessKeepsFileDataUntilEveryServerHasReportedItTwice() throws Exception {
         assertThat(isKeptAfter(2 * WitnessStore.ROUNDS_MAX)).isTrue();
         haveIt = true;
         assertThat(isKeptAfter(1)).isTrue();

@@ -95,8 +95,8 @@ final class RewindTest {
             }
         }
 
-        /// @param othersEvery other nodes make one concurrent change per this many changes of the rewind, on
-        ///     average; 0 for no concurrent changes
+        /// @param othersEvery the average number of rewind changes between two concurrent changes by other
+        ///     nodes; 0 for no concurrent changes
         private List<RewindResult.Left> rewind(long to, int othersEvery) {
             return rewind(to, null, othersEvery);
         }

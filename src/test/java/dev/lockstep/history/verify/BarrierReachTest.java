@@ -64,7 +64,7 @@ final class BarrierReachTest {
     }
 
     @Test
-    void syncReportsUnqueriedServersAsStillJoining() {
+    void syncListsServersThatWereStillJoiningTheCluster() {
         Member witness = member(3);
         Member promoted = member(4);
         Member learner = member(5);

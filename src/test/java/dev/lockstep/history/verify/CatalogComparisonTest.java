@@ -46,7 +46,7 @@ final class CatalogComparisonTest {
     }
 
     @Test
-    void replayingTheLogRecordsNoDigests() throws IOException {
+    void noDigestsAreStoredDuringLogReplay() throws IOException {
         catalog.advance(EVERY + 5);
         comparison.applied(EVERY);
         assertThat(same()).isEmpty();

@@ -29,8 +29,8 @@ final class FolderAuditTest {
     @TempDir
     Path folder;
 
-    /// A separate lookup for each file would be slow. It would also flush the caches of the folder index, on
-    /// which the control loop depends.
+    /// A separate folder index lookup for each file would be slow. It would also evict the data that the control
+    /// loop needs from the caches of the folder index.
     @ParameterizedTest
     @ValueSource(ints = {300, 3_000})
     void folderIsComparedInPagesWithoutALookupForEachFile(int files) throws IOException {

@@ -145,7 +145,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void damagedFileIsFoundAutomaticallyOncePerInterval() throws Exception {
+    void periodicCheckFindsADamagedFileAndRunsOncePerInterval() throws Exception {
         write("rotten", "c0ntent", "content");
         work();
         assertThat(damaged).as("the node has only just started").isEmpty();

@@ -90,7 +90,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void diskSyncAfterACleanShutdownDoesNotTriggerRecovery() throws Exception {
+    void shutdownStillCountsAsCleanAfterALateDiskSync() throws Exception {
         assertThat(next("two", before.ended().synced(8, 80)).isRecovering()).isFalse();
     }
 
@@ -175,8 +175,8 @@ final class RunRecordTest {
         assertThat(next("two", recovering.synced(9, 90)).isRecovering()).isFalse();
     }
 
-    /// Simulates a node start after a power loss. Returns the end of the period in which the node assumes that
-    /// writes were lost.
+    /// Simulates a node start after a power loss. The node then assumes that the writes up to some point in time
+    /// may be lost. Returns that point in time.
     ///
     /// @param bootMillis the boot time according to the machine's current clock
     private long lossMillis(long bootMillis) throws IOException {
@@ -216,7 +216,7 @@ final class RunRecordTest {
 
     /// Changes that a user makes after the node has exited are edits, not lost writes.
     @Test
-    void onlyWritesBeforeADiskFailureAreTreatedAsLost() throws Exception {
+    void writesAfterADiskFailureAreNotTreatedAsLost() throws Exception {
         before.doubted().write(new DurableFiles(), config.state());
         FileTime failed = FileTime.fromMillis(before.syncedMillis() + 5_000);
         Files.setLastModifiedTime(config.state().resolve("run"), failed);
@@ -226,7 +226,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void runRecordSurvivesWritingAndReading() throws Exception {
+    void savedRunRecordIsReadBackUnchanged() throws Exception {
         assertThat(RunRecord.read(home)).isEmpty();
         before.write(new DurableFiles(), home);
         assertThat(RunRecord.read(home)).contains(before);

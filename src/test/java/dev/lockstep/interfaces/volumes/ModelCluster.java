@@ -34,8 +34,8 @@ final class ModelCluster {
     private final Path folder;
     /// The catalog at each log index.
     private final List<NavigableMap<String, Entry>> log = new ArrayList<>(List.of(new TreeMap<>()));
-    /// `late` contains the changes that will still take effect although their request has failed. `saved`
-    /// contains the files that were saved but are not committed yet.
+    /// `late` contains the changes that will still take effect, although their request has failed. The next
+    /// field, `saved`, contains the files that were saved but are not committed yet.
     private final List<Runnable> late = new ArrayList<>();
 
     private final List<String> saved = new ArrayList<>();

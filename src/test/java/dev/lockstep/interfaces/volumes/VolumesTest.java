@@ -109,8 +109,9 @@ final class VolumesTest {
         void run() throws IOException;
     }
 
-    /// Starts the operation `stalled`, and pauses it at the scheduling point with the number `point`. During the
-    /// pause, runs the operation `between` to completion.
+    /// Starts the operation `stalled`, and pauses it at one of the points where `ModelCluster` allows a thread
+    /// switch. The parameter `point` selects that point by number. During the pause, runs the operation `between`
+    /// to completion.
     ///
     /// @return false if `stalled` finished before it reached that point
     private boolean interleave(int point, Operation stalled, Operation between) throws IOException {
@@ -144,7 +145,7 @@ final class VolumesTest {
     }
 
     @Test
-    void delayedMountCleanupKeepsTheMountOfARestartedContainer() throws IOException {
+    void slowCleanupDoesNotForgetTheMountOfARestartedContainer() throws IOException {
         mount(false);
         there.release(NAME, "id");
         for (int point = 0; interleave(point, there::reconcile, () -> mount(false)); point++) {

@@ -22,7 +22,8 @@ public final class DiskPermissions implements AutoCloseable {
         this.machine = NativeFolderRoot.open(Path.of("/"));
     }
 
-    /// Returns whether some user may list or enter `directory`, but may not enter the directory `above`.
+    /// Returns whether the permissions of `above` lock a user out of `directory`. This is the case if the user
+    /// may list or enter `directory`, but may not enter `above`.
     public boolean isBarrier(Path above, Path directory) throws IOException {
         Stamp open = stamp(directory);
         Stamp closed = stamp(above);
@@ -30,8 +31,8 @@ public final class DiskPermissions implements AutoCloseable {
                 || users.isAnybodyOnlyIn(open, LocalUsers.SEARCH, closed, LocalUsers.SEARCH);
     }
 
-    /// Returns whether some user may read or enter `one` but not `other`. Both paths must be of the same file
-    /// type.
+    /// Returns whether some user may read or enter the path `one`, but not the path `other`. Both paths must be
+    /// of the same file type.
     public boolean isMorePermissive(Path one, Path other) throws IOException {
         Stamp open = stamp(one);
         Stamp closed = stamp(other);
@@ -42,7 +43,8 @@ public final class DiskPermissions implements AutoCloseable {
 
     /// Copies the permission bits and the access control lists from one file or directory to another.
     ///
-    /// @return false if the file system of `to` cannot store the lists, so that `to` received fewer permissions
+    /// @return false if the file system of `to` cannot store access control lists, so that `to` received fewer
+    ///     permissions
     public boolean copy(Path from, Path to) throws IOException {
         return LocalUsers.allowLike(stamp(from), machine.rights(inMachine(to), stamp(to)));
     }

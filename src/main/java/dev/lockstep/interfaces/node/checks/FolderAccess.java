@@ -301,8 +301,8 @@ public final class FolderAccess implements AutoCloseable {
                 if (now != null && now.owner() != user) {
                     return refused(whole, now);
                 }
-                // The entry is not on disk yet, so the sticky bit is enforced with the owner that the catalog
-                // records for the entry.
+                // The parent directory has the sticky bit, so only the entry's owner may delete the entry.
+                // The entry is not on disk yet, so its owner is taken from the catalog.
                 if (now == null
                         && agreed.isPresent()
                         && !isOwner(user, agreed.get().attributes())) {

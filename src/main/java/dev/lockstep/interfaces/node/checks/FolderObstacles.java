@@ -41,8 +41,8 @@ public final class FolderObstacles implements LocalObstacles {
                     .map(rule -> path + " is ignored by line " + rule.line() + " of " + IgnoreRules.FILE
                             + ": choose another name, or change that line");
         } catch (IOException unreadable) {
-            // The scan reports the read error, and the file is not written to the folder until the error is
-            // fixed.
+            // A read error is not an obstacle here. The folder scan reports the error, and the node does not
+            // write the new file to the folder until the error is fixed.
             return Optional.empty();
         }
     }

@@ -124,8 +124,8 @@ public final class IgnoreCheck {
         return new GeneratedFiles(IgnoreRules.read(folder, GeneratedFiles.FILE));
     }
 
-    /// Returns `others`, followed by one problem for each ineffective line in `.lockstepignore`,
-    /// `.lockstepgenerated` and `.lockstepordered`.
+    /// Returns a copy of the list `others`, with one problem appended for each line that has no effect in
+    /// `.lockstepignore`, `.lockstepgenerated` or `.lockstepordered`.
     public List<PathProblem> after(List<PathProblem> others) {
         List<PathProblem> all = new ArrayList<>(others);
         for (Name file : List.of(IgnoreRules.FILE, GeneratedFiles.FILE, OrderedDirectories.FILE)) {

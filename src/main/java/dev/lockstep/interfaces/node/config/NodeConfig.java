@@ -147,9 +147,9 @@ public record NodeConfig(
         }
         Path beside = parent.resolve(".lockstep").resolve(name);
         Path apart = apart().resolve("lockstep").resolve(name);
-        // If the folder's state is already in the fallback directory (`apart`), keep using that directory, even
-        // if the folder's parent has become writable. The folder's marker shows whether the state in that
-        // directory belongs to this folder or to another folder with the same name.
+        // If the folder's state is already in the fallback directory (`apart`), keep using that directory,
+        // even if the folder's parent has become writable. The marker file in the folder shows whether the
+        // state in that directory belongs to this folder or to another folder with the same name.
         boolean isUsed = FolderMarker.isIn(whole) && Files.exists(apart) && !FolderMarker.isOfAnotherNode(whole, apart);
         boolean isApart = isUsed || !DirectoryAccess.isFull(existing(beside));
         return isApart && !Files.exists(beside) ? apart : beside;

@@ -6,8 +6,8 @@ import java.util.Deque;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Computes the progress of a node that is catching up, from the totals of the catalog and of the folder.
-/// Estimates the remaining time with a moving average. Thread-safe.
+/// Computes the progress of a node that is catching up, by comparing the number and size of the files in the
+/// folder with the catalog. Estimates the remaining time with a moving average. Thread-safe.
 public final class CatchUpProgress {
     /// The overhead per file in the time estimate. Writing one file to the folder is assumed to take as long as
     /// transferring this number of bytes.
@@ -34,8 +34,8 @@ public final class CatchUpProgress {
         this.clock = clock;
     }
 
-    /// @param toPlace the number of known entries whose current revision is not in the folder yet; the totals
-    ///     alone would count an outdated file as done
+    /// @param toPlace the number of catalog entries whose current revision is not in the folder yet. Without this
+    ///     number, an outdated file in the folder would count as done
     public synchronized CatchUpStatus of(Totals catalog, Totals folder, long toPlace) {
         Totals done = new Totals(
                 Math.clamp(catalog.files() - toPlace, 0, Math.min(folder.files(), catalog.files())),
@@ -46,8 +46,8 @@ public final class CatchUpProgress {
 
     private @Nullable Long secondsLeft(long done, long total) {
         long nowNanos = clock.getAsLong();
-        // Restart the measurement until the first data arrives. Otherwise the initial wait for the log or for a
-        // snapshot would lower the measured rate.
+        // Until the first file data arrives, keep discarding the first sample. Otherwise the initial wait for
+        // the Raft log or for a snapshot would lower the measured transfer rate.
         if (samples.size() == 1 && samples.getFirst().cost() >= done) {
             samples.clear();
         }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /// How far back the history of a node reaches, as the API returns it. [HistoryReach] explains the timestamps.
 ///
-/// @param prunedEarlyBy the name of the [HistoryLimit] that caused the last version of a file to be pruned before
-///     it reached the age limit; null if this has not happened
+/// @param prunedEarlyBy the name of the [HistoryLimit] that forced this node to prune the newest old version of
+///     some file before `history-age`; null if this has not happened
 /// @param erasing the members that have not finished an erasure
 public record HistoryStatus(
         long completeSince, long deletedSince, @Nullable String prunedEarlyBy, List<String> erasing) {

@@ -11,7 +11,8 @@ import dev.lockstep.history.retention.HolderCount;
 /// @param isCounting whether the count is still in progress after a start of the node or a membership change
 /// @param none the number of files whose content is not stored on any voter
 public record HolderStatus(long tooFew, boolean isLasting, boolean isCounting, long none) {
-    /// The status of a witness, which does not count file contents.
+    /// The status that a witness (a voter without a folder) reports. A witness does not count under-replicated
+    /// file contents.
     public static final HolderStatus OF_WITNESS = new HolderStatus(0, false, false, 0);
 
     public static HolderStatus of(HolderCount count) {

@@ -5,8 +5,8 @@ import java.util.function.LongSupplier;
 
 /// Decides whether a load balancer should send requests to this server. Thread-safe.
 public final class Readiness {
-    /// How long a server remains ready without a leader. This is longer than an election, so that the load
-    /// balancer does not remove all servers whenever the leader stops.
+    /// How long a server remains ready without a leader. This time is longer than an election. Otherwise the load
+    /// balancer would remove all servers whenever the leader stops.
     private static final long ELECTION_NANOS = Duration.ofSeconds(5).toNanos();
     /// In a cluster of two voters, a starting server waits this long for the other voter before it reports itself
     /// as ready. The other voter may have newer files.

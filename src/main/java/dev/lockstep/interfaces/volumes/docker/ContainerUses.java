@@ -17,13 +17,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Keeps the recorded volume mounts of this machine consistent with the containers that are running on the
-/// machine. A recorded mount is called a use.
+/// machine. The code calls a recorded mount a "use".
 ///
 /// Counting the mount and unmount calls of the Docker engine is not enough. These calls do not name the
 /// container, `docker cp` reuses a mount id, and an engine that was killed never unmounts. A mount call therefore
-/// creates only a provisional use. Once a container has mounted the directory, a use for that container replaces
-/// the provisional use and lasts as long as the container. No method of this class waits for the node.
-/// Thread-safe.
+/// records only a provisional mount. Once a container has mounted the directory, the provisional mount is
+/// replaced with a mount that names the container. That mount remains recorded until the container stops. No
+/// method of this class waits for the node. Thread-safe.
 final class ContainerUses {
     private static final String CONTAINER = "container-";
     /// The longest expected time between a mount call and the start of its container on a busy machine.
@@ -35,8 +35,8 @@ final class ContainerUses {
     /// The ids of the mount calls that have not been answered yet. Guarded by `this`.
     private final Set<String> unanswered = new HashSet<>();
 
-    /// The recorded mounts of newly found containers. A mount is removed from this set once it has replaced the
-    /// provisional entry of a Docker mount call. Guarded by `this`.
+    /// The mounts of recently discovered containers that have not been matched with a mount call from Docker yet;
+    /// see [#replaceProvisional]. Guarded by `this`.
     private final Set<Held> unmatched = new HashSet<>();
 
     private final AtomicBoolean hasChanged = new AtomicBoolean();
@@ -48,8 +48,8 @@ final class ContainerUses {
         this.folder = folder;
     }
 
-    /// Marks a mount call as in progress. Until [#endMount] is called, the provisional mount that this call
-    /// records is not replaced with the mount of a running container.
+    /// Marks a mount call from Docker as in progress. Such a call records a provisional mount. That mount is not
+    /// matched with a running container until [#endMount] is called.
     synchronized void beginMount(String id) {
         unanswered.add(id);
     }
@@ -65,8 +65,9 @@ final class ContainerUses {
         release(name, id);
     }
 
-    /// Forgets the Docker mount calls for the selected volumes that have no running container yet. Call this when
-    /// it is known that the engine will not start these containers.
+    /// Removes the provisional mounts of the selected volumes. These are the mounts that Docker has requested,
+    /// but whose containers are not running yet. Call this when it is certain that Docker will not start these
+    /// containers.
     synchronized void abandon(Predicate<VolumeName> volumes) throws IOException {
         compare();
         for (Held use : provisional()) {
@@ -132,12 +133,13 @@ final class ContainerUses {
         hasChanged.set(true);
     }
 
-    /// Removes the provisional entries that Docker's mount calls created for a volume, once the containers are
-    /// running.
+    /// Removes the provisional mounts of a volume once their containers are running. Each mount call from Docker
+    /// records one provisional mount.
     ///
-    /// A mount call does not name its container, so this method compares numbers. If the new containers have at
-    /// least as many mounts as there are provisional entries, all these entries are removed. Otherwise each entry
-    /// remains until Docker sends the matching unmount call.
+    /// A mount call does not name its container, so this method can only compare two counts. It counts the
+    /// provisional mounts, and the real mounts in the containers that were discovered since the last match. If
+    /// there are at least as many real mounts, all provisional mounts are removed. Otherwise each provisional
+    /// mount remains until Docker sends its unmount call.
     private void replaceProvisional(VolumeName name, Map<String, Long> running) throws IOException {
         Predicate<Held> isOfVolume = use -> use.name().equals(name);
         List<Held> waiting = provisional().stream().filter(isOfVolume).toList();

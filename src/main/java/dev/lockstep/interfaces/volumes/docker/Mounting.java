@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// Handles one mount call of the Docker engine, and waits until this machine has the files of the volume. Used by
 /// a single thread.
 ///
-/// The engine copies the files of the image into a volume that it finds empty. If several machines did this
+/// The engine copies the files of the image into a volume if the volume is empty. If several machines did this
 /// simultaneously, they would overwrite each other's files and start containers on an incomplete copy. Only one
 /// machine at a time may therefore mount an empty volume. The lock is the one-bit mutual exclusion algorithm of
 /// Burns and Lamport. A machine sets its bit by adding a special mount entry to the replicated record of the
@@ -69,8 +69,8 @@ final class Mounting {
                     .map(Use::node)
                     .findFirst();
             if (self.isEmpty()) {
-                // The volume was mounted without a majority (`staleStart`). The mount is not in the replicated
-                // record, so the machines cannot lock the empty volume.
+                // The volume was mounted without a quorum, which the option `staleStart` allows. Locking the
+                // empty volume requires a replicated write, so the mount continues without the lock.
                 return;
             }
             Predicate<Use> hasPrecedence = use -> use.node().compareTo(self.get()) < 0;

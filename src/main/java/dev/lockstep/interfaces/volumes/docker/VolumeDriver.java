@@ -59,8 +59,9 @@ final class VolumeDriver {
         return name;
     }
 
-    /// Forgets all Docker mount calls that have no running container. A Docker engine activates the plug-in once,
-    /// before its first mount call. Any earlier mount call therefore came from an engine that has exited.
+    /// Forgets the earlier mount calls from Docker whose containers are not running. A Docker engine activates
+    /// the plug-in once, before its first mount call. Any earlier mount call therefore came from an engine that
+    /// has exited.
     void activate() throws IOException {
         uses.abandon(_ -> true);
     }
@@ -86,8 +87,8 @@ final class VolumeDriver {
         }
     }
 
-    /// Removes a volume. The engine calls this only if none of its containers uses the volume, so any earlier
-    /// mount call without a running container can be forgotten.
+    /// Removes a volume. The Docker engine calls this only if none of its containers uses the volume. This method
+    /// therefore also forgets the volume's earlier mount calls whose containers are not running.
     void remove(VolumeName name) throws IOException, InterruptedException {
         uses.abandon(name::equals);
         var _ = within(SHORT_CALL_MAX, "removing the volume " + name, () -> {

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Finds the Docker volumes whose directory and record are in this machine's folder. Reads the disk directly, so
-/// it works while the node is down.
+/// Finds the Docker volumes whose directory and metadata file are both in this machine's folder. Reads the disk
+/// directly, so it works while the node is down.
 record VolumesOnDisk(Path folder) {
     private static final String RECORD_ENDING = ".json";
 

@@ -86,10 +86,10 @@ record BindMounts(Path scratch) {
                 .findFirst();
     }
 
-    /// Bind-mounts `source` at `target`. Setting restrictions requires a remount, and a remount does not
-    /// propagate to other namespaces. The restrictions are therefore set on a temporary mount in the scratch
-    /// directory, and that temporary mount is then bound to the target. The new mount also keeps the restrictions
-    /// of the source.
+    /// Bind-mounts `source` at `target`. Setting restrictions (mount options such as read-only) requires a
+    /// remount, and a remount does not propagate to other namespaces. The restrictions are therefore set on a
+    /// temporary mount in the scratch directory, and that temporary mount is then bound to the target. The new
+    /// mount also keeps the restrictions of the source.
     void bind(Path source, Path target, Set<Restriction> restrictions) throws IOException {
         Path between = Files.createTempDirectory(scratch, "mount").toRealPath();
         try {

@@ -72,8 +72,8 @@ record Claim(JsonNode object) {
                 object.at("/metadata/creationTimestamp").asString(""));
     }
 
-    /// Returns the requested access modes. ReadWriteMany comes first, because the kubelet mounts with the first
-    /// mode.
+    /// Returns the requested access modes. ReadWriteMany comes first, because the kubelet uses the first mode in
+    /// the list to mount the volume.
     List<String> accessModes() {
         return SHARED_MODES.stream().filter(askedModes()::contains).toList();
     }

@@ -5,8 +5,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Removes the members whose Kubernetes Node objects were deleted. A member that has never run as a pod, such as
-/// a reader for backups, has no Node object and is kept.
+/// Removes the Lockstep cluster members whose Kubernetes Node objects were deleted. A member that has never run
+/// as a pod, such as a read-only node for backups, has no Node object and is kept.
 record DeletedNodes(KubernetesApi api, PodNode node) {
     private static final Logger log = LoggerFactory.getLogger(DeletedNodes.class);
 

@@ -17,10 +17,10 @@ import tools.jackson.databind.JsonNode;
 /// `lockstep up --join-only`. The file `found` exists on only one machine, which then runs `lockstep init`. Used
 /// by a single thread.
 ///
-/// The founder is the first machine that writes its ticket, a random number, into the [ClusterSecret]. A machine
-/// may write its ticket only after all pods have registered their machines in the Secret as having no state. In
-/// addition, no PersistentVolume of an earlier cluster may exist, because the Secret of that cluster may have
-/// been deleted.
+/// The founder is the first machine that writes its ticket (a random identifier) into the [ClusterSecret]. A
+/// machine may write its ticket only after every pod has confirmed in the Secret that its machine has no Lockstep
+/// state. In addition, no PersistentVolume of an earlier cluster may exist, because the Secret of that cluster
+/// may have been deleted.
 ///
 /// The founder keeps its ticket on its own disk until the cluster is created, and then deletes the ticket. A
 /// founder that later loses its state therefore joins the cluster like any other machine.
@@ -48,7 +48,7 @@ final class Formation {
         this.handed = handed;
     }
 
-    /// @return a one-line reason for the user why this machine is not a member yet; empty if it is a member
+    /// @return one line that tells the user why this machine is not a cluster member yet; empty if it is a member
     Optional<String> round() throws IOException, InterruptedException {
         if (node.hasBeenMember()) {
             Files.deleteIfExists(handed.resolve("found"));

@@ -122,8 +122,9 @@ final class KubeletSocket implements AutoCloseable {
         return NOTHING;
     }
 
-    /// Creates the Identity service. `Probe` succeeds even while the Lockstep node is down. Unmounting works
-    /// without the node, and a restart of the driver after a failed probe would not start the node.
+    /// Creates the Identity service. `Probe` succeeds even while the Lockstep node is down. A failed probe would
+    /// only restart the driver, which does not help the node. The driver can also still unmount volumes without
+    /// the node.
     private static ServerServiceDefinition identity(String version) {
         Csi.GetPluginInfoResponse plugin = Csi.GetPluginInfoResponse.newBuilder()
                 .setName(KubernetesDriver.NAME)

@@ -50,8 +50,8 @@ public final class KubernetesApi implements AutoCloseable {
         }
 
         /// Returns whether the response says that the requested object does not exist. A proxy or an unknown
-        /// resource type can also cause a 404. The result is false for such a response, which is recognized by
-        /// the missing object name in its body.
+        /// resource type can also cause a 404. The body of such a response does not name the object, and this
+        /// method then returns false.
         boolean isMissing(String path) {
             return status == HttpURLConnection.HTTP_NOT_FOUND
                     && path.endsWith("/" + body.at("/details/name").asString(""));

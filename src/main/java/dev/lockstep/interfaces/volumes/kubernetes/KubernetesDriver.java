@@ -113,8 +113,9 @@ public final class KubernetesDriver implements AutoCloseable {
         return OFTEN;
     }
 
-    /// Makes the recorded mounts match the mounts in the kernel. Existing mounts are first added to the local
-    /// list. Otherwise the final step would remove them from the replicated volume records.
+    /// Makes the replicated volume records match the mounts in the kernel. The first call also adds the kernel's
+    /// existing mounts to this machine's local list of mounts. Otherwise `uses.reconcile()` would remove these
+    /// mounts from the volume records.
     private Duration reconcile() throws IOException, InterruptedException {
         mounts.releaseUnmounted();
         if (!hasAdopted) {

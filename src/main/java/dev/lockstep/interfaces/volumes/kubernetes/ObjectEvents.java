@@ -8,9 +8,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Writes the Kubernetes Events that `kubectl describe` shows. An object gets at most one Event for each reason
-/// in each period of ten minutes. The name of an Event contains the number of the period, so the driver on
-/// another machine cannot add a duplicate. Used by a single thread.
+/// Writes the Kubernetes Events that `kubectl describe` shows. Time is divided into numbered periods of ten
+/// minutes. In each period, an object gets at most one Event per reason. The name of an Event contains the period
+/// number, so the driver on another machine cannot add a duplicate. Used by a single thread.
 final class ObjectEvents {
     /// The interval at which an Event is repeated. Events have to be repeated because Kubernetes deletes them
     /// after an hour.
@@ -18,8 +18,8 @@ final class ObjectEvents {
 
     private final KubernetesApi api;
     private final InstantSource clock;
-    /// The Events that were already written in the current period. The key is the name of the Event, and the
-    /// value is the number of the period.
+    /// The Events that were already written in the current ten-minute period. The key is the name of the Event,
+    /// and the value is the number of the period.
     private final Map<String, Long> written = new HashMap<>();
 
     ObjectEvents(KubernetesApi api, InstantSource clock) {

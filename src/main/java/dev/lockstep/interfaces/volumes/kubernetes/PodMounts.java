@@ -21,9 +21,9 @@ import org.apache.ratis.thirdparty.io.grpc.StatusException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Mounts volumes for the pods on this machine. A mount is recorded before the kernel creates it, and the entry
-/// is removed only after the unmount. The target path serves as the id of the recorded mount. Thread-safe: a call
-/// is refused while another call for the same target is in progress.
+/// Mounts volumes for the pods on this machine. A mount is added to the list in `Mounts` before the kernel
+/// creates it, and is removed from the list only after the unmount. The target path serves as the id of the
+/// recorded mount. Thread-safe: a call is refused while another call for the same target is in progress.
 final class PodMounts {
     private static final Logger log = LoggerFactory.getLogger(PodMounts.class);
 

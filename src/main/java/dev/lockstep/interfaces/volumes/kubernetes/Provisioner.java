@@ -102,9 +102,9 @@ final class Provisioner {
         }
     }
 
-    /// Creates the volume for a claim, but fails if that volume was created and removed earlier. This happens if
-    /// another machine's driver has provisioned the claim and the claim has been deleted since this driver listed
-    /// it. Creating the volume again would prevent the removed files from being restored.
+    /// Creates the volume for a claim, but fails if that volume was already removed. This driver's list of claims
+    /// may be stale: another driver may have provisioned the claim, and the user may have deleted it since.
+    /// Creating the volume again would make it impossible to restore the removed files.
     private void create(VolumeName volume, Claim claim) throws IOException {
         if (volumes.find(volume).filter(one -> one.state() != Volume.State.LIVE).isPresent()) {
             throw new IOException(

@@ -25,7 +25,7 @@ final class RolloutGate {
         this.name = name;
     }
 
-    /// @return a one-line reason for the user why the rollout has to wait; empty if the rollout may continue
+    /// @return one line that tells the user why the rolling update has to wait; empty if the update may continue
     Optional<String> obstacle() throws InterruptedException {
         try {
             return ask();

@@ -27,7 +27,7 @@ final class LeasePermissionTest {
             root in a user namespace,    1ffffffffff, 0 100000 65536, 1, true,  user namespace
             leases switched off,         1ffffffffff, 0 0 4294967295, 0, true,  fs.leases-enable=1
             """)
-    void nodeWarnsOnlyIfNeededFileLeasesAreUnavailable(
+    void nodeWarnsOnlyIfItCannotTakeFileLeases(
             String who, String capabilities, String map, String enabled, boolean isOwner, String remedy)
             throws IOException {
         int user = (int) Files.getAttribute(Files.createFile(folder.resolve("file")), "unix:uid") + (isOwner ? 0 : 1);

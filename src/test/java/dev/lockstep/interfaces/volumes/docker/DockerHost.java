@@ -24,8 +24,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// A simulated machine that runs the plug-in. The test sends the calls of the Docker engine, and provides a fake
-/// `/proc`. The machines `web1` and `web2` share one real node. To each machine, the node appears to have that
-/// machine's name.
+/// `/proc`. The machines `web1` and `web2` share one real node. A wrapper makes the node report the name of the
+/// machine that calls it.
 final class DockerHost implements AutoCloseable {
     private final String name;
     private final Path home;

@@ -203,7 +203,7 @@ final class MembershipTest {
     }
 
     @Test
-    void rolloutWaitsForNonVoterUntilThreeVotersExist() throws Exception {
+    void nonVoterBlocksRollingUpdateUntilClusterHasThreeVoters() throws Exception {
         OneNode node = new OneNode(home);
         node.colleagues.addAll(List.of(new Colleague("m2", true, false), new Colleague("m4", false, true)));
         RolloutGate gate = new RolloutGate(node, "m4");
@@ -215,7 +215,7 @@ final class MembershipTest {
     }
 
     @Test
-    void rolloutDoesNotWaitForCommitsAfterNodeBecameReady() throws Exception {
+    void rollingUpdateIgnoresCommitsMadeAfterTheNodeBecameReady() throws Exception {
         OneNode node = new OneNode(home);
         RolloutGate gate = new RolloutGate(node, "m1");
         node.condition = new Condition(true, false, 0);

@@ -57,8 +57,7 @@ final class ProvisionerTest {
         return new Provisioner(server.client, volumes, node, () -> now);
     }
 
-    /// @param id the letter from which the claim's uid is built; the creation times of claims follow the
-    ///     alphabetical order of their letters
+    /// @param id a letter that determines the claim's uid and creation time. A later letter gives a later time
     private ObjectNode claim(String name, char id) {
         return server.put(
                 CLAIMS + "/" + name, """
@@ -254,7 +253,7 @@ final class ProvisionerTest {
         "/spec/csi, driver, nfs",
         "/metadata/annotations, pv.kubernetes.io/provisioned-by, somebody"
     })
-    void volumeIsKeptIfRetainedBoundOrProvisionedElsewhere(String parent, String field, String value) throws Exception {
+    void retainedBoundOrThirdPartyVolumeIsNotRemoved(String parent, String field, String value) throws Exception {
         provisionWithFile('a');
         deleteClaim();
         persistent().withObject(parent).put(field, value);
