@@ -12,11 +12,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which nodes may join the cluster. A joining node is identified by the id of its state directory (its
-/// *store*). If several nodes present the secret of one invitation, only the first in the log is admitted. The
-/// catalog records the admission, so the admission survives a restart.
+/// *store*). If several nodes present the secret of one invitation, only the node whose request comes first in
+/// the log is admitted. The catalog records the admission, so the admission survives a restart.
 final class Admissions {
-    /// The maximum number of unused invitations. At this limit, a new invitation replaces the one that expires
-    /// first.
+    /// The maximum number of unused invitations. At this limit, a new invitation replaces the invitation that
+    /// would expire first.
     static final int INVITATIONS_MAX = 64;
 
     private Admissions() {}

@@ -33,8 +33,8 @@ import java.util.Set;
 /// @param emptied the directories whose recursive deletion is still in progress, because this commit deleted only
 ///     some of their entries
 /// @param contents the file contents that the command carries, regardless of the result
-/// @param superseded the file contents that were replaced or deleted, in order, including contents that the same
-///     commit had added
+/// @param superseded the file contents that the commit replaced or deleted, in order. This includes file contents
+///     that were added earlier in the same commit
 public record Applied(
         long logIndex,
         Optional<OperationId> operation,
@@ -55,7 +55,7 @@ public record Applied(
         superseded = List.copyOf(superseded);
     }
 
-    /// A file content that was replaced by a newer content, or whose entry was deleted.
+    /// The former content of a file, after the file was overwritten or deleted.
     ///
     /// @param revision the revision in which the entry had this content
     public record Superseded(EntryId entry, Content.File content, Revision revision) {}

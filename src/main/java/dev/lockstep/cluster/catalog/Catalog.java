@@ -142,8 +142,8 @@ public final class Catalog implements AutoCloseable {
         @Nullable
         RelativePath path(EntryId id);
 
-        /// Returns the path of a name in a directory as an [EntryPath], which is the form of a path in a
-        /// proposed change.
+        /// Builds the [EntryPath] for `name` in the directory `parent`. Proposed changes use this type for
+        /// their paths.
         ///
         /// @param parent an existing directory, or the root
         default EntryPath entryPath(EntryId parent, Name name) {
@@ -190,12 +190,12 @@ public final class Catalog implements AutoCloseable {
 
         Session session(NodeId node);
 
-        /// Returns whether a file or symlink was *released*, which means removed from the catalog because an
-        /// ignore rule matches. Returns false once the history record of the release has expired.
+        /// Returns whether a file or symlink was removed from the catalog because an ignore rule matches its
+        /// path. Returns false once the history record of that removal has expired.
         boolean isReleased(EntryId id);
 
-        /// Returns the entries along a path, starting below the root and ending before the first name that
-        /// does not exist.
+        /// Returns the entry for each component of a path, such as `a`, `a/b` and `a/b/c`. The list ends
+        /// before the first component that does not exist.
         default List<Entry> along(RelativePath path) {
             List<Entry> entries = new ArrayList<>();
             for (Name name : path.names()) {
@@ -211,7 +211,7 @@ public final class Catalog implements AutoCloseable {
 
         /// Returns the history records of a path, newest first. The result includes the current file or
         /// symlink at the path, and earlier files and symlinks that were deleted at the path. It also
-        /// includes versions that never entered the tree (`DROPPED` and `UNDONE`).
+        /// includes versions that exist only in the history, such as reverted local changes.
         ///
         /// @param limit the maximum number of records. The records of the earliest deleted entries are omitted
         ///     first
@@ -232,21 +232,22 @@ public final class Catalog implements AutoCloseable {
                     .orElse(Provenance.NONE);
         }
 
-        /// Returns the history record of the removal of a file or symlink from the catalog, or empty if
-        /// there is no such record or the record has expired.
+        /// Returns the history record that was written when a file or symlink was removed from the catalog.
+        /// Returns empty if there is no such record, or if the record has expired.
         Optional<HistoryRecord> end(EntryId id);
 
         /// Searches the [#versions] of a path for a revision. Returns the history record of the revision, or
         /// empty if there is none.
         Optional<HistoryRecord> history(RelativePath path, Revision revision);
 
-        /// Returns the next page of the history records of all old versions, sorted by when each version was
-        /// superseded.
+        /// Lists the history records of all old file versions, one page per call. The version that was
+        /// replaced or deleted earliest comes first.
         ///
         /// @param after the last record of the previous page, even if it has expired; null for the first page
         List<HistoryRecord> superseded(@Nullable HistoryRecord after, int limit);
 
-        /// Returns the first page of the history records that were superseded after a log index.
+        /// Returns up to `limit` history records of file versions that were replaced or deleted after
+        /// `logIndex`.
         List<HistoryRecord> supersededSince(long logIndex, int limit);
 
         /// Calls the action once for each file or symlink that has old versions. The action receives the
@@ -266,7 +267,7 @@ public final class Catalog implements AutoCloseable {
         /// @param limit the maximum number of deleted paths to read. Fewer are read if the paths are very long
         List<RelativePath> deletedBelow(RelativePath directory, int limit);
 
-        /// Returns the number of superseded history records.
+        /// Returns the number of history records, not counting the records of current file versions.
         long historyRecords();
 
         /// Returns the journal records of the commits after a log index, in log order.
@@ -283,16 +284,16 @@ public final class Catalog implements AutoCloseable {
         /// Returns the number of records in the journal.
         long journalLines();
 
-        /// Returns the log index after which the journal has a record of every change, unless a user has
-        /// erased the record.
+        /// Returns the log index from which the journal is complete. Every later change has a journal record,
+        /// unless a user has erased that record.
         long journalSince();
 
         /// Returns the oldest log index for which the tree can be reconstructed. Between this index and
         /// [#journalSince], the intermediate versions of frequently saved files are missing.
         long oldestMoment();
 
-        /// Returns the time of the newest deletion that the history no longer knows because of its limit on
-        /// the total number of records. Returns 0 if the limit has not removed any deletion.
+        /// Returns the time of the most recent file deletion whose record was evicted because the history was
+        /// full. Returns 0 if no such record was evicted.
         long forgottenDeletionMillis();
 
         PeakSizes peaks();
@@ -473,7 +474,8 @@ public final class Catalog implements AutoCloseable {
     }
 
     /// Computes [Applied#emptied]. When a node deletes a directory recursively, it proposes a conditional
-    /// deletion for each entry. The first precondition of such a deletion names the outermost deleted directory.
+    /// deletion for each entry. The first precondition of each such deletion names the top directory of the
+    /// recursive deletion.
     private static Set<EntryId> emptied(Proposal proposal, Tree after) {
         return proposal.changes().stream()
                 .flatMap(change ->

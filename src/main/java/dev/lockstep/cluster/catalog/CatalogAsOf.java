@@ -27,14 +27,16 @@ import org.jspecify.annotations.Nullable;
 /// The earlier entries are read from the journal, and heap usage does not depend on their number. An instance is
 /// valid only as long as the view and the temporary storage (`scope`) that were passed to the constructor.
 public final class CatalogAsOf {
-    /// The maximum number of former children of a directory that a listing holds in memory at a time.
+    /// The maximum number of directory entries that are held in memory while a directory of the earlier tree is
+    /// listed.
     private static final int CHILDREN_PART = 1_000;
 
     private final StoreView now;
     private final long since;
     private final boolean isThinned;
 
-    /// Maps each entry that changed after the earlier log index to the journal position of its first change.
+    /// The entries that changed after the log index `since`. Each entry id maps to the position of the journal
+    /// record that describes the first of those changes.
     private final SpillingMap<EntryId, Revision> undone;
 
     /// The former names of the entries in `undone`, encoded as [Keys#CHILD] keys.
@@ -63,20 +65,21 @@ public final class CatalogAsOf {
         return new StoreView(new CachedEntries(new Undone()), now.summary());
     }
 
-    /// Returns the entries that changed after the earlier log index, sorted by id. Each entry is paired with the
-    /// journal position of its first change to undo.
+    /// Returns the entries that changed after the earlier log index, sorted by id. Each entry id is paired with
+    /// the position of the journal record that describes the first of those changes.
     public Cursor<Map.Entry<EntryId, Revision>> changed() {
         return undone.cursor(null);
     }
 
-    /// Returns the entries that the selected node changed, and that another node changed afterwards. These
-    /// entries keep their current state.
+    /// Returns the entries that are not reverted because another node has changed them too. This applies only if
+    /// the changes of a single node are being undone, and the other node's change came later.
     public Cursor<EntryId> disputed() {
         return disputed.cursor();
     }
 
-    /// Returns whether the reconstructed tree shows a too recent version of the file. This happens if the file
-    /// was saved so often that the journal has discarded the record of the correct version.
+    /// Returns whether the reconstructed tree shows a version of the file that is newer than the requested log
+    /// index. This happens if the file was saved so often that the journal has discarded the record of the
+    /// correct version.
     public boolean hasLaterVersion(Entry earlier) {
         return isThinned && earlier.revision().logIndex() > since;
     }
@@ -107,7 +110,7 @@ public final class CatalogAsOf {
         }
     }
 
-    /// Returns whether the journal has discarded the record that created a short-lived file. Without this check,
+    /// Returns whether the journal has discarded the record of a short-lived file's creation. Without this check,
     /// the file would appear to have existed at every earlier point in time.
     private boolean hasLostItsCreation(Entry earlier) {
         return hasLaterVersion(earlier)
@@ -221,7 +224,7 @@ public final class CatalogAsOf {
         }
     }
 
-    /// A view of the directory listings that contains only the entries that have no changes to undo.
+    /// A view of the catalog in which directory listings omit every entry that has to be reverted.
     private final class Unchanged implements OrderedStore.Records {
         @Override
         public @Nullable Bytes get(Bytes key) {

@@ -14,7 +14,7 @@ import java.util.Arrays;
 ///
 /// @param wanted the name that is already in use
 /// @param node the node that proposed the conflicting change
-/// @param fingerprint a digest that distinguishes different contents
+/// @param fingerprint a digest that gives different file contents different conflict names
 record ConflictName(Name wanted, NodeId node, Digest fingerprint) {
     /// @param attempt 1 for the name without a number; 2 or higher for a name with that number
     Name name(long attempt) {

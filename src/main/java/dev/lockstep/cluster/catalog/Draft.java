@@ -59,7 +59,7 @@ final class Draft implements Tree {
     }
 
     /// Starts the next change of the commit. Until the next call, all modifications of the tree are recorded with
-    /// this revision, author and set of marks.
+    /// the given revision, author (`signature`) and flags (`itsMarks`).
     void begin(Revision revision, HistoryRecord.Signature signature, Set<Change.Mark> itsMarks) {
         marks = itsMarks;
         now = revision;
@@ -250,8 +250,8 @@ final class Draft implements Tree {
                             .getOrDefault(Keys.entry(id), Optional.empty())
                             .orElse(null)));
         }
-        // Put the versions that exist only in the history last. Release 1.0.0 does not record these versions, and
-        // the other journal records must have the same numbers in every release.
+        // Versions that exist only in the history go at the end of the list, because Lockstep 1.0.0 does not
+        // record them. All other journal records then have the same position in every Lockstep release.
         steps.stream().filter(step -> step.what().isLoser()).map(Draft::loss).forEach(differences::add);
         return differences;
     }

@@ -76,9 +76,9 @@ final class ErasureRules {
         return summary.withHistory(history).with(journal.erase(part.lines(), records, batch, summary.journal()));
     }
 
-    /// Adds further paths to the permanent record of the erasure. When a node reverts a local change, it saves a
-    /// copy under the file's path at that time. If a parent directory was renamed later, the node needs the old
-    /// path to find and erase the copy.
+    /// Adds the former paths of erased files to the stored [Erasure]. When a node reverts a local change, it
+    /// saves a copy under the file's path at that time. If a parent directory was renamed later, the node needs
+    /// the old path to find and erase the copy.
     private void addFormerPaths(List<HistoryRecord> erased, RelativePath target) {
         Stream<Digest> former = erased.stream()
                 .filter(record -> record.what() == HistoryRecord.What.UNDONE)
@@ -106,8 +106,8 @@ final class ErasureRules {
         }
     }
 
-    /// Restarts the erasure on all members if an ineffective proposal, such as a duplicate, may have brought
-    /// erased bytes back into the log.
+    /// Makes all members repeat the erasure if a skipped proposal, such as a duplicate, may have written erased
+    /// file data to the log again.
     ///
     /// A node may lose its connection before it learns that its proposal was committed. After reconnecting, the
     /// node sends the proposal again. The duplicate changes no entry, but every member stores the duplicate's

@@ -31,9 +31,9 @@ record FrequentSaves(OrderedStore.Records records) {
                         || isOftenReplaced(record.entry());
     }
 
-    /// Returns whether a journal record belongs to an intermediate version. The creation, moves and deletion of
-    /// an entry are needed to reconstruct an earlier tree. They therefore count as intermediate only if all
-    /// versions of the entry do.
+    /// Returns whether a journal record belongs to an intermediate version. Records that create, move or delete a
+    /// file are needed to reconstruct an earlier tree. Such records count as intermediate only if the file was
+    /// deleted, and several newer files at its path were deleted too.
     boolean includes(JournalLine line) {
         Entry entry = line.entry();
         if (line.what().isLoser()) {
@@ -56,9 +56,9 @@ record FrequentSaves(OrderedStore.Records records) {
         return stored == null || HistoryCodec.history(key, stored).isUnfinished();
     }
 
-    /// @param countsUnfinished whether partly written versions count as newer versions. Pass false when checking
-    ///     a complete version, so that partly written versions from a slow application cannot evict the complete
-    ///     version
+    /// @param countsUnfinished whether partly written versions count as newer versions. Pass false if the version
+    ///     being checked is complete. Otherwise, a few partly written versions could evict the complete version
+    ///     from the history
     private boolean isOftenChanged(EntryId id, Revision since, boolean countsUnfinished) {
         int[] newer = {records.get(Keys.latest(id)) == null ? 0 : 1};
         records.scan(Keys.history(id, since), Keys.afterHistory(id), (key, stored) -> {
@@ -70,7 +70,7 @@ record FrequentSaves(OrderedStore.Records records) {
     }
 
     /// Returns whether a file was deleted, and several newer files at the same path were deleted too. Also
-    /// returns true if the limit per path has already removed the history records of the deleted file.
+    /// returns true if the history records of the deleted file have already been evicted.
     boolean isOftenReplaced(EntryId id) {
         return records.get(Keys.entry(id)) == null
                 && records.get(Keys.latest(id)) == null
@@ -85,8 +85,8 @@ record FrequentSaves(OrderedStore.Records records) {
         return countAt(Keys.DELETED, path, Revision.NONE) >= NEWER_MIN;
     }
 
-    /// Counts the deletions or history-only versions (depending on `kind`) at a path, starting at the revision
-    /// `since`. Stops once the count exceeds [#NEWER_MIN].
+    /// Counts the index keys of the given `kind` ([Keys#DELETED] or [Keys#LOSER]) for a path, starting at the
+    /// revision `since`. Stops once the count exceeds [#NEWER_MIN].
     private int countAt(byte kind, RelativePath path, Revision since) {
         int[] count = {0};
         records.scan(

@@ -50,7 +50,7 @@ final class History {
     ///
     /// @param finished the entries whose previous content was flagged as partly written, and has turned out to be
     ///     complete
-    /// @return the new number of superseded records
+    /// @return the new number of history records, not counting those of current file versions
     long write(List<EntryId> finished, List<HistoryStep> steps, OrderedStore.Batch batch) {
         for (EntryId id : finished) {
             Optional.ofNullable(latest(id)).ifPresent(latest -> put(id, latest.finished()));
@@ -63,9 +63,10 @@ final class History {
 
     /// Erases old history records of the given entries.
     ///
-    /// @param untilIndexes for each entry, the log index up to which its superseded records are erased
+    /// @param untilIndexes a log index for each entry. The versions that were replaced or deleted up to that
+    ///     index are erased
     /// @param erased receives each erased record
-    /// @return the new number of superseded records
+    /// @return the new number of history records, not counting those of current file versions
     long erase(Map<EntryId, Long> untilIndexes, Consumer<HistoryRecord> erased, OrderedStore.Batch batch) {
         untilIndexes.forEach((id, untilIndex) -> erase(id, untilIndex, erased));
         records.writeTo(batch);
@@ -84,8 +85,8 @@ final class History {
                 records.put(key, HistoryCodec.withoutPath(required(records.get(key))));
             }
             if (record.what() == HistoryRecord.What.RELEASED) {
-                // Keep the key that says that the file was only removed from replication. Without the key, a
-                // lagging node would mistake the removal for a deletion, and would delete the file from its
+                // The file left the catalog because of an ignore rule, and this key records that fact.
+                // Without the key, a lagging node would assume a deletion, and would delete the file from its
                 // folder.
                 records.put(Keys.released(id), Bytes.EMPTY);
             }
@@ -161,8 +162,8 @@ final class History {
         }
     }
 
-    /// Adds an entry to the list of former entries at a path. If the list then exceeds the limit per path, the
-    /// oldest entries in the list lose their history.
+    /// Records that an entry was formerly at `path`. Only a limited number of former entries is remembered for
+    /// each path. Beyond that limit, the history of the oldest such entries is removed.
     private void list(byte kind, RelativePath path, HistoryStep step) {
         records.put(Keys.atPath(kind, path, step.now(), step.entry()), Bytes.EMPTY);
         List<Bytes> listed = new ArrayList<>();
@@ -190,8 +191,8 @@ final class History {
         forgetOldest(Math.min(older.records() - partMax, HistoryBounds.SURPLUS_MAX));
     }
 
-    /// Moves records from the newer part of the history to the older part, and discards the intermediate versions
-    /// of frequently saved files. See [HistoryBounds].
+    /// Moves up to `surplus` records from the newer part of the history to the older part (see [HistoryBounds]).
+    /// Records of intermediate versions of frequently saved files are discarded instead.
     private void thinOut(long surplus) {
         for (Bytes superseded : supersededFrom(bounds.thinned().recordsEnd(), surplus)) {
             Bytes key = recordKey(superseded);
@@ -235,11 +236,11 @@ final class History {
         keys.forEach(key -> forget(key, required(records.get(key))));
     }
 
-    /// Removes one history record of an entry, normally the oldest. If the version that was just superseded is
-    /// only partly written, the oldest partly written version is removed instead, so that complete versions
-    /// survive.
+    /// Removes one history record of an entry, normally the oldest. Partly written versions must not evict
+    /// complete versions. If `isUnfinished` is true, the oldest partly written version is therefore removed
+    /// instead.
     ///
-    /// @param isUnfinished whether the most recently superseded version is unfinished
+    /// @param isUnfinished whether the version that was just added to the history is only partly written
     private void forgetOne(EntryId id, boolean isUnfinished) {
         List<Bytes> keys = new ArrayList<>();
         records.scan(

@@ -58,16 +58,16 @@ final class HistoryBounds {
                 RECORDS_PER_ENTRY * peaks.largest(summary.size()).entries());
     }
 
-    /// If a commit has made the folder smaller, records the size before the commit as a candidate for the peak
-    /// size.
+    /// Updates the recorded peak size of the folder if a commit has made the folder smaller. The size before the
+    /// commit may have been a new peak.
     void resized(Summary before, Summary after, OrderedStore.Batch batch) {
         if (after.entries() < before.entries() || after.fileBytes() < before.fileBytes()) {
             setPeaks(peaks.with(before.size()), batch);
         }
     }
 
-    /// Begins the next period for which a peak folder size is tracked. A duplicate command is ignored, and so is
-    /// an outdated command from a former leader.
+    /// Starts a new time period. The catalog records the largest size of the folder in each period. A duplicate
+    /// command is ignored, and so is an outdated command from a former leader.
     void beginPeriod(HistoryCommand.BeginPeriod command, StoreView view, OrderedStore.Batch batch) {
         if (command.number() != peaks.period() + 1) {
             return;

@@ -28,7 +28,7 @@ record HistoryStep(
     /// Classifies a change for the history.
     ///
     /// @param after the entry after the change, or null if the change removed the entry
-    /// @param end the kind to return if `after` is null
+    /// @param end the result to return if the change removed the entry
     /// @return empty for a change of a directory or of attributes only, which the history does not record
     static Optional<HistoryRecord.What> what(@Nullable Entry before, @Nullable Entry after, HistoryRecord.What end) {
         Entry any = after == null ? before : after;

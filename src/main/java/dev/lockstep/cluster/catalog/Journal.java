@@ -45,7 +45,7 @@ final class Journal {
     /// in the journal.
     ///
     /// @param since the journal is complete for all commits after this log index
-    /// @param lines the number of journal records, including the records up to `since`
+    /// @param lines the total number of journal records, including older records outside the complete range
     record Extent(long since, long lines) {
         static final Extent NONE = new Extent(0, 0);
 
@@ -94,11 +94,11 @@ final class Journal {
         return isUndone ? JournalLine.What.UNDONE : JournalLine.What.DROPPED;
     }
 
-    /// Adds the journal records of one commit. A record whose path is too long is omitted. Because of that gap,
-    /// the complete range of the journal then starts after this commit.
+    /// Adds the journal records of one commit. A record whose path is too long is omitted. The journal then has a
+    /// gap, and counts as complete only for later commits.
     ///
-    /// @param summary a summary in which the totals of the tree already include this commit, but the range of the
-    ///     journal does not
+    /// @param summary the totals of the catalog after this commit. The journal range in `summary` is still the
+    ///     range from before the commit
     Extent write(Lines lines, OrderedStore.Records stored, OrderedStore.Batch batch, Summary summary) {
         Extent before = summary.journal();
         long since = before.since();
@@ -139,8 +139,8 @@ final class Journal {
         return new Extent(extent.since(), extent.lines() - removed);
     }
 
-    /// Moves whole commits from the newer part of the journal to the older part, and discards the records of
-    /// intermediate versions. See [HistoryBounds].
+    /// Moves the records of the oldest commits from the newer part of the journal to the older part (see
+    /// [HistoryBounds]). Records of intermediate versions of frequently saved files are discarded instead.
     private Extent thinOut(Extent extent, long partMax, OrderedStore.Records stored, OrderedStore.Batch batch) {
         ThinnedHistory older = bounds.thinned();
         int surplus = surplus(extent.lines() - older.lines(), partMax);

@@ -25,10 +25,11 @@ import java.util.TreeMap;
 public final class NameHistory {
     public static final int RECORDS_MAX = 1_000;
 
-    /// The maximum number of renames of a document that are traced back. For each rename, the whole journal has
-    /// to be read again.
+    /// The maximum number of renames through which the history of a document is followed. Each rename requires
+    /// another pass over the whole journal.
     private static final int RENAMES_MAX = 8;
-    /// The maximum time between two file operations, such as a rename and a deletion, that count as one save.
+    /// Two file operations, such as a rename and a deletion, count as one save if they are at most this far
+    /// apart.
     private static final long SAVE_MILLIS = 60_000;
 
     private final StoreView view;
@@ -120,8 +121,8 @@ public final class NameHistory {
     }
 
     /// Returns whether an application replaced the file `old` with the file `next` in a single save. In such a
-    /// save, `old` is deleted or renamed to a backup name. Otherwise, the two files are unrelated and merely had
-    /// the same name, such as a temporary name.
+    /// save, `old` is deleted or renamed to a backup name. A result of false means that the two files are
+    /// unrelated, and merely used the same name one after the other.
     private boolean wasSavedOver(Tenure old, Tenure next, Name name) {
         List<HistoryRecord> after = all(old.entry()).stream()
                 .filter(line -> line.revision().logIndex() >= old.until())
@@ -153,8 +154,8 @@ public final class NameHistory {
         return at;
     }
 
-    /// Returns the history records of an entry up to the time when the entry lost its name, oldest first. If the
-    /// entry lost its name by being deleted, the record of the deletion is included.
+    /// Returns the history records of an entry before the log index `tenure.until()`, oldest first. If the entry
+    /// was deleted at that index, the record of the deletion is included.
     private List<HistoryRecord> during(Tenure tenure) {
         return all(tenure.entry()).stream()
                 .filter(line -> line.revision().logIndex() < tenure.until()

@@ -85,8 +85,8 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         return tree.child(new CatalogName(directory, entryPath.name())) == null;
     }
 
-    /// Returns the index of the deepest ancestor whose id belongs to an existing directory, or -1 if there is
-    /// none.
+    /// Returns the position in `steps` of the deepest parent directory that can still be found by its id, or -1
+    /// if there is none.
     private int lastKnown(List<EntryPath.Ancestor> steps) {
         for (int i = steps.size() - 1; i >= 0; i--) {
             Entry entry = steps.get(i).isKnown() ? tree.entry(steps.get(i).id()) : null;
@@ -200,9 +200,9 @@ record NameRules(Tree tree, NodeId node, Revision now) {
                 isConflictCopy));
     }
 
-    /// Returns the first unused conflict name for an existing entry. Unlike [#copy], this never reuses an entry
-    /// with the same content, because the moved entry has to keep its own id and history. A directory has no
-    /// content digest, so the conflict name of a directory is derived from the entry id.
+    /// Returns the first unused conflict name for an existing entry. Unlike [#copy], this method also skips a
+    /// name that is used by an identical file, because `entry` has to keep its own id and history. A directory
+    /// has no content digest, so the conflict name of a directory is derived from the entry id.
     private CatalogName freeBeside(CatalogName catalogName, Entry entry) {
         Digest fingerprint =
                 entry.content().isDirectory() ? Digest.of(Keys.value(entry.id())) : fingerprint(entry.content());

@@ -54,7 +54,8 @@ public final class OutdatedCopies {
     }
 
     /// Returns whether the entry is flagged as a conflict copy, or has the name of a conflict copy of `file`. The
-    /// name is checked because a copy loses its flag if a concurrent edit recreates the copy after a deletion.
+    /// flag alone is not enough: if one node deletes a conflict copy while another node edits it, the copy is
+    /// recreated without the flag.
     private static boolean isCopy(Entry copy, RelativePath file) {
         Bytes name = copy.name().bytes();
         Bytes beginning = ConflictMark.beginning(file.name());

@@ -205,10 +205,10 @@ final class Rules {
     /// can compare the two versions.
     ///
     /// A generated file was not written by a person, so a conflict copy would only be clutter. The generated
-    /// content is recorded in the history of the path instead. The outcome names the winning entry with
-    /// [Revision#NONE]. The proposer then treats its own file as an outdated version of that entry, and
-    /// overwrites the file with the winning content. A file cannot be a version of a directory, so a generated
-    /// file that loses to a directory does get a conflict copy.
+    /// content is recorded in the history of the path instead. The returned outcome contains the id of the
+    /// winning entry, and [Revision#NONE] as the revision. The proposer then treats its own file as an outdated
+    /// version of that entry, and overwrites the file with the winning content. A file cannot be a version of a
+    /// directory, so a generated file that loses to a directory does get a conflict copy.
     private Outcome lose(Change.Put put, Entry winner) {
         if (!put.marks().contains(Change.Mark.GENERATED) || winner.content().isDirectory()) {
             return names.copy(CatalogName.of(winner), put.content(), put.attributes());
@@ -222,8 +222,8 @@ final class Rules {
         return new Outcome.Accepted(winner.id(), Revision.NONE);
     }
 
-    /// Adds to the history a local change that the proposing node has reverted, so that users can still find the
-    /// reverted version.
+    /// Records a reverted file version in the history, so that users can still find it. The proposing node has
+    /// reverted a local change instead of replicating the change.
     ///
     /// No entry changes, so this cannot conflict with anything. If the parent directory exists, the version is
     /// recorded under the directory's current path. Otherwise it is recorded under the path that the proposer
@@ -243,8 +243,8 @@ final class Rules {
     /// Marks a revision as complete. The revision was flagged as unfinished because an application had the file
     /// open for writing. The application has since closed the file without writing more.
     ///
-    /// The mark applies to that revision only. If the entry was edited or deleted in the meantime, the change is
-    /// overruled, because a newer revision may itself be incomplete.
+    /// Only the given revision is marked as complete. If the entry was edited or deleted in the meantime, the
+    /// change is overruled, because a newer revision may itself be incomplete.
     private Outcome finish(EntryId id, Revision revision) {
         Entry entry = tree.entry(id);
         if (entry == null || !entry.revision().equals(revision)) {
@@ -254,14 +254,14 @@ final class Rules {
         return new Outcome.Accepted(id, revision);
     }
 
-    /// Applies a *release*: removes an ignored entry from the catalog, while every node keeps the file in its
-    /// folder.
+    /// Stops replicating an ignored entry. The entry is removed from the catalog, but every node keeps the file
+    /// in its folder.
     ///
-    /// The proposer based the release on one version of the ignore file. If the ignore file has changed since,
-    /// the entry may have to remain replicated, so the release is overruled. A wrong release would not correct
+    /// The proposing node based this change on one version of the ignore file. If the ignore file has been edited
+    /// since, the entry may no longer be ignored, so the change is overruled. A wrong removal would not correct
     /// itself: the folders keep their files, so no node would propose the entry again.
     ///
-    /// With an unchanged ignore file, a release follows the same rules as a deletion.
+    /// If the ignore file is unchanged, the same rules apply as for a deletion.
     private Outcome release(Change.Release release) {
         Entry rules = tree.child(new CatalogName(EntryId.ROOT, Change.Release.RULES_FILE));
         return rules == null || !rules.content().equals(release.rules())

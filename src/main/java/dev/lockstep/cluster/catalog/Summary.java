@@ -17,7 +17,7 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 /// @param entries the number of entries
 /// @param conflictCopies the number of conflict copies
 /// @param digest the [TreeDigest] of all entries
-/// @param history the number of superseded history records
+/// @param history the number of history records, not counting those of current file versions
 /// @param fileBytes the total size of all files
 /// @param journal the range that the journal covers
 record Summary(

@@ -49,7 +49,7 @@ final class Tally {
         return entry.content() instanceof Content.File file ? file.sizeBytes() : 0;
     }
 
-    /// @param history the number of superseded history records
+    /// @param history the number of history records, not counting those of current file versions
     Summary summary(long appliedIndex, EntryId nextId, long history, Journal.Extent journal) {
         return new Summary(
                 appliedIndex, nextId, entries, conflictCopies, digest.toDigest(), history, fileBytes, journal);

@@ -45,7 +45,8 @@ final class ThinnedHistory {
         }
     }
 
-    /// Returns the number of journal records in the older part, which ends at [Journal.Extent#since].
+    /// Returns the number of records in the older part of the journal. That part ends at the log index
+    /// [Journal.Extent#since].
     long lines() {
         return stored.getLines();
     }
@@ -54,7 +55,7 @@ final class ThinnedHistory {
         change().setLines(count);
     }
 
-    /// See [Catalog.View#oldestMoment].
+    /// Returns the oldest log index for which the tree can be reconstructed. See [Catalog.View#oldestMoment].
     long oldestMoment(Journal.Extent journal) {
         return stored.hasOldestMoment() ? stored.getOldestMoment() : journal.since();
     }
@@ -63,7 +64,8 @@ final class ThinnedHistory {
         change().setOldestMoment(Math.max(stored.getOldestMoment(), logIndex));
     }
 
-    /// See [Catalog.View#forgottenDeletionMillis].
+    /// Returns the time of the most recent file deletion whose record was evicted from the history. See
+    /// [Catalog.View#forgottenDeletionMillis].
     long forgottenMillis() {
         return stored.getForgottenMillis();
     }

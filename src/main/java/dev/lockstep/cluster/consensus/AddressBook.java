@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The current addresses of the members that have a key. The member list contains only the address that each
-/// member had when it joined. Later addresses are stored only in this address book. Thread-safe.
+/// The current addresses of the members that authenticate with a TLS key. The member list contains only the
+/// address that each member had when it joined. Later addresses are stored only in this address book.
+/// Thread-safe.
 public final class AddressBook {
     private final Map<StoreId, Line> lines = new ConcurrentHashMap<>();
     private final Collection<Runnable> listeners = new CopyOnWriteArrayList<>();

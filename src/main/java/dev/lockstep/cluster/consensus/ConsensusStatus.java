@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// @param role the Raft role of this node
 /// @param leader the current leader, or null if no leader is known
 /// @param commitIndex the highest commit index that this node knows
-/// @param appliedIndex the last log index that was passed to the catalog. During a replay of the log, the catalog
-///     is ahead of this index
+/// @param appliedIndex the last log index that was passed to the catalog. While the log is replayed after a
+///     restart, the catalog may already contain later entries
 /// @param snapshotIndex the log index of the newest snapshot, or -1 if there is no snapshot
 /// @param hasQuorum whether this node can reach a majority (on the leader), or has a leader (on a follower)
 /// @param peers the other members. Only the leader knows their progress, so the numbers are -1 on other nodes

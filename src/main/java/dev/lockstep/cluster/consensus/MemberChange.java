@@ -8,7 +8,8 @@ import java.util.Optional;
 /// A request to add or remove a member, or to change its role.
 ///
 /// @param standing the member's role after the change
-/// @param staying for a removal, the voters that must still be voters when the removal is applied
+/// @param staying for a removal, the voters that are expected to remain. The removal is refused if any of them
+///     has left in the meantime
 public record MemberChange(Member member, Standing standing, List<StoreId> staying) {
     public MemberChange {
         staying = List.copyOf(staying);

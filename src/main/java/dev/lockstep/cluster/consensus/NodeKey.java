@@ -13,12 +13,13 @@ import java.util.HexFormat;
 public record NodeKey(PrivateKey key, X509Certificate certificate) {
     private static final int STORE_BYTES = 16;
 
-    /// Returns the store id that is derived from this key.
+    /// Returns the id of the node's state directory (the *store id*), which is derived from this key.
     public StoreId store() {
         return storeOf(certificate.getPublicKey());
     }
 
-    /// Derives a store id from a public key. The id is the first 128 bits of the key's SHA-256 digest.
+    /// Derives the id of a node's state directory from the node's public key. The id is the first 128 bits of the
+    /// key's SHA-256 digest.
     public static StoreId storeOf(PublicKey key) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());

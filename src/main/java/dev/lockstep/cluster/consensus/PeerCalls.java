@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 /// Direct remote calls between nodes, which bypass the Raft log. Examples are the calls to found a cluster and to
 /// fetch file contents. The calls use the same port as Raft.
 public interface PeerCalls extends AutoCloseable {
-    /// The end of the error message that a caller receives if its key does not belong to any member. Other nodes,
-    /// including older versions, match this text.
+    /// A call is refused if the caller's key belongs to no member. The error message then ends with this text.
+    /// Other nodes, including older versions, match this text.
     String NO_MEMBER = "is that of no member";
     /// The name of the call that members exchange periodically. See `LinkSurvey`.
     String GREETING = "line.greeting";
@@ -24,7 +24,8 @@ public interface PeerCalls extends AutoCloseable {
 
     /// The peer to call.
     ///
-    /// @param store the store id that the answering node must have, or empty if any node may answer
+    /// @param store the id of the state directory that the answering node must have, or empty if any node may
+    ///     answer
     /// @param address the last known address of the peer
     record Target(Optional<StoreId> store, Address address) {
         /// A placeholder for a key that is not known yet. No real key has this digest.
@@ -63,7 +64,8 @@ public interface PeerCalls extends AutoCloseable {
 
     /// The node that made a call.
     ///
-    /// @param store the caller's store id, as proved by the caller's TLS key, or empty in a cluster without keys
+    /// @param store the id of the caller's state directory, as proved by the caller's TLS key, or empty in a
+    ///     cluster without keys
     /// @param host the IP address from which the call came
     record Caller(Optional<StoreId> store, String host) {}
 

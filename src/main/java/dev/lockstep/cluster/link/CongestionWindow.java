@@ -71,15 +71,15 @@ public final class CongestionWindow {
         highest = Math.max(highest, sample);
     }
 
-    /// Subtracts a batch from the bytes in flight, whether or not the batch has arrived.
+    /// Stops counting the bytes of `flight` as in flight, whether or not they have arrived.
     public synchronized void end(Flight flight) {
         inFlightBytes -= flight.bytes();
         flights--;
     }
 
     /// Returns whether another batch of bytes (a [Flight]) may be sent now. A single batch may be larger than the
-    /// window. A second batch may follow such a batch immediately if a pause of one round trip would waste more
-    /// than a tenth of the bandwidth.
+    /// window. The sender normally has to wait until such a large batch is acknowledged. A second batch is
+    /// allowed if that wait would waste more than a tenth of the bandwidth.
     public synchronized boolean hasRoom() {
         double roundTripBytes = (double) Math.max(highest, highestBefore) * roundTripNanos.getAsLong() / SECOND;
         return inFlightBytes < bytes() || (flights == 1 && inFlightBytes < 10 * roundTripBytes);
@@ -90,8 +90,8 @@ public final class CongestionWindow {
         long roundTrip = roundTripNanos.getAsLong();
         double seconds = (double) (roundTrip + Math.max(MARGIN_NANOS, roundTrip / 2)) / SECOND;
         long rate = Math.max(highest, highestBefore);
-        // On the slowest links, the time margin is worth fewer bytes than the smallest batch. The window
-        // therefore always exceeds the bandwidth-delay product by at least PART_BYTES_MIN.
+        // On very slow links, the time margin adds too few bytes to the window for even the smallest batch.
+        // The window therefore always exceeds the bandwidth-delay product by at least PART_BYTES_MIN.
         long fitting = (long) Math.max(rate * seconds, (double) rate * roundTrip / SECOND + PART_BYTES_MIN);
         return Math.clamp(fitting, wasFull ? BYTES_MIN : BYTES_FIRST, BYTES_MAX);
     }

@@ -95,11 +95,11 @@ public final class NetworkLinks {
     }
 
     /// Returns whether a running download should switch from the peer `current` to the peer `other`. Both peers
-    /// have the requested content.
+    /// have the requested file content.
     ///
     /// @param isLate whether the current source has kept this node waiting for a second
-    /// @param isLarge whether the rest of the download is large enough that a faster source is worth abandoning
-    ///     the bytes in flight
+    /// @param isLarge whether so much remains to be downloaded that switching to a faster peer pays off, although
+    ///     the bytes in flight are lost
     public boolean isBetterSource(NodeId other, NodeId current, boolean isLate, boolean isLarge) {
         NetworkLink to = to(other);
         NetworkLink from = to(current);

@@ -62,9 +62,9 @@ public final class CatchUp {
         return Optional.empty();
     }
 
-    /// Returns whether this node has applied the log up to `logIndex`, and has also processed those commits for
-    /// the folder. Checking only the folder is not enough: the entry at index 0 does not affect the folder, but a
-    /// member needs that entry to elect a leader.
+    /// Returns whether both the catalog and the folder have processed the log up to `logIndex`. Checking only the
+    /// folder would overlook the log entry at index 0. That entry does not affect the folder, but a member needs
+    /// it to elect a leader.
     private boolean has(long logIndex) {
         return consensus.status().appliedIndex() >= logIndex && handledIndex.getAsLong() >= logIndex;
     }

@@ -31,7 +31,7 @@ public record Departure(
         holdings = Map.copyOf(holdings);
     }
 
-    /// Asks the other members for the facts that decide whether a voter may leave. The methods block.
+    /// Queries the other members, to find out whether a voter can leave the cluster safely. The methods block.
     public interface Survey {
         Set<NodeId> answering(List<NodeId> voters);
 
@@ -45,8 +45,8 @@ public record Departure(
     /// One server's count of the file contents that would lack copies after the voter has left.
     ///
     /// @param logIndex the last log index that the count covers
-    /// @param few the number of contents that would have too few copies
-    /// @param last the number of contents of which the leaving voter has, or may have, the last copy
+    /// @param few the number of file contents that would have too few copies
+    /// @param last the number of file contents that may exist only on the leaving voter
     /// @param lastFiles the names of some of the files that are counted in `last`
     public record Holdings(long logIndex, long few, long last, List<String> lastFiles) {
         public static final Holdings UNKNOWN = new Holdings(-1, 0, 0, List.of());

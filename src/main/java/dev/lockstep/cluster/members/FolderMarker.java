@@ -70,9 +70,9 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         return names != null && !Set.of(FILE, STAGED, "staged", "history").containsAll(List.of(names));
     }
 
-    /// Returns whether the state directory and the folder's marker name different nodes. The store ids (the ids
-    /// of the state directory) are not compared, because they differ during a key rotation. If the marker or the
-    /// node's identity file cannot be read, the result is false, and the node reports the error when it starts.
+    /// Returns whether the state directory and the folder's marker name different nodes. The id of the state
+    /// directory is not compared, because that id changes during a key rotation. If the marker or the node's
+    /// identity file cannot be read, the result is false, and the node reports the error when it starts.
     public static boolean isOfAnotherNode(Path folder, Path state) {
         try {
             FolderMarker marker = read(folder).orElse(null);
@@ -127,8 +127,8 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
                 + " run: " + removal(folder));
     }
 
-    /// Returns whether an open folder has a marker. A marker in an extended attribute is ignored if it names a
-    /// different state directory than this marker does.
+    /// Returns whether an open folder has a marker. A marker in an extended attribute counts only if it names the
+    /// same state directory as this object.
     boolean isOn(FolderRoot folder) throws FolderException {
         Bytes text = folder.marker();
         Matcher found = FORM.matcher(text == null ? "" : text.toUtf8());

@@ -74,8 +74,8 @@ public final class Formats {
         return format == 1 || readByAll(inLog()) >= format;
     }
 
-    /// Encodes a proposal so that every member can read it. If any member does not support marks in proposals,
-    /// the marks are omitted.
+    /// Encodes a proposal so that every member can read it. Changes can carry flags (*marks*) that describe how a
+    /// file was written. These flags are omitted if any member does not support them.
     public Bytes encode(Proposal proposal) {
         return CommandCodec.encode(
                 new Command.Propose(mayPropose(CommandCodec.MARKS) ? proposal : proposal.withoutMarks()));

@@ -28,8 +28,7 @@ public final class FoundingAnswers implements PeerCalls.Service {
     interface MemberView {
         List<Member> list();
 
-        /// Returns the ids of the earlier state directories (stores) of `node` that an administrator has
-        /// replaced.
+        /// Returns the ids of the former state directories of `node`, which an administrator has replaced.
         Set<StoreId> lostStores(NodeId node);
     }
 

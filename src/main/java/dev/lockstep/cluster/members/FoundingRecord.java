@@ -56,7 +56,7 @@ public record FoundingRecord(UUID cluster, long attempt, List<Member> members) {
     }
 
     /// Returns whether this founding record replaces `other`. This is the case if the same node created both
-    /// records, and created `other` earlier.
+    /// records, and `other` is the older record.
     boolean isNewerThan(FoundingRecord other) {
         return members.getFirst().store().equals(other.members.getFirst().store()) && attempt > other.attempt;
     }

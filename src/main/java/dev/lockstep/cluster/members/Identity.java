@@ -19,7 +19,8 @@ import java.util.UUID;
 /// The identity of a node's state directory (its *store*). The identity names the node, its cluster, and the
 /// members that founded the cluster.
 ///
-/// @param members the founding members or, if this store joined later, the other members at the time it joined
+/// @param members the founding members. For a node that joined later, these are the other members at the time of
+///     joining
 /// @param replacements the number of earlier state directories that this node has lost
 public record Identity(UUID cluster, Member self, List<Member> members, int replacements) {
     public static final String FILE = "identity";
@@ -35,8 +36,8 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
     }
 
     /// Returns the incarnation number, which distinguishes this start of the node from all its other starts. The
-    /// number is higher than any number that the node used with an earlier, lost state directory, because the
-    /// cluster still remembers the operations of those starts.
+    /// number keeps increasing even after the node has lost its state directory. This is necessary because the
+    /// cluster still remembers the node's proposals from before the loss.
     ///
     /// @param start the sequence number of this start, beginning at 1
     public long incarnation(long start) {

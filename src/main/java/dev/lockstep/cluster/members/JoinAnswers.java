@@ -53,7 +53,7 @@ public final class JoinAnswers implements PeerCalls.Service {
     static final String VOTE = PREFIX + "vote";
     static final String WITNESS = PREFIX + "witness";
     static final String READ = PREFIX + "read";
-    /// The call that asks whether the caller, identified by its store id, was removed from the cluster.
+    /// The call with which a node asks whether it was removed from the cluster.
     static final String REMOVED = PREFIX + "removed";
     /// The call that a member makes to a new node, to check that the new node is reachable.
     public static final String HERE = PREFIX + "here";
@@ -128,8 +128,8 @@ public final class JoinAnswers implements PeerCalls.Service {
         return answer.build();
     }
 
-    /// Compares one path of the joining node with the catalog. Ignore rules do not apply to a path that is
-    /// already replicated.
+    /// Compares one file or directory in the joining node's folder with the catalog. Ignore rules do not apply to
+    /// a path that is already replicated.
     private Wire.PlanAnswer.Found found(RelativePath path, Wire.Content shown, IgnoreRules rules) {
         Optional<Entry> here = catalog.read(view -> view.find(path));
         if (here.isPresent()) {

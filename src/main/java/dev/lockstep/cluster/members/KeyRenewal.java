@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /// From the first step until the node votes with its new key, other removals and key rotations have to wait (see
 /// [RemovalQueue]). Thread-safe.
 public final class KeyRenewal {
-    /// The subdirectory that holds the new key, join terms and identity, under the same file names as in the
-    /// state directory.
+    /// The subdirectory in which a key rotation prepares the new key file, identity file and [JoinTerms] file.
+    /// The files have the same names as in the state directory.
     private static final String DIRECTORY = "renewal";
 
     private static final String REMOVED = "removed";
@@ -64,9 +64,9 @@ public final class KeyRenewal {
 
     /// Begins a key rotation, unless one is already in progress.
     ///
-    /// @param hasSecret whether this node has the shared secret of `lockstep up`, and therefore takes part in
-    ///     [VoterSlots]
-    /// @return the store id that belongs to the new key
+    /// @param hasSecret whether this node has the shared secret of `lockstep up`, so that its promotion to voter
+    ///     is managed by [VoterSlots]
+    /// @return the new id of this node's state directory, which is derived from the new key
     /// @throws IOException if this node cannot leave the cluster even briefly, in which case it keeps its old key
     public StoreId begin(boolean hasSecret, Departure.Survey survey) throws IOException, InterruptedException {
         if (!self.store().isKey()) {
@@ -109,8 +109,9 @@ public final class KeyRenewal {
         Member renewed = new Member(self.node(), KeyFile.readOrMake(files, next).store(), self.address());
         files.sync(next);
         files.sync(state);
-        // The node rejoins as a reader whose changes are replicated, not as a voter. Another reader may be
-        // promoted while this node is not a member, and this node would then be a fourth voter.
+        // The node rejoins as a reader (a non-voting member) whose changes are replicated. It must not rejoin
+        // as a voter: another reader may have been promoted in its absence, and the cluster would then have
+        // four voters.
         if (hasSecret
                 && JoinTerms.read(state).duty() == JoinTerms.Duty.SERVER
                 && members.list().size() <= VoterSlots.VOTERS) {
@@ -128,17 +129,18 @@ public final class KeyRenewal {
                 .toList();
     }
 
-    /// Updates the member list in the new identity. While this key rotation was delayed, other members may have
-    /// rotated their keys. After its restart, this node has to know their new store ids.
+    /// Updates the member list in the identity file that this node will use after the key rotation. While this
+    /// key rotation was delayed, other members may have rotated their keys. After its restart, this node has to
+    /// know their new ids.
     private Optional<StoreId> updateSuccessor() throws IOException {
         Identity next = successor(state).orElseThrow();
         new Identity(next.cluster(), next.self(), others(), next.replacements()).write(files, state.resolve(DIRECTORY));
         return Optional.of(next.self().store());
     }
 
-    /// Waits until [#begin] has been called, and then removes this node's old store id from the member list.
+    /// Waits until [#begin] has been called, and then removes this node's old identity from the member list.
     ///
-    /// @return the pause before the next round, or empty once the old store id is removed
+    /// @return the pause before the next round, or empty once the old identity is removed
     public Optional<Duration> round(Departure.Survey survey) throws InterruptedException {
         ordered.acquire();
         try {
@@ -169,7 +171,7 @@ public final class KeyRenewal {
         return isRenewing;
     }
 
-    /// Installs the new key if the cluster has removed this node's old store id. This method is idempotent. The
+    /// Installs the new key if the cluster has removed this node's old identity. This method is idempotent. The
     /// caller must hold the lock on the state directory.
     static void complete(NodeHome home, DurableFiles files) throws IOException {
         Path next = home.state().resolve(DIRECTORY);

@@ -50,7 +50,8 @@ public final class KnownMembers implements Predicate<StoreId> {
         MemberList logged = consensus.members();
         boolean isIn = logged.logIndex() >= 0
                 && MemberList.has(logged.all(), identity.self().store());
-        // A joining node first receives old log entries, which contain outdated member lists.
+        // A joining node first receives old log entries, which contain outdated member lists. Until the list
+        // in its log includes the node itself, the node uses the list that it received when joining.
         return identity.isJoiner() && !isIn ? identity.members() : logged.all();
     }
 

@@ -15,8 +15,9 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The files in which a node records its cluster membership. The store id, the key, the identity and the founding
-/// record are in the state directory. The marker is on the folder. Thread-safe.
+/// The files in which a node records its cluster membership. The state directory holds its own id (the *store
+/// id*), the node's key, the [Identity] and the [FoundingRecord]. The replicated folder holds the [FolderMarker].
+/// Thread-safe.
 public final class LocalStore {
     private static final String STORE_FILE = "store";
     private static final String RECORD_FILE = "founding";
@@ -46,7 +47,7 @@ public final class LocalStore {
         this.record = record;
     }
 
-    /// Reads the node's membership files. If the state directory has no store id yet, creates the id durably.
+    /// Reads the node's membership files. If the state directory has no id yet, creates the id durably.
     ///
     /// @throws StartRefused if the state directory and the folder do not belong together, or belong to another
     ///     node
@@ -168,8 +169,8 @@ public final class LocalStore {
         return record;
     }
 
-    /// Accepts a proposal to found a cluster, and stores the founding record durably. The new record replaces an
-    /// earlier record from which no cluster was founded.
+    /// Accepts a proposal to found a cluster, and stores the founding record durably. The new record replaces the
+    /// record of any earlier, unsuccessful attempt.
     ///
     /// @throws IOException if this node refuses the record; the message gives the reason
     public synchronized void take(FoundingRecord offered, Peers given) throws IOException {

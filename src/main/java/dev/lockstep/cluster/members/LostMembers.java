@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /// Recovers from the permanent loss of a majority of the voters. One surviving node becomes the only member and
 /// keeps all its data. Commits that only the lost members had are lost. A lost member that reappears must not use
-/// its old log. The store ids of the lost members are therefore recorded in a file, and are added to the log once
-/// the surviving node is running.
+/// its old log. The ids of the lost members' state directories are therefore saved in a file. Once the surviving
+/// node is running, it bans these ids through the log.
 public final class LostMembers {
     private static final String FILE = "lost-members";
     private static final Logger log = LoggerFactory.getLogger(LostMembers.class);

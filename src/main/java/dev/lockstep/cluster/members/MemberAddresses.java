@@ -51,7 +51,7 @@ public final class MemberAddresses {
     private static final String RUNS_AT = "a node with this key runs at ";
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final int REPEAT_ROUNDS = 10;
-    /// The amount by which the version number of a node's address increases with each start of the node. The
+    /// Each address of a node has a version number, which increases by this amount whenever the node starts. The
     /// numbers in between are used when an administrator corrects the address.
     private static final long START = 1 << 16;
 
@@ -173,7 +173,8 @@ public final class MemberAddresses {
 
     /// Merges the received addresses into the address book.
     ///
-    /// @return for each member whose received address belongs to a clone, the address of the original node
+    /// @return the members for which a cloned machine has announced an address. Each is mapped to the address of
+    ///     the original machine
     private Map<StoreId, String> take(Bytes received, PeerCalls calls) throws IOException, InterruptedException {
         Map<StoreId, String> cloned = new HashMap<>();
         boolean isChanged = false;

@@ -93,7 +93,8 @@ public final class Members implements FoundingAnswers.MemberView {
         return consensus.members().learners();
     }
 
-    /// Returns the readers. A reader is a learner that stays without a vote, unless [VoterSlots] promotes it.
+    /// Returns the readers. A reader is a member that receives the log but does not vote, unless [VoterSlots]
+    /// promotes it.
     public List<Member> readers() {
         return consensus.members().readers();
     }
@@ -169,8 +170,8 @@ public final class Members implements FoundingAnswers.MemberView {
     /// member's folder is left unchanged. The member can never rejoin with the same state directory.
     ///
     /// @param isForced whether to continue even if the quorum or the last copies of files would be lost
-    /// @return a human-readable description of each loss (of the quorum or of files) that the removal has
-    ///     accepted
+    /// @return a human-readable description of each risk that was accepted by forcing the removal, such as losing
+    ///     files or the quorum
     /// @throws IOException if the change cannot be made now; it is safe to retry
     public List<String> remove(NodeId node, boolean isForced, Departure.Survey survey)
             throws IOException, InterruptedException {
@@ -192,7 +193,8 @@ public final class Members implements FoundingAnswers.MemberView {
     ///
     /// @param command the command to run on the returning server. It is empty in a cluster without keys, where
     ///     the server's usual start command is enough
-    /// @param losses a human-readable description of each loss (of the quorum or of files) that was accepted
+    /// @param losses a human-readable description of each risk that was accepted by forcing the replacement, such
+    ///     as losing files or the quorum
     /// @param advice advice about the options of `command`, to show to the administrator
     public record Replaced(Optional<String> command, List<String> losses, Optional<String> advice) {}
 
@@ -224,7 +226,7 @@ public final class Members implements FoundingAnswers.MemberView {
 
     /// Frees a node name for a machine that returns with an empty disk. The existing member with the newcomer's
     /// name is removed if that member does not respond. If the removal would lose the last copy of a file, the
-    /// newcomer must also have the address of the old member.
+    /// removal is allowed only if the newcomer has the same address as the old member.
     ///
     /// @throws IOException if the old member responds, or if no majority responds
     public void vacate(Member newcomer, Departure.Survey survey) throws IOException, InterruptedException {

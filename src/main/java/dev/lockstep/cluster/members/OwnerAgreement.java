@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Switches the cluster from replicating file owners by name to replicating them by numeric id. A command or a
-/// node's setting triggers the switch. Thread-safe.
+/// Switches the cluster from replicating file owners by name to replicating them by numeric id. An administrator
+/// triggers the switch, either with a command or with a setting in a node's configuration. Thread-safe.
 public final class OwnerAgreement {
     /// How long a starting node waits for the other members to report which log formats they support.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -116,8 +116,8 @@ public final class OwnerAgreement {
         return obstacle.map(_ -> RETRY);
     }
 
-    /// Returns a loop that runs `then` only after the loop from [#asking] has made its first attempt to switch to
-    /// numeric owners. Otherwise, a new cluster could record the owners of its first files by name.
+    /// Wraps the periodic task `then`, so that it waits for the first attempt to switch to numeric owners (see
+    /// [#asking]). Otherwise, a new cluster could record the owners of its first files by name.
     public Periodic.Round first(Periodic.Round then) {
         return () -> isAwaited ? Optional.of(POLL_INTERVAL) : then.run();
     }

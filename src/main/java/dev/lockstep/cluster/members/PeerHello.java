@@ -11,14 +11,14 @@ import java.util.UUID;
 
 /// A node's answer to a peer that asks for its identity.
 ///
-/// @param store the store id of the answering node
+/// @param store the id of the answering node's state directory
 /// @param peers the value of the answering node's `--peers` option
 /// @param membership the answering node's relation to a cluster
 /// @param cluster the id of the answering node's cluster, or empty if it belongs to none
 /// @param members the members of that cluster, as far as the answering node knows them
 /// @param lostStores the number of state directories that the asking node has lost, or 0 if that node is not
 ///     permitted to rejoin with a new state directory
-/// @param isReplaced whether the store id of the asking node was removed from the cluster
+/// @param isReplaced whether the asking node's state directory was removed from the cluster
 public record PeerHello(
         StoreId store,
         String peers,

@@ -68,8 +68,8 @@ public final class Promotion {
         this.tell = tell;
     }
 
-    /// Returns whether this node has finished joining. This is true for a voter. For a learner, it becomes true
-    /// after each start, once the cluster's files have been written to the folder.
+    /// Returns whether this node has finished joining. The result is always true for a voter. For a learner, the
+    /// result is false after each start, until the cluster's files have been written to the folder.
     public boolean hasJoined() {
         return hasJoined || isIn(consensus.members().voters());
     }

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 /// limits, because the catalog or the leader rejects any further step of a superseded removal.
 ///
 /// @param answers checks whether a member responds
-/// @param unchanged how long `current` has remained unchanged in the catalog, as the caller has observed it
+/// @param unchanged for how long the caller has seen no progress of the removal `current`
 record RemovalQueue(VoterRemoval current, MemberList members, Predicate<NodeId> answers, Duration unchanged) {
     /// A member removal that makes no progress for this long is treated as interrupted. No step of a removal
     /// takes this long.

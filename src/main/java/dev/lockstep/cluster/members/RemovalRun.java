@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 ///    as the current [VoterRemoval].
 /// 2. If the member is a voter, the remaining servers get up to 20 s to copy the file contents that would
 ///    otherwise have too few copies (see [Departure]).
-/// 3. The run permanently bans the member's store id from the cluster. If another removal has become the current
-///    one in the meantime, the run starts again instead.
+/// 3. The run permanently bans the member's state directory from the cluster. If another removal has become the
+///    current one in the meantime, the run starts again instead.
 /// 4. The run transfers leadership if necessary, and asks the leader to change the member list. The leader
 ///    refuses if any of the voters that were expected to remain has left in the meantime.
 ///
@@ -61,7 +61,7 @@ public final class RemovalRun {
     private long seenSinceNanos;
     private List<String> losses = List.of();
 
-    /// The environment of the node on which the removal was requested.
+    /// The components that a removal needs from the node on which it runs.
     ///
     /// @param isRecorded whether all members can read [Command.StepRemoval]
     /// @param clock a monotonic clock in nanoseconds
@@ -76,8 +76,8 @@ public final class RemovalRun {
     /// A request to remove a member.
     ///
     /// @param isForced decides whether to continue even if the quorum or the last copies of files would be lost
-    /// @param renewal called just before the member's store id is permanently banned
-    /// @param isTrial whether to stop before the member's store id is banned. Later removals in the
+    /// @param renewal called just before the member's state directory is permanently banned
+    /// @param isTrial whether to stop before the member's state directory is banned. Later removals in the
     ///     [RemovalQueue] keep waiting for this removal
     public record Order(Member leaving, Predicate<Departure> isForced, Renewal renewal, boolean isTrial) {
         public Order(Member leaving, Predicate<Departure> isForced) {
@@ -87,7 +87,8 @@ public final class RemovalRun {
 
     @FunctionalInterface
     public interface Renewal {
-        /// @return the store id with which the node will rejoin, or empty if the node leaves permanently
+        /// @return the new id of the state directory with which the node will rejoin, or empty if the node
+        ///     leaves permanently
         Optional<StoreId> successor() throws IOException;
     }
 
@@ -134,8 +135,8 @@ public final class RemovalRun {
         return Optional.empty();
     }
 
-    /// Returns a human-readable description of each loss (of the quorum or of files) that the removal has
-    /// accepted.
+    /// Returns a human-readable description of each risk that was accepted by forcing the removal, such as losing
+    /// files or the quorum.
     public List<String> losses() {
         return losses;
     }
@@ -181,7 +182,8 @@ public final class RemovalRun {
             seen = now;
             seenSinceNanos = context.clock().getAsLong();
         }
-        // Do not wait for a node to finish its key rotation if the node's new store id has been removed, too.
+        // A removal normally waits until another node has finished its key rotation. If that node's new key
+        // is banned too, the rotation can never finish, so do not wait.
         return now.map(VoterRemoval.Recorded::removal)
                 .filter(current -> current.successor()
                         .filter(store -> isBarred(current.node(), store))
@@ -201,8 +203,8 @@ public final class RemovalRun {
                 Duration.ofNanos(context.clock().getAsLong() - seenSinceNanos));
     }
 
-    /// Records `removal` in the catalog, in place of the removal that this run last read from the catalog. If
-    /// another run has changed the catalog's record first, this run goes back to waiting in the queue.
+    /// Stores `removal` as the current removal in the catalog (compare-and-set). If a concurrent removal has
+    /// changed the catalog's record first, this removal has to wait for its turn again.
     private Duration record(VoterRemoval removal, Phase done) {
         return decide(
                 new Command.StepRemoval(
@@ -258,8 +260,8 @@ public final class RemovalRun {
 
     private Duration giveUp(IOException refusal) throws IOException {
         if (context.isRecorded()) {
-            // The result is ignored. If this proposal is lost, the next removal only has to wait until the time
-            // limit of RemovalQueue expires.
+            // The result is ignored. If this proposal is lost, the next removal is merely delayed until a
+            // timeout (see RemovalQueue).
             var _ = consensus.propose(CommandCodec.encode(
                     new Command.StepRemoval(seen.orElseThrow().logIndex(), own.at(VoterRemoval.Stage.GIVEN_UP))));
         }

@@ -136,8 +136,8 @@ public final class SecureStream implements Stream {
         SSLEngineResult result = engine.unwrap(received, target);
         while (result.getStatus() == Status.BUFFER_UNDERFLOW) {
             if (!needsBytes(result.getHandshakeStatus())) {
-                // BoringSSL has continued the handshake with bytes that it had buffered earlier, so no read is
-                // needed.
+                // No read from the socket is needed, because BoringSSL has continued the handshake with bytes
+                // that it had already buffered.
                 return;
             }
             received.compact();

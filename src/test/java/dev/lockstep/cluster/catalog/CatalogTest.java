@@ -199,7 +199,7 @@ final class CatalogTest {
     }
 
     @Test
-    void everyReplacedOrDeletedContentIsReportedAsSuperseded() {
+    void commitReportsEveryOverwrittenOrDeletedFileVersion() {
         Random random = new Random(7);
         RandomProposals proposals = new RandomProposals(random);
         Catalog catalog = new Catalog(new MemoryStore());
@@ -234,7 +234,8 @@ final class CatalogTest {
             byte[] bytes = new byte[random.nextInt(60)];
             random.nextBytes(bytes);
             if (logIndex % 100 == 0) {
-                // Corrupted proposals leave gaps in the sequence numbers, so start a new session.
+                // Corrupted proposals leave gaps in the sequence numbers, so start a new client session,
+                // which restarts the numbering.
                 proposals = new RandomProposals(random, logIndex);
             }
             if (logIndex % 2 == 0) {
@@ -254,7 +255,7 @@ final class CatalogTest {
     }
 
     @Test
-    void replayedCommitOnlyReturnsTheInlineFileContents() {
+    void replayedCommitChangesNothingButStillReturnsFileContents() {
         Scene scene = new Scene();
         Bytes content = Bytes.utf8("one");
         var proposal = new Proposal(new OperationId(NODE1, 1, 1), List.of(scene.create("a", "one")), List.of(content));

@@ -32,7 +32,7 @@ final class HistoryBoundsTest {
 
     private final Edited edited = new Edited(new Catalog(new MemoryStore(), LIMITS));
 
-    /// @return the log index at which the folder is complete
+    /// @return the log index at which all test files have been created
     private long fillFolder() {
         IntStream.range(0, FILES).forEach(i -> edited.write("d/f" + i, "text " + i, 1));
         return edited.catalog.appliedIndex();
@@ -65,7 +65,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void fixedLimitsApplyUntilPeakFolderSizesAreTracked() {
+    void historyHasAFixedLimitBeforeFolderSizeTrackingStarts() {
         long moment = fillFolder();
         deleteFolder();
         assertThat(edited.catalog.<Long>read(Catalog.View::historyRecords)).isEqualTo(LIMITS.totalMax());
@@ -86,7 +86,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void frequentAtomicSavesDoNotEvictOtherOverwrittenFiles() {
+    void frequentSavesByRenameDoNotEvictTheHistoryOfOtherFiles() {
         edited.beginPeriod();
         long moment = fillFolder();
         IntStream.range(0, FILES).forEach(i -> edited.write("d/f" + i, "encrypted", 2));
@@ -126,7 +126,7 @@ final class HistoryBoundsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void nodeThatInstallsSnapshotsKeepsTheSameRecords(long seed, @TempDir Path directory) throws IOException {
+    void installingSnapshotsDoesNotChangeWhichHistoryIsKept(long seed, @TempDir Path directory) throws IOException {
         RandomProposals proposals = new RandomProposals(new Random(seed));
         MemoryStore store = new MemoryStore();
         Catalog other = new Catalog(store, LIMITS);

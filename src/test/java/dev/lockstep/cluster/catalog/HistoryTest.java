@@ -79,7 +79,7 @@ final class HistoryTest {
     }
 
     @Test
-    void supersededRevisionKeepsTheLatestAttributes() {
+    void oldVersionInTheHistoryIncludesLaterModeChanges() {
         Entry file = scene.file("a", "one");
         scene.outcome(NODE1, Scene.mode(file, 0600));
         edit(scene, "a", "two");
@@ -196,7 +196,7 @@ final class HistoryTest {
     }
 
     @Test
-    void perPathLimitEvictsTheEarliestDeletions() {
+    void historyKeepsOnlyTheMostRecentlyDeletedFilesOfAPath() {
         Scene bounded = bounded(new HistoryLimits(100, 2, 1_000));
         Entry old = bounded.file("elsewhere", "old");
         for (int i = 0; i < 5; i++) {
@@ -213,7 +213,7 @@ final class HistoryTest {
     }
 
     @Test
-    void totalLimitEvictsTheVersionsThatWereReplacedFirst() {
+    void fullHistoryEvictsTheEarliestReplacedVersions() {
         Scene bounded = bounded(new HistoryLimits(100, 100, 4));
         bounded.file("old", "one");
         bounded.file("gone", "one");
@@ -233,7 +233,7 @@ final class HistoryTest {
     }
 
     @Test
-    void totalLimitStillAppliesAfterInstallingAnOlderSnapshot() throws IOException {
+    void historySizeLimitStillAppliesAfterInstallingAnOlderSnapshot() throws IOException {
         Scene bounded = bounded(new HistoryLimits(100, 100, 2));
         bounded.file("a", "one");
         bounded.outcome(NODE1, bounded.edit(bounded.at("a"), "two"));
@@ -254,7 +254,7 @@ final class HistoryTest {
     }
 
     @Test
-    void fileCountsAsForgottenOnlyWhileTheHistoryRecordExists() {
+    void removalByAnIgnoreRuleIsRememberedUntilTheHistoryExpires() {
         Scene bounded = bounded(new HistoryLimits(100, 1, 100));
         bounded.file(".lockstepignore", "a");
         Entry first = bounded.file("a", "one");

@@ -105,7 +105,7 @@ final class JournalTest {
     }
 
     @Test
-    void pageOfTheJournalNeverSplitsACommit() {
+    void paginatedJournalQueryNeverSplitsACommit() {
         Scene scene = new Scene();
         scene.file("a/b/c", "one");
         scene.file("d", "two");
@@ -146,7 +146,7 @@ final class JournalTest {
     }
 
     @Test
-    void journalRestartsIfAnOlderReleaseSkippedJournalRecords() throws IOException {
+    void journalReportsAGapLeftByAnOlderRelease() throws IOException {
         MemoryStore store = new MemoryStore();
         Scene scene = new Scene(new Catalog(store));
         scene.file("a", "one");
@@ -167,7 +167,7 @@ final class JournalTest {
     }
 
     @Test
-    void journalRestartsAfterAnOverlongPath() {
+    void overlongPathLeavesAGapInTheJournal() {
         Scene scene = new Scene();
         scene.file("a", "one");
         scene.file(String.join("/", Collections.nCopies(17, "x".repeat(250))), "two");

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Tests what log format 3 adds to the history: flags that describe how a file was written, and versions that
-/// exist only in the history.
+/// Tests what log format 3 adds to the history: flags that describe how a file was written, and file versions
+/// that exist only in the history, such as reverted local changes.
 final class MarksTest {
     private static final RelativePath F = RelativePath.of("d/f");
 
@@ -52,7 +52,7 @@ final class MarksTest {
     }
 
     @Test
-    void appendedFileExtendsOnlyRevisionsSinceTheLastRewrite() {
+    void catalogKnowsSinceWhichRevisionAFileWasOnlyAppendedTo() {
         Revision first = scene.file("d/f", "a").revision();
         Revision saved = edit("ab").revision();
         Revision grown = edit("abc", Change.Mark.GROWN).revision();
@@ -77,7 +77,7 @@ final class MarksTest {
     }
 
     @Test
-    void finishingAnOlderVersionLeavesTheNewerVersionUnfinished() {
+    void markingAnOldVersionAsCompleteDoesNotAffectTheNewerVersion() {
         scene.file("d/f", "one");
         Entry first = edit("t", Change.Mark.UNFINISHED);
         edit("th", Change.Mark.UNFINISHED);
@@ -86,7 +86,7 @@ final class MarksTest {
     }
 
     @Test
-    void manyUnfinishedVersionsDoNotEvictTheCompleteVersion() {
+    void partlyWrittenVersionsDoNotEvictTheCompleteVersionFromTheHistory() {
         scene.file("d/f", "last night");
         for (int part = 0; part < 20; part++) {
             edit("part " + part, Change.Mark.UNFINISHED);
@@ -97,7 +97,7 @@ final class MarksTest {
     }
 
     @Test
-    void droppedAndRevertedVersionsAppearOnlyInTheHistory() {
+    void discardedAndRevertedFileVersionsAppearOnlyInTheHistory() {
         Entry old = scene.file("d/f", "one");
         long moment = scene.catalog.appliedIndex();
         Entry winner = edit("two");
@@ -125,7 +125,7 @@ final class MarksTest {
     }
 
     @Test
-    void revertedVersionsEvictEachOtherButNotADeletedFile() {
+    void manyRevertedChangesDoNotEvictTheHistoryOfADeletedFile() {
         scene.propose(Scene.NODE1, scene.delete(scene.file("d/f", "contract")));
         for (int i = 0; i < 10; i++) {
             scene.propose(

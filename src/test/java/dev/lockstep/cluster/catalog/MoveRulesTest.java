@@ -181,7 +181,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void fileGetsAConflictNameWhenADirectoryMovesOntoTheFile() {
+    void movingADirectoryOntoAFileGivesTheFileAConflictName() {
         Entry file = scene.file("b", "file");
         scene.file("a/1", "one");
 
@@ -237,7 +237,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void moveFollowsARenamedTargetDirectory() {
+    void movedFileEndsUpInTheConcurrentlyRenamedTargetDirectory() {
         Entry seen = scene.file("a", "one");
         scene.directory("d");
         Change move = scene.move(seen, "d/a");

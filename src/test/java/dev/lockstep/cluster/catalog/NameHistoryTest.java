@@ -111,7 +111,7 @@ final class NameHistoryTest {
     }
 
     @Test
-    void pathHistoryOmitsEditsMadeAfterTheDirectoryMovedAway() {
+    void historyOfAPathOmitsLaterEditsInAMovedDirectory() {
         scene.directory("shop");
         scene.file("shop/main.php", "1");
         scene.directory("new");

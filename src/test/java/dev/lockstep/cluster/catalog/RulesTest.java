@@ -68,7 +68,7 @@ final class RulesTest {
     }
 
     @Test
-    void creationFollowsADirectoryThatMoved() {
+    void newFileEndsUpInTheConcurrentlyRenamedDirectory() {
         scene.directory("old");
         Change create = scene.create("old/f", "one");
         scene.propose(NODE2, scene.move(scene.at("old"), "new"));
@@ -91,7 +91,7 @@ final class RulesTest {
     }
 
     @Test
-    void fileInPlaceOfANeededDirectoryGetsAConflictName() {
+    void fileThatBlocksANewParentDirectoryGetsAConflictName() {
         Change create = scene.create("x/f", "one");
         Entry leaf = scene.file("x", "leaf");
 
@@ -154,7 +154,7 @@ final class RulesTest {
     }
 
     @Test
-    void editFollowsAnEntryThatMoved() {
+    void editAppliesToAConcurrentlyMovedFile() {
         Entry seen = scene.file("a", "one");
         Change edit = scene.edit(seen, "two");
         scene.propose(NODE2, scene.move(seen, "b"));
@@ -231,7 +231,7 @@ final class RulesTest {
     }
 
     @Test
-    void forgettingAFileRequiresUnchangedIgnoreRules() {
+    void ignoredFileStaysInTheCatalogIfTheIgnoreRulesChanged() {
         Entry rules = scene.file(".lockstepignore", "a");
         Entry seen = scene.file("a", "one");
 
@@ -244,7 +244,7 @@ final class RulesTest {
     }
 
     @Test
-    void forgettingAFileIsOverruledWithoutAnIgnoreFile() {
+    void fileCannotBeRemovedAsIgnoredWithoutAnIgnoreFile() {
         Entry seen = scene.file("a", "one");
         Entry rules = scene.file(".lockstepignore", "a");
         scene.outcome(NODE1, scene.move(rules, "rules"));
@@ -255,7 +255,7 @@ final class RulesTest {
     }
 
     @Test
-    void forgettingAConcurrentlyEditedFileIsOverruled() {
+    void ignoredFileStaysInTheCatalogIfEditedConcurrently() {
         scene.file(".lockstepignore", "a");
         Entry seen = scene.file("a", "one");
         scene.outcome(NODE2, scene.edit(seen, "two"));
@@ -264,7 +264,7 @@ final class RulesTest {
     }
 
     @Test
-    void deletionReportsTheFileContentAsSuperseded() {
+    void deletionReportsTheContentOfTheDeletedFile() {
         Entry seen = scene.file("a", "one");
 
         Applied applied = scene.propose(NODE2, scene.delete(seen));
@@ -301,7 +301,7 @@ final class RulesTest {
     }
 
     @Test
-    void directoryFilledByTheSameProposalIsNotDeleted() {
+    void directoryIsNotDeletedIfTheSameProposalAddsAFile() {
         Entry directory = scene.directory("d");
 
         Applied applied = scene.propose(NODE1, scene.create("d/a", "one"), scene.delete(directory));
@@ -449,7 +449,7 @@ final class RulesTest {
     }
 
     @Test
-    void modeAndMtimeApplyToTheCurrentContent() {
+    void modeAndMtimeCanBeSetDespiteAConcurrentEdit() {
         Entry seen = scene.file("a", "one");
         scene.propose(NODE1, scene.edit(seen, "two"));
         Revision current = scene.at("a").revision();

@@ -356,8 +356,8 @@ public abstract class ConsensusContractTest {
         assertThat(cluster.log(two).status().snapshotIndex()).isEqualTo(-1);
         assertThat(cluster.firstKeptIndex(two)).isLessThanOrEqualTo(1);
 
-        // After the restart, the node replays enough entries to trigger a snapshot. During that replay, its state
-        // already contains later commits.
+        // After the restart, the node replays enough entries to trigger a snapshot. The node's state is ahead
+        // of the replay, because the state was preserved across the restart.
         cluster.stop(two);
         cluster.start(two);
         awaitCompacted(two, two);

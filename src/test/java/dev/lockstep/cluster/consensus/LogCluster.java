@@ -19,8 +19,8 @@ public abstract class LogCluster implements AutoCloseable {
     /// Returns the founding members. None of them is running initially.
     public abstract List<Member> founders();
 
-    /// Returns the same node at the same address, but with a different store id, as if its state directory had
-    /// been replaced.
+    /// Returns the same node at the same address, but with a new state directory id, as if its disk had been
+    /// replaced.
     public Member withNewStore(Member member) {
         long number = Long.parseLong(member.store().value(), 16) + 0x100;
         return new Member(member.node(), new StoreId("%016x".formatted(number)), member.address());

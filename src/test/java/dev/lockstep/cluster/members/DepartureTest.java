@@ -50,7 +50,7 @@ final class DepartureTest {
     }
 
     @Test
-    void removalListsTheFilesThatOnlyTheLeavingMemberHas() {
+    void filesStoredOnlyOnTheLeavingMemberAreReported() {
         Departure departure = ofC(new Holdings(10, 3, 3, List.of("film", "an old version of a")), A, B, C);
         assertThat(departure.isPreparing()).isTrue();
         assertThat(departure.losses())
@@ -58,7 +58,7 @@ final class DepartureTest {
     }
 
     @Test
-    void tooFewFileCopiesDelayButDoNotPreventARemoval() {
+    void underReplicatedFilesOnlyDelayTheRemovalOfAMember() {
         Departure departure = ofC(new Holdings(10, 3, 0, List.of()), A, B, C);
         assertThat(departure.isPreparing()).isTrue();
         assertThat(departure.losses()).isEmpty();

@@ -65,7 +65,7 @@ final class FolderMarkerTest {
     }
 
     @Test
-    void stateDirectoryOfAnotherFolderIsRecognized() throws Exception {
+    void markerRevealsThatTheStateDirectoryBelongsToAnotherNode() throws Exception {
         marker.write(new DurableFiles(), folderPath, hidden);
         assertThat(FolderMarker.isOfAnotherNode(folderPath, hidden)).isFalse();
 
@@ -79,7 +79,8 @@ final class FolderMarkerTest {
         assertThat(FolderMarker.isOfAnotherNode(folderPath, hidden)).isTrue();
     }
 
-    /// Writes an identity whose store id differs from the marker's, as after a crash during a key rotation.
+    /// Writes an identity file whose state directory id differs from the id in the folder's marker. A crash
+    /// during a key rotation can leave this state.
     private void writeIdentity(UUID cluster, NodeId node) throws IOException {
         Member self = new Member(node, new StoreId("ffeeddccbbaa9988"), new Address("127.0.0.1", 8001));
         new Identity(cluster, self, List.of(self), 0).write(new DurableFiles(), hidden);

@@ -67,7 +67,7 @@ final class FormatsTest {
     }
 
     @Test
-    void proposalsOmitMarksUntilEveryMemberSupportsMarks() {
+    void changeFlagsAreOmittedUntilSupportedByEveryMember() {
         Change marked = new Change.Put(
                 FILE,
                 Optional.empty(),
@@ -129,8 +129,8 @@ final class FormatsTest {
 
     @Test
     void newMemberMustSupportEveryFormatThatMayBeProposed() {
-        // The new member must support this format, because WEB2 may already have received all format reports and
-        // may propose the format.
+        // The new member must support this format. WEB2 may already know that all current members can read
+        // the format, and may use it at any time.
         assertThat(formats.required()).isEqualTo(CommandCodec.MANY_CHANGES);
         formats.reported(WEB2.store(), 0);
         assertThat(formats.required()).isEqualTo(1);

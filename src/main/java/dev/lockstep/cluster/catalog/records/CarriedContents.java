@@ -36,12 +36,13 @@ final class CarriedContents {
         contents.putIfAbsent(digest, content);
     }
 
-    /// @return the number of the file's content, or 0 if the command does not carry that content
+    /// @return the position of the file's content among the embedded file contents, starting at 1, or 0 if the
+    ///     content is not embedded in the command
     int numberOf(Content.File file) {
         return numbers.isEmpty() ? 0 : numbers.getOrDefault(file.digest(), 0);
     }
 
-    /// @throws IllegalArgumentException if no content has this number
+    /// @throws IllegalArgumentException if the command has no embedded file content with this number
     Content.File file(int number) {
         if (number < 1 || number > files.size()) {
             throw new IllegalArgumentException("the command carries no content with the number " + number);
@@ -49,7 +50,8 @@ final class CarriedContents {
         return files.get(number - 1);
     }
 
-    /// @throws IllegalArgumentException if the file's size differs from the size of its content in the command
+    /// @throws IllegalArgumentException if the file's size differs from the number of bytes that are embedded in
+    ///     the command for that file
     Content.File checked(Content.File file) {
         Bytes content = contents.isEmpty() ? null : contents.get(file.digest());
         if (content != null && content.size() != file.sizeBytes()) {

@@ -20,8 +20,8 @@ public sealed interface Command {
     /// Creates an invitation, which lets one new node join by presenting a secret.
     ///
     /// @param secret the digest of the secret
-    /// @param untilMillis when the invitation expires, in milliseconds since 1970. The new node contacts a
-    ///     member, and that member's clock decides whether the invitation has expired
+    /// @param untilMillis when the invitation expires, in milliseconds since 1970. Expiry is checked against the
+    ///     clock of the member that the new node contacts
     record Invite(Digest secret, long untilMillis) implements Command {}
 
     /// Admits a new node that has presented the secret of an invitation.

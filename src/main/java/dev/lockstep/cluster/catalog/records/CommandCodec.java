@@ -63,7 +63,8 @@ public final class CommandCodec {
 
     private static final int BY_NUMBER = 1;
 
-    /// The position of a [Change.Mark] in this list is the number of the bit that encodes the mark.
+    /// The flags that a change can have, in the order of their bits. The flag at index 0 is encoded as bit 0, and
+    /// so on.
     private static final List<Change.Mark> MARK_BITS =
             List.of(Change.Mark.GROWN, Change.Mark.UNFINISHED, Change.Mark.GENERATED);
 

@@ -8,9 +8,9 @@ import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 import java.util.List;
 
-/// The permanent record of an erasure. The record contains digests of the erased paths, but not the paths
-/// themselves. Members keep copies of reverted local changes, stored by path. A member that was offline uses the
-/// digests to find the copies that it has to erase.
+/// The permanent record that a user has erased old file versions. The record contains digests of the erased
+/// paths, but not the paths themselves. When a member reverts a local change, it saves a copy of the changed file
+/// under the file's path. A member that was offline uses the digests to find the copies that it has to erase.
 ///
 /// @param person the user who ordered the erasure; empty if unknown
 /// @param pathDigests the [#digest] of the erased path, and the digests of the former paths under which reverted

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// The progress of the most recent erasure. First the records are erased from the catalog, and then each member
-/// erases the file contents from its disk. When a member finishes the second step, it has also completed all
-/// earlier erasures.
+/// erases the file contents from its disk. A member that has finished the most recent erasure has also finished
+/// all earlier erasures.
 ///
 /// @param orderIndex the log index of the command that started the most recent erasure, or 0 if there was none
 /// @param target the versions to erase; empty once their records have been erased from the catalog

@@ -8,8 +8,8 @@ import dev.lockstep.base.wire.Wire;
 ///
 /// @param plannedIndex the log index at which the erasure was planned. The erasure covers each file that was at
 ///     or below `path` at any time up to this index
-/// @param untilIndex only versions that were superseded up to this log index are erased. It is at most
-///     `plannedIndex`
+/// @param untilIndex a version is erased only if it was replaced or deleted at or before this log index. The
+///     value is at most `plannedIndex`
 public record ErasureTarget(RelativePath path, long plannedIndex, long untilIndex) {
     public ErasureTarget {
         if (untilIndex < 0 || untilIndex > plannedIndex) {

@@ -17,9 +17,10 @@ import java.util.function.Function;
 public final class HistoryCodec {
     private HistoryCodec() {}
 
-    /// The part of a history record that is stored for the current revision of an entry.
+    /// The history information that is stored for the current revision of an entry. Together with the entry
+    /// itself, it forms a full history record.
     ///
-    /// @param superseded the number of superseded history records that the entry has
+    /// @param superseded the number of history records for older revisions of the entry
     public record Latest(
             Revision revision,
             HistoryRecord.What what,
@@ -92,7 +93,8 @@ public final class HistoryCodec {
                                 read(history.getSupersededBy()), history.getSupersededMillis()))));
     }
 
-    /// Removes the former path of a moved entry from an encoded history record or an encoded [Latest].
+    /// Returns a copy of an encoded history record, or of an encoded [Latest], without its path field. For a
+    /// moved entry, that field holds the former path.
     public static Bytes withoutPath(Bytes stored) {
         return stored(
                 stored,

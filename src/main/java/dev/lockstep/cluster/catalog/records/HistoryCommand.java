@@ -11,15 +11,15 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// A command that changes the history without changing any entry. These commands are idempotent, so they need no
-/// client session for deduplication.
+/// A command that changes the history without changing any entry. These commands are idempotent, so duplicates do
+/// not have to be detected.
 public sealed interface HistoryCommand {
     /// Encodes this command for the log.
     default Bytes encode() {
         return CommandCodec.encode(new Command.ChangeHistory(this));
     }
 
-    /// Begins the next period for which [PeakSizes] tracks the largest size of the folder.
+    /// Starts a new time period. [PeakSizes] records the largest size of the folder in each period.
     ///
     /// @param peak the largest size of the folder so far, as known to the proposer
     record BeginPeriod(long number, long clockMillis, FolderSize peak) implements HistoryCommand {}
@@ -32,7 +32,8 @@ public sealed interface HistoryCommand {
 
     /// Erases one batch of history and journal records, as part of an erasure.
     ///
-    /// @param untilIndexes for each entry, the log index up to which its superseded history records are erased
+    /// @param untilIndexes a log index for each entry. The versions that were replaced or deleted up to that
+    ///     index are erased
     /// @param lines the journal records to erase, each identified by its log index and its number within the
     ///     commit
     record EraseRecords(

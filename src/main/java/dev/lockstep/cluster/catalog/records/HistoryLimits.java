@@ -5,11 +5,12 @@ import dev.lockstep.base.model.Retention;
 /// The limits of the catalog's history. They must be the same on all nodes, so that all nodes remove the same
 /// records.
 ///
-/// @param perEntryMax the maximum number of superseded records of one entry. The oldest records are removed first
+/// @param perEntryMax the maximum number of history records for old versions of one entry. The oldest records are
+///     removed first
 /// @param perPathMax the maximum number of deleted entries that are remembered for one path. The earliest
 ///     deletions are removed first
-/// @param totalMax the maximum number of superseded records in total, and of journal records. `HistoryBounds`
-///     raises this limit for a large folder
+/// @param totalMax the maximum number of history records for old versions of all entries. The same limit applies
+///     to the journal. `HistoryBounds` raises this limit for a large folder
 public record HistoryLimits(int perEntryMax, int perPathMax, int totalMax) {
     public static final HistoryLimits DEFAULT = new HistoryLimits(1_000, 100, Retention.COUNT_FLOOR);
 

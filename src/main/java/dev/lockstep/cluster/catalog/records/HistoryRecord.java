@@ -14,8 +14,8 @@ import java.util.Optional;
 ///
 /// @param revision the commit that made the change
 /// @param by the proposing node and the time of the proposal
-/// @param state the state after the commit; empty for a deletion. Attribute changes create no revision, so the
-///     attributes are the last ones that this revision had
+/// @param state the state after the commit; empty for a deletion. An attribute change creates no new revision, so
+///     the state includes later attribute changes
 /// @param path the old path of a moved entry, the last path of a deleted entry, or the path of a `DROPPED` or
 ///     `UNDONE` version. The path is empty in all other cases, and if it is longer than
 ///     [HistoryLimits#PATH_BYTES_MAX]
@@ -65,18 +65,19 @@ public record HistoryRecord(
     ///     of the catalog depends on this time
     public record Signature(NodeId node, long clockMillis) {}
 
-    /// @param contentRevision the commit that created the content. A move does not change this revision
+    /// @param contentRevision the commit that wrote this file content. A move does not change this revision
     public record State(Content content, Attributes attributes, Revision contentRevision, Provenance provenance) {
         public static State of(Entry entry, Provenance provenance) {
             return new State(entry.content(), entry.attributes(), entry.revision(), provenance);
         }
     }
 
-    /// @param by the commit that superseded the record. A deletion counts as superseded by its own commit
+    /// @param by the commit that replaced this version. For the record of a deletion, this is the deleting commit
+    ///     itself
     /// @param clockMillis the time of that commit, as in [Signature]
     public record Superseded(Revision by, long clockMillis) {}
 
-    /// See [Provenance#isUnfinished].
+    /// Returns whether this version may be only partly written. See [Provenance#isUnfinished].
     public boolean isUnfinished() {
         return state.filter(one -> one.provenance().isUnfinished()).isPresent();
     }

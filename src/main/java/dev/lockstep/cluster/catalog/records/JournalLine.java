@@ -63,7 +63,8 @@ public record JournalLine(
         return path.weight() + from.map(RelativePath::weight).orElse(0);
     }
 
-    /// Returns whether a page from `Catalog.View.journal` is full. More records may follow a full page.
+    /// Returns whether a result of `Catalog.View.journal` has reached its size limit. If so, the journal may have
+    /// more records to read.
     public static boolean isFull(List<JournalLine> page, int limit) {
         return page.size() >= limit
                 || page.stream().mapToLong(JournalLine::weight).sum() >= Limits.LIST_WEIGHT_MAX;

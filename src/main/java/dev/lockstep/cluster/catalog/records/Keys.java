@@ -20,7 +20,8 @@ public final class Keys {
     /// The key that stores the newest log format that any applied command has used.
     public static final Bytes FORMAT = Bytes.utf8("f");
     public static final byte INVITATION = 'i';
-    /// The key prefix of the records that store with which state directory each node was admitted.
+    /// The key prefix of the admission records. Each record holds the id of the state directory with which a node
+    /// was admitted to the cluster.
     static final byte ADMITTED = 'j';
     /// The key prefix of the records of the `Journal`.
     public static final byte JOURNAL = 'n';
@@ -35,23 +36,24 @@ public final class Keys {
     public static final byte CONFLICT_COPY = 'x';
     /// The key prefix of the index of deleted entries, sorted by their last path.
     public static final byte DELETED = 'd';
-    /// The key prefix of the superseded history records, sorted by entry.
+    /// The key prefix of the history records of old file versions, sorted by entry.
     public static final byte HISTORY = 'h';
     /// The key prefix of the records that describe the current revision of each entry.
     public static final byte LATEST = 'l';
-    /// The key prefix that marks an entry as *released*, which means removed from the catalog because of an
-    /// ignore rule. The key is deleted together with the history record of the release.
+    /// The key prefix that marks an entry as removed from the catalog because of an ignore rule. Such a key is
+    /// deleted together with the history record of that removal.
     static final byte RELEASED = 'r';
-    /// The key prefix of the index that sorts the old versions by when they were superseded.
+    /// The key prefix of the index that sorts old file versions by when they were replaced or deleted.
     public static final byte SUPERSEDED = 't';
 
-    /// The key prefix of the index of the versions that exist only in the history, sorted by path.
+    /// The key prefix of an index that is sorted by path. The index lists the file versions that exist only in
+    /// the history, such as reverted local changes.
     public static final byte LOSER = 'u';
 
     /// The key of the [PeakSizes].
     public static final Bytes PEAKS = Bytes.utf8("g");
 
-    /// The key of the `ThinnedHistory`.
+    /// The key under which `ThinnedHistory` stores the size and boundaries of the older part of the history.
     public static final Bytes THINNED = Bytes.utf8("k");
 
     /// The key of the [ErasureProgress].
@@ -202,7 +204,8 @@ public final class Keys {
         return Bytes.wrap(put(key, revision).array());
     }
 
-    /// Returns the key that indexes an entry under a path.
+    /// Returns the key with which a deleted entry, or a version that exists only in the history, can be found by
+    /// its path.
     ///
     /// @param kind [#DELETED] or [#LOSER]
     public static Bytes atPath(byte kind, RelativePath path, Revision at, EntryId id) {
@@ -212,8 +215,8 @@ public final class Keys {
         return Bytes.wrap(key.array());
     }
 
-    /// Returns the start of the range of the [#atPath] keys of a path. A zero byte terminates the path in these
-    /// keys. No file name contains a zero byte, so the range excludes all other paths.
+    /// Returns the start of the key range that contains all [#atPath] keys for `path`. A zero byte terminates the
+    /// path in these keys. No file name contains a zero byte, so the range excludes all other paths.
     public static Bytes firstAtPath(byte kind, RelativePath path) {
         return ofPath(kind, path, (byte) 0);
     }

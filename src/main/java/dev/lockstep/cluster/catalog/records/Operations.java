@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param incarnation the number of the node's newest session, or 0 if the node has proposed nothing
 /// @param lastSequence the sequence number of the last proposal that took effect in that session
-/// @param isRevocable see [Session]
+/// @param isRevocable whether other members may revoke that session, see [Session]
 public record Operations(long incarnation, long lastSequence, boolean isRevocable) {
     /// The catalog stores the outcomes of this many recent proposals per node.
     static final int WINDOW = 256;

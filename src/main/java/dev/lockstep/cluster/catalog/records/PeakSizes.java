@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The largest size that the folder has had in each recent period (a sliding-window maximum). The limits of the
-/// history are derived from these peaks, so that a large deletion does not shrink the history that has to keep
-/// the deleted files. The catalog has no clock, so a period ends only when [HistoryCommand.BeginPeriod] is
-/// applied.
+/// The largest size that the folder has had in each recent period (a sliding-window maximum). The size limit of
+/// the history is derived from these peaks instead of the current size. Otherwise, a large deletion would lower
+/// the limit just when the history has to keep the deleted files. The catalog has no clock, so a period ends only
+/// when [HistoryCommand.BeginPeriod] is applied.
 ///
 /// A peak is recorded only when the folder shrinks, so the current size may be larger than all recorded peaks.
 ///
@@ -47,9 +47,9 @@ public record PeakSizes(long period, long begunMillis, List<FolderSize> peaks) {
         return new PeakSizes(period, begunMillis, raised);
     }
 
-    /// Begins the next period. When the very first period begins, the peak size in the command replaces the
-    /// recorded peaks. The recorded peaks can differ between nodes, because the nodes were upgraded at different
-    /// times.
+    /// Begins the next period. Before the very first period, the recorded peaks can differ between nodes, because
+    /// the nodes were upgraded at different times. The first command therefore replaces them with the peak size
+    /// that it carries.
     public PeakSizes next(HistoryCommand.BeginPeriod command) {
         Stream<FolderSize> earlier = period == 0 ? Stream.of(command.peak()) : peaks.stream();
         return new PeakSizes(

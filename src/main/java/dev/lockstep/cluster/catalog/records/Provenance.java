@@ -16,12 +16,12 @@ public record Provenance(Optional<Revision> grownSince, boolean isUnfinished) {
     /// older releases of Lockstep, which do not report how a file was written.
     public static final Provenance NONE = new Provenance(Optional.empty(), false);
 
-    /// Returns whether this content was produced only by appending to the revision `held`.
+    /// Returns whether the file has only been appended to since the revision `held`.
     public boolean continues(Revision held) {
         return grownSince.filter(since -> since.compareTo(held) <= 0).isPresent();
     }
 
-    /// Returns the provenance of the content that replaces this content.
+    /// Returns the provenance of the next version of the file.
     ///
     /// @param replaced the revision that is being replaced; empty for a new entry
     public Provenance next(Optional<Revision> replaced, Set<Change.Mark> marks) {

@@ -27,8 +27,8 @@ public final class SentContents {
     }
 
     /// Returns the file contents of a proposal that was read from the log, and removes the proposal from the
-    /// cache. For each element of `fields`, the result has the cached object if the bytes are equal, and
-    /// otherwise a copy.
+    /// cache. `fields` holds the file contents as they were read from the log. Where a cached object has the same
+    /// bytes, that object is returned. All other file contents are copied.
     List<Bytes> take(OperationId operation, List<ByteString> fields) {
         List<Bytes> sent = remove(operation);
         List<Bytes> contents = new ArrayList<>(fields.size());

@@ -43,8 +43,8 @@ final class ValueCodec {
                 attributes.getMode(), attributes.getMtimeNanos(), attributes.getOwner(), attributes.getGroup());
     }
 
-    /// @param carried the file contents that are embedded in the command. A file with an embedded content is
-    ///     encoded as the number of that content
+    /// @param carried the file contents that are embedded in the command. If a file's content is among them, only
+    ///     its position in `carried` is encoded
     static Wire.Content write(Content content, CarriedContents carried) {
         Wire.Content.Builder message = Wire.Content.newBuilder();
         switch (content) {

@@ -69,14 +69,14 @@ record Generations(Path directory) {
         return directory.resolve(PREFIX + (number + 1));
     }
 
-    /// Makes a generation the current generation. The change is durable when this method returns.
+    /// Switches to the database in the directory `generation`. The change is durable when this method returns.
     void makeCurrent(Path generation) throws IOException {
         stage(generation);
         FILES.place(directory.resolve(NEXT), directory.resolve(CURRENT));
     }
 
-    /// Writes the name of a generation to the file `current.next`. The existence of that file shows that an
-    /// initialization is in progress. The file must therefore never disappear, and is overwritten in place.
+    /// Writes the name of a database directory to the file `current.next`. The existence of that file shows that
+    /// an initialization is in progress. The file must therefore never disappear, and is overwritten in place.
     private void stage(Path generation) throws IOException {
         FILES.overwrite(
                 directory.resolve(NEXT), Bytes.utf8(generation.getFileName().toString()));

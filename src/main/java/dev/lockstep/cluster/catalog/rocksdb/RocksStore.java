@@ -30,7 +30,8 @@ public final class RocksStore implements OrderedStore {
         return open(directory, false);
     }
 
-    /// @param isAfterPowerLoss whether to accept that the newest commits are lost
+    /// @param isAfterPowerLoss whether to open the database even if the end of its write-ahead log is damaged,
+    ///     which loses the newest commits
     public static RocksStore open(Path directory, boolean isAfterPowerLoss) throws IOException {
         Generations generations = Generations.in(directory);
         NativeLibrary.load(directory);

@@ -44,9 +44,9 @@ final class AdaptiveElectionTimeout {
         long millis = usualMillis + (leader == null || isLeader ? extraForMajority() : extra(leader)).toMillis();
         // A leader keeps the usual minimum timeout, because that value determines its heartbeat interval.
         long least = isLeader ? usualMillis : millis;
-        // Ratis reads the two timeouts separately, and must never see a maximum below the minimum. When the
-        // timeouts shrink, the maximum is therefore not lowered below the old minimum until the next call of this
-        // method.
+        // Ratis reads the two timeouts separately, and must never see a maximum below the minimum. The new
+        // maximum is therefore at least the old minimum. The next call of this method can lower the maximum
+        // further.
         set("rpcTimeoutMax", settings.maxRpcTimeoutMs(), Math.max(2 * millis, settings.minRpcTimeoutMs()));
         set("rpcTimeoutMin", settings.minRpcTimeoutMs(), least);
     }

@@ -58,8 +58,8 @@ final class CatalogStateMachine extends BaseStateMachine {
     private @Nullable SingleFileSnapshotInfo newest;
 
     /// Caches which snapshot is the latest, and skips needless cleanups of old snapshots. The storage class of
-    /// Ratis lists the snapshot directory for both operations, and Ratis calls them often. It runs the cleanup
-    /// after each log entry, and, until a snapshot exists, asks for the latest snapshot with each message.
+    /// Ratis lists the snapshot directory for both operations, and Ratis calls them often. Ratis runs the cleanup
+    /// after each log entry. Until a snapshot exists, Ratis also asks for the latest snapshot with each message.
     private final class SnapshotStorage extends SimpleStateMachineStorage {
         private volatile @Nullable SingleFileSnapshotInfo latest;
 
@@ -109,8 +109,8 @@ final class CatalogStateMachine extends BaseStateMachine {
         return latest == null ? RaftLog.INVALID_LOG_INDEX : latest.getIndex();
     }
 
-    /// Requests a snapshot for a new member, as described in [SnapshotSchedule#requestIfCheaper]. The snapshot begins
-    /// after the next log entry. Thread-safe.
+    /// Requests a snapshot if that lets a new member catch up faster (see [SnapshotSchedule#requestIfCheaper]).
+    /// The snapshot begins after the next log entry. Thread-safe.
     boolean requestSnapshotIfCheaper() {
         return pace.requestIfCheaper(state.estimatedSnapshotBytes());
     }
@@ -265,7 +265,8 @@ final class CatalogStateMachine extends BaseStateMachine {
         super.notifyTermIndexUpdated(term, index);
     }
 
-    /// Two threads call this method simultaneously if a membership change follows a snapshot from the leader.
+    /// This method is synchronized, because two Ratis threads may call it simultaneously. That happens if a
+    /// membership change directly follows a snapshot from the leader.
     @Override
     public synchronized void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         try {
@@ -277,9 +278,9 @@ final class CatalogStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Message> query(Message request) {
-        // The override of `getLastAppliedTermIndex` is bypassed, because it tells `loading` that the Ratis
-        // updater thread has finished loading a snapshot. That thread answers waiting reads before it has
-        // finished.
+        // Call `super` instead of this class's `getLastAppliedTermIndex`, which would tell `loading` that a
+        // snapshot has finished loading. That signal could be premature, because Ratis runs waiting queries
+        // before it has finished loading a snapshot.
         return CompletableFuture.completedFuture(
                 answer(super.getLastAppliedTermIndex().getIndex()));
     }
@@ -305,8 +306,8 @@ final class CatalogStateMachine extends BaseStateMachine {
         }
         SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
         if (latest != null && finished.getIndex() < latest.getIndex()) {
-            // The leader has sent a newer snapshot in the meantime. Ratis closes the log if the snapshot index
-            // decreases.
+            // The leader has sent a newer snapshot in the meantime. The local snapshot is ignored, because
+            // Ratis shuts the log down if the snapshot index decreases.
             return RaftLog.INVALID_LOG_INDEX;
         }
         storage.updateLatestSnapshot(finished);
@@ -351,7 +352,8 @@ final class CatalogStateMachine extends BaseStateMachine {
         }
     }
 
-    /// Ratis also calls this method after an unexpected error. This call is the only sign of such an error.
+    /// Ratis calls this method at a normal shutdown, and also after an unexpected error. Ratis reports such an
+    /// error in no other way.
     @Override
     public void close() {
         failUnlessStopping();

@@ -41,9 +41,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// *Detection.* The leader knows which entries are on each member's disk. All members store this information (see
 /// [LogEnds]), so the node can ask any member. A node writes a term to its disk before it acknowledges entries in
-/// that term, and within a term its log only grows. The node was therefore rolled back if, according to a member,
-/// it once acknowledged a later index in the same term, or any entry in a newer term. The node asks all members
-/// when it starts, and then every second until it has a leader.
+/// that term, and within a term its log only grows. Two answers therefore prove a rollback: the node once
+/// acknowledged an index beyond its log in its current term, or it acknowledged an entry in a newer term. The
+/// node asks all members when it starts, and then every second until it has a leader.
 ///
 /// *Safety.* A committed entry is on a majority of the disks. If one of these disks is rolled back, the entry is
 /// still in the log of another member. The node votes only for candidates whose log reaches as far as the logs of
@@ -140,9 +140,9 @@ final class ConfirmedEntries {
         return port.call(Target.of(member), LOG_END, question, TIMEOUT).thenApply(Bytes::buffer);
     }
 
-    /// Called when this node rejects an append request because its log lacks the preceding entry. The rejection
-    /// does not prove that this node's state directory was rolled back, because a new leader also sends such
-    /// requests while it searches for the end of this node's log.
+    /// Called when this node rejects an append request because its log lacks the preceding entry. Asks the leader
+    /// whether this node has lost acknowledged entries. The rejection alone does not prove such a loss, because a
+    /// new leader also sends such requests to find the end of this node's log.
     void refused(AppendEntriesRequestProto request, RaftServer.Division division) {
         RaftPeer leader = division.getRaftConf()
                 .getPeer(RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
@@ -223,7 +223,7 @@ final class ConfirmedEntries {
         ends.keepOnly(members);
     }
 
-    /// Merges the [LogEnds] that the leader has sent.
+    /// Receives from the leader how far each member's log reaches, and records this in [LogEnds].
     Bytes told(Bytes request) {
         ends.learn(request);
         return Bytes.EMPTY;
@@ -247,9 +247,9 @@ final class ConfirmedEntries {
             return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(0, sent).array());
         }
         TermIndex confirmed = ends.of(asking);
-        // Only the leader is sure to have the last entry that the asking node acknowledged. Any other member
-        // reports the end of its own log as the entry to wait for, so that the asking node can vote for this
-        // member.
+        // The answer names a log entry, and the asking node will vote only for candidates that have this
+        // entry. The leader names the last entry that the asking node acknowledged. Any other member may lack
+        // that entry, so it names its own last entry and can still get the vote.
         TermIndex known = info.isLeader() ? division.getRaftLog().getTermIndex(confirmed.getIndex()) : null;
         TermIndex needed = known == null ? LostEntries.lastEntry(division) : known;
         return Bytes.wrap(ByteBuffer.allocate(4 * Long.BYTES)

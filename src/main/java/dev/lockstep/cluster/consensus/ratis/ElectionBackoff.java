@@ -14,11 +14,12 @@ import org.apache.ratis.util.TimeDuration;
 /// begins only after a majority has agreed to an election (pre-vote), so a partitioned node does not increase its
 /// timeout.
 ///
-/// Ratis 3.3.0 re-reads its timeout settings only for the first election after a start. This class therefore uses
-/// reflection to set the field that marks an election as the first one. Only the timer thread uses this class.
+/// Ratis 3.3.0 picks up changed timeout settings only for the first election after a start. This class therefore
+/// sets a Ratis field by reflection, so that Ratis treats each further election as the first. Only the timer
+/// thread uses this class.
 final class ElectionBackoff {
-    /// The number of failed terms before the backoff begins. Split votes can waste one or two terms even on fast
-    /// disks.
+    /// The number of Raft terms that may end without a leader before the election timeout is increased. Split
+    /// votes can waste one or two terms even on fast disks.
     private static final int TERMS_AT_FULL_PACE = 3;
     private static final int SLOWER_MAX = 16;
 

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// default, Ratis sends a commit index with the next entry, or with a heartbeat up to 250 ms later. The only
 /// alternative in Ratis is an extra log entry for every commit, which costs another fsync.
 ///
-/// While entries are in flight, no extra message is sent for a new commit index, because Ratis omits the commit
-/// index from any message that overtakes entries. Only the regular heartbeats continue.
+/// While entries are in flight, no extra message is sent for a new commit index. Such a message could overtake
+/// the entries, so Ratis would omit the commit index from it. Only the regular heartbeats continue.
 ///
 /// A high-latency follower receives the entries compressed, and only as many at a time as the congestion window
 /// of its link allows.
@@ -91,7 +91,8 @@ final class EntrySender extends GrpcLogAppender {
         return link.isFar() && hasPendingDataRequests() && !link.entries().hasRoom();
     }
 
-    /// Ratis also calls this method after each answer from any follower.
+    /// Wakes up the sending thread if there is something to send. Ratis calls this method often, including after
+    /// each answer from any follower.
     @Override
     public void notifyLogAppender() {
         unconfirmed.confirmed(getFollower().getMatchIndex());
@@ -147,7 +148,7 @@ final class EntrySender extends GrpcLogAppender {
     }
 
     /// Shortens the request to about a third of the congestion window. Ratis allows only a few requests in
-    /// flight, and at this size they can still fill the window.
+    /// flight, so much smaller requests could not fill the window.
     private AppendEntriesRequestProto shortened(AppendEntriesRequestProto request) {
         List<LogEntryProto> entries = request.getEntriesList();
         int count = 0;

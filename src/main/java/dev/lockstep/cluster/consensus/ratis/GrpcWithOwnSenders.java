@@ -40,8 +40,9 @@ public final class GrpcWithOwnSenders implements RpcType {
     private static final class TellingFactory extends GrpcFactory {
         private final ConfirmedEntries confirmed;
         private final EntrySenders senders;
-        /// For each follower, the Ratis `LeaderState` that last received an [IdleSender] for this follower. The
-        /// map ensures that only the first of two duplicate senders is idle.
+        /// Ratis sometimes creates two senders for one follower, and only the first may be an [IdleSender].
+        /// For each follower, this map remembers the leadership (`LeaderState`) in which the first sender was
+        /// created.
         private final Map<RaftPeerId, LeaderState> idle = new ConcurrentHashMap<>();
 
         private TellingFactory(Parameters parameters, ConfirmedEntries confirmed, EntrySenders senders) {

@@ -18,9 +18,9 @@ final class LearnersTimer {
     private LearnersTimer() {}
 
     /// Starts this node as a learner, unless the stored member list names this node as a voter. Ratis starts an
-    /// unlisted node as a follower, for example after the node has rotated its key and kept its log. Such a node
-    /// would remain a follower when it is added as a learner. It would start an election as soon as the leader
-    /// stops responding, and then close its log because it is not a voter.
+    /// unlisted node as a follower, for example after the node has rotated its key and kept its log. Without this
+    /// method, Ratis would keep that role even after the node is added as a learner. The node would start an
+    /// election as soon as the leader stops responding, and then close its log because it is not a voter.
     static void startAsLearnerUnlessVoter(RaftServer.Division division) {
         synchronized (division) {
             if (division.getInfo().isFollower() && division.getRaftConf().getPeer(division.getId()) == null) {

@@ -20,8 +20,8 @@ import org.apache.ratis.server.storage.RaftStorageDirectory;
 /// Ratis has no public method to close a segment, so the internal methods are called by reflection, as in
 /// [ReplayedSegments]. Only one thread may use this class.
 ///
-/// @param appendNothing makes the leader append an empty entry, because snapshots are started and finished only
-///     after an entry
+/// @param appendNothing makes the leader append an empty log entry. This is needed because a snapshot starts or
+///     finishes only when a log entry is applied
 record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, Runnable appendNothing) {
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-(\\d+))?");
     private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.\\d+_(\\d+)(?:\\.md5)?");

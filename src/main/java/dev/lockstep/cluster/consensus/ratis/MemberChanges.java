@@ -107,10 +107,10 @@ record MemberChanges(
     /// Keeps a joining node supplied with log entries. Ratis sends entries to a joining node only while new
     /// entries arrive, so this method writes empty entries on an idle cluster.
     ///
-    /// Ratis accepts no other membership change until it has abandoned an unresponsive joining node. Ratis does
-    /// that only while no new entries arrive, or when this node loses the leadership. If the joining node stops
-    /// responding, this method therefore stops writing entries, and later gives up the leadership. If the thread
-    /// that sends entries to the joining node has failed, this method gives up the leadership immediately,
+    /// An unresponsive joining node blocks all other membership changes until Ratis abandons the join. Ratis
+    /// abandons a join only while the log is idle, or when this node loses the leadership. If the joining node
+    /// stops responding, this method therefore stops writing entries, and later gives up the leadership. If the
+    /// thread that sends entries to the joining node has failed, this method gives up the leadership immediately,
     /// because Ratis restarts such threads only for members.
     private void feed(MemberChange change, CompletableFuture<Long> changed) {
         RaftPeerId joiner = RaftMembers.peerId(change.member());

@@ -83,8 +83,8 @@ final class OwnProposals {
     }
 
     /// Returns the congestion window for proposals (see [RatisConsensus#windowBytes]). A follower uses the link
-    /// to the leader. The leader selects the majority of voters with the largest windows, and uses the smallest
-    /// window among them.
+    /// to the leader. The leader needs only a majority to commit, so it uses the largest window that a majority
+    /// of the voters can accept.
     int windowBytes(NodeId self, NodeId leader, List<NodeId> voters) {
         int bytes = leader.equals(self)
                 ? voters.stream()

@@ -37,7 +37,8 @@ final class ProposalOrder {
     /// least-recently-used order. Only the leader uses this field.
     private final Map<Long, Sequence> byStream = new LinkedHashMap<>(16, 0.75f, true);
 
-    /// An encoded proposal, and the stream that its number belongs to.
+    /// An encoded proposal with its sequence number. `stream` identifies the series of numbers, which restarts
+    /// after a failure or a change of leader.
     record Numbered(long stream, Frame frame) {}
 
     /// Assigns the next sequence number to a proposal that will be sent to the leader. The numbers follow the
@@ -120,7 +121,7 @@ final class ProposalOrder {
         return byStream.computeIfAbsent(ofStream, _ -> new Sequence());
     }
 
-    /// The proposals of one stream.
+    /// Tracks how far the leader has accepted one series of numbered proposals.
     private static final class Sequence {
         private final Map<Long, CompletableFuture<Void>> waiting = new HashMap<>();
         private long next;

@@ -162,8 +162,8 @@ public final class RatisConsensus implements Consensus {
 
     /// Starts the log of this node and takes over the peer port. From then on, `state` receives the commits.
     ///
-    /// @throws IOException if the directory is damaged, belongs to a different store id, or is missing although
-    ///     this is not the node's first start
+    /// @throws IOException if the directory is damaged, belongs to a different state directory, or is missing
+    ///     although this is not the node's first start
     public static RatisConsensus start(RatisConfig config, PeerPort port, ReplicatedState state) throws IOException {
         RaftGroupId groupId = RaftGroupId.valueOf(config.group());
         boolean isFormatted =
@@ -183,9 +183,10 @@ public final class RatisConsensus implements Consensus {
         }
         kept.endInterruptedPromotion(config.self());
         long lastClosedIndex = ReplayedSegments.lastIndex(home.resolve("current"));
-        // This initial member list gives a vote only to a founder that has no stored member list yet. A joining
-        // node must not vote until the leader promotes it. A restarted founder must not elect itself when Ratis
-        // falls back to this list, which happens while a snapshot replaces the stored member list.
+        // The initial member list makes this node a voter only if it is a founder and has no stored member
+        // list yet. A joining node must not vote until the leader promotes it. A restarted founder must not
+        // be a voter in this list either. Ratis falls back to this list while it installs a snapshot, and the
+        // founder could then elect itself.
         List<RaftPeer> peers = config.members().isEmpty() || !kept.known().isEmpty()
                 ? List.of(RaftMembers.learner(config.self()))
                 : config.members().stream().map(RaftMembers::peer).toList();

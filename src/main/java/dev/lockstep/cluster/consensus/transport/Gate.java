@@ -51,8 +51,8 @@ public final class Gate implements ServerInterceptor {
     private static final Context.Key<Caller> CALLER = Context.key("caller");
     private static final long WARN_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int WARNINGS_MAX = 256;
-    /// How long this node remembers a caller that runs an incompatible version. A running member always calls
-    /// again within this time, even after its last call was refused.
+    /// How long this node remembers that a caller's Lockstep version is incompatible. A running member always
+    /// calls again within this time, even after its last call was refused.
     private static final long MISFIT_NANOS = Duration.ofSeconds(30).toNanos();
     /// Delays the warning about an unknown key, because a new member may call before this node has learned that
     /// the caller has joined.

@@ -26,14 +26,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds and resolves the target to which gRPC connects: `lockstep:///STORE/HOST:PORT` for a member with a key,
 /// and `HOST:PORT` for a member without a key. Ratis always uses the first address that it learned for a member.
-/// A member with a key is therefore identified by its store id, and the [AddressBook] supplies its current
-/// address.
+/// A member with a key is therefore identified by the id of its state directory (`STORE`), and the [AddressBook]
+/// supplies its current address.
 public final class MemberUri {
     private static final String SCHEME = "lockstep";
     private static final String START = SCHEME + ":///";
 
     /// The address book that all nodes in this process share, because gRPC has only one resolver per process.
-    /// Entries of different clusters cannot collide, because each store id belongs to only one cluster.
+    /// Members of different clusters cannot collide, because each member is identified by the unique id of its
+    /// state directory.
     private static final AddressBook ALL = new AddressBook();
 
     private MemberUri() {}
@@ -136,7 +137,8 @@ public final class MemberUri {
             this.context = arguments.getSynchronizationContext();
         }
 
-        /// Returns the store id of the called member. The TLS handshake checks the member's key against this id.
+        /// Returns the id of the called member's state directory, which is a digest of the member's key. The
+        /// TLS handshake checks the member's key against this id.
         @Override
         public String getServiceAuthority() {
             return store.value();

@@ -50,12 +50,12 @@ import org.jspecify.annotations.Nullable;
 /// The port on which a node answers its peers. Until the Ratis server starts, this class listens on the port
 /// itself. The Ratis server then takes over the port, and also answers the calls of this class. Thread-safe.
 public final class PeerPort implements PeerCalls {
-    /// The prefix of the calls that the log implementation makes itself.
+    /// The name prefix of the calls that the Raft log implementation makes to other nodes.
     public static final String LOG_CALLS = "raft.";
 
     private static final int FRAME_BYTES_MAX = MESSAGE_BYTES_MAX + 1024;
     static final String SERVICE = "lockstep.Peer";
-    /// The prefix of the calls that nodes may make before they are members.
+    /// The name prefix of the calls that nodes may make before they are members.
     public static final String OPEN = "join.";
     private static final MethodDescriptor<Frame, Frame> CALL = method("Call");
     /// Like [#CALL], but the request and the answer are encoded with [Compression]. Older versions lack this
@@ -126,8 +126,9 @@ public final class PeerPort implements PeerCalls {
         return links;
     }
 
-    /// Sets the check that decides, by store id, which nodes may call this node. Until this method is called,
-    /// only calls whose names begin with [#OPEN] are answered.
+    /// Sets the predicate that decides which nodes may call this node. The predicate receives the id of the
+    /// caller's state directory. Until this method is called, only calls whose names begin with [#OPEN] are
+    /// answered.
     public void trust(Predicate<StoreId> members) {
         gate.trust(members);
     }
@@ -276,8 +277,8 @@ public final class PeerPort implements PeerCalls {
         PeerChannel channel = channel(target);
         channel.runsOver(link);
         PeerChannel.Deadline deadline = new PeerChannel.Deadline(silenceMax, true);
-        // The periodic greeting call is compressed even if the peer did not support compression before. This
-        // detects whether the peer has been upgraded.
+        // The GREETING call, which members make periodically, is compressed even if the peer did not support
+        // compression before. This detects whether the peer has been upgraded.
         if (!link.isFar() || !(link.takesCompressed() || method.equals(GREETING)) || !Compression.isAvailable()) {
             return plainCall(target, method, request, deadline);
         }
@@ -360,8 +361,8 @@ public final class PeerPort implements PeerCalls {
         streams.close();
     }
 
-    /// Chooses the executor for an incoming call. The calls of this class start on the network thread, because
-    /// each call immediately moves to a thread of its own. Ratis calls may block, so they use the usual executor.
+    /// Chooses the executor for an incoming call. Lockstep's own calls start on the network thread, because their
+    /// handler immediately passes them to another thread. Ratis calls may block, so they use the usual executor.
     private static final class HandedOn implements ServerCallExecutorSupplier {
         @Override
         public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata metadata) {

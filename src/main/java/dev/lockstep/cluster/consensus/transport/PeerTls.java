@@ -109,8 +109,8 @@ public final class PeerTls {
         }
     }
 
-    /// Checks that the key of the called node matches the expected store id. The TLS handshake has already proved
-    /// that the other side has the private key.
+    /// Checks that the called node presents the expected key, by comparing the key's digest (the store id). The
+    /// TLS handshake has already proved that the other side has the private key.
     private static final class NamedKey extends X509ExtendedTrustManager {
         private final Gate gate;
 

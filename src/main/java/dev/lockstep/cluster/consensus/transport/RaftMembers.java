@@ -15,8 +15,8 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 
-/// Converts members to Ratis peers and back. The peer id contains both the node name and the store id, so a node
-/// with a replaced disk is a different peer.
+/// Converts members to Ratis peers and back. The peer id contains both the node name and the id of the node's
+/// state directory, so a node with a replaced disk is a different peer.
 public final class RaftMembers {
     private static final char BETWEEN = '@';
     /// The Ratis priority that marks the witness in the stored member list. Servers have a higher priority, so

@@ -83,7 +83,8 @@ final class StreamEngines implements AutoCloseable {
         return withBuffers(engine);
     }
 
-    /// @param store the store id of the called node, which determines the key that the node has to present
+    /// @param store the id of the called node's state directory. The id is a digest of the key that the node has
+    ///     to present
     synchronized Tls calling(String store, int port) throws IOException {
         if (isNative.getAsBoolean()) {
             return withBuffers(contexts().calling().newEngine(UnpooledByteBufAllocator.DEFAULT, store, port));

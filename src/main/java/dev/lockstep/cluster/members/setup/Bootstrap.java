@@ -34,9 +34,10 @@ import java.util.function.Supplier;
 /// record. Each of the other two founders becomes a member as soon as it receives an answer from a member of the
 /// new cluster.
 ///
-/// Three rules prevent a split brain. First, a member refuses any further founding record. Second, a machine that
-/// stores a founding record discards the answers to its earlier requests. Third, other machines can join only
-/// while two founders are running, so at least one machine still knows the cluster after the loss of one disk.
+/// Three rules prevent a split brain. First, a member refuses any further founding record. Second, when a machine
+/// stores a founding record, it discards all answers to requests that it sent earlier. Third, other machines can
+/// join only while two founders are running, so at least one machine still knows the cluster after the loss of
+/// one disk.
 public final class Bootstrap {
     private static final Duration INVITE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -59,8 +60,9 @@ public final class Bootstrap {
             this(text, addresses, false);
         }
 
-        /// Returns the list as it is reported to other machines. A join-only machine appends `--join-only`. Its
-        /// list then differs from the list of every founder, so the machine is never used as a founder.
+        /// Returns the `--with` list as it is reported to other machines. A join-only machine appends
+        /// `--join-only`. Its list then differs from the list of every founder, so the machine is never used
+        /// as a founder.
         String introduced() {
             return isJoinOnly ? text + " --join-only" : text;
         }

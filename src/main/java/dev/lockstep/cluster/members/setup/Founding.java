@@ -147,7 +147,7 @@ public final class Founding {
                 + " start the node with an empty state directory instead of " + home.state());
     }
 
-    /// @return empty if no running peer knows the members
+    /// @return this node's identity, or empty if no peer has confirmed yet that this node is a member or may join
     private Optional<Identity> membership(Map<NodeId, PeerHello> peers) throws StartRefused {
         List<PeerHello> founded =
                 peers.values().stream().filter(PeerHello::isFounded).toList();
@@ -175,8 +175,8 @@ public final class Founding {
     private Optional<Identity> membership(UUID cluster, List<PeerHello> founded) throws StartRefused {
         for (PeerHello peer : founded) {
             Optional<Member> self = peer.member(own.id());
-            // A folder with a marker shows that this node has lost its state directory, because the node has no
-            // identity file. The node must then not resume as a member, even if the peer knows its store id.
+            // This node has no identity file. If its folder has a marker nevertheless, the node has lost its
+            // state directory. The node must then not resume as a member, even if the peer still lists it.
             if (self.isPresent() && own.marker().isEmpty()) {
                 requireNamed(self.get());
                 return Optional.of(new Identity(cluster, self.get(), peer.members(), 0));

@@ -95,8 +95,8 @@ public final class Joining implements AutoCloseable {
             this.key = KeyFile.readOrMake(files, home.state());
             Optional<FolderMarker> marker = FolderMarker.read(home.folder());
             this.markedFor = marker.map(FolderMarker::cluster);
-            // The marker is ignored if the state directory that it names was removed, so that the folder can be
-            // used to join again.
+            // The folder's marker names a state directory. If that directory was removed, the marker is
+            // ignored, so that the folder can be used to join again.
             boolean isOwned = marker.isPresent() && marker.get().hasState();
             this.own = LocalStore.open(home, files, marker.filter(_ -> isOwned));
             requireBlank();
@@ -317,7 +317,7 @@ public final class Joining implements AutoCloseable {
         return new Invited(member, invitation);
     }
 
-    /// Returns the store id that this node will have in the member list.
+    /// Returns the id of this node's state directory, which will identify the node in the member list.
     public StoreId store() {
         return key.store();
     }

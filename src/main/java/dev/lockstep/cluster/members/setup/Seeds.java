@@ -86,7 +86,8 @@ public record Seeds(List<Address> listed) {
         if (seed.port() == own.port() && found.stream().anyMatch(one -> isOwnName(seed, one))) {
             return Stream.of(own);
         }
-        // A machine that has both an IPv4 and an IPv6 address listens on only one of them.
+        // A machine that has both an IPv4 and an IPv6 address listens on only one of them. Use the same
+        // address family as this node.
         List<Address> alike = found.stream()
                 .filter(one -> (one instanceof Inet6Address) == own.host().contains(":"))
                 .map(InetAddress::getHostAddress)

@@ -51,8 +51,8 @@ public final class LinkSurvey {
     private final PreferredLeader wanted;
     private final LeaderChoice choice = new LeaderChoice();
     private final Map<StoreId, Visits> visits = new HashMap<>();
-    /// For each member that answered the last greeting call, the round-trip time from that member to its nearest
-    /// majority of voters.
+    /// For each member, the time that the member needs to get answers from a majority of the voters. The map
+    /// contains only members that answered the last periodic call.
     private final Map<NodeId, Duration> reaches = new ConcurrentHashMap<>();
     private final Set<NodeId> unreachable = ConcurrentHashMap.newKeySet();
     private long rounds;
@@ -110,7 +110,8 @@ public final class LinkSurvey {
         return members.all().stream().filter(one -> !one.node().equals(self)).toList();
     }
 
-    /// Measures the round-trip time to a member and makes the periodic greeting call to that member.
+    /// Measures the round-trip time to a member and exchanges the periodic status message (the *greeting*) with
+    /// that member.
     ///
     /// @return whether the member answered
     private boolean visit(Member member) {
@@ -124,7 +125,7 @@ public final class LinkSurvey {
         return greet(member.node()).join();
     }
 
-    /// @return a future that completes with true if the member answered the greeting
+    /// @return a future that completes with true if the member answered this periodic call
     private CompletableFuture<Boolean> greet(NodeId member) {
         return questions
                 .carry(member, PeerCalls.GREETING, greeting(), SILENCE_MAX)
@@ -147,8 +148,8 @@ public final class LinkSurvey {
         try {
             wanted.take(greeting.getWish());
         } catch (IOException full) {
-            // The failure is harmless, because the next greeting call reports the administrator's choice of a
-            // leader again.
+            // The failure is harmless. The peers report the administrator's chosen leader in every periodic
+            // call, so storing it is soon retried.
             log.atDebug().addKeyValue("cause", full.toString()).log("the chosen leader could not be stored");
         }
         return greeting;

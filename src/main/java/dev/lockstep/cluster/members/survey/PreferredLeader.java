@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The leader that an administrator has chosen. The members pass the newest choice to each other in their
-/// periodic greeting calls. Each member stores the choice in its state directory. Thread-safe.
+/// The leader that an administrator has chosen. The members pass the newest choice to each other in the calls
+/// that they exchange periodically. Each member stores the choice in its state directory. Thread-safe.
 final class PreferredLeader {
     private static final String FILE = "leader";
 

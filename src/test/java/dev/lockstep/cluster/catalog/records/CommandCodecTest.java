@@ -56,7 +56,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void digestOfAnInlineContentIsNotSent() {
+    void commandWithEmbeddedFileContentOmitsTheDigest() {
         Bytes bytes = Bytes.utf8("hello");
         Digest digest = Digest.of(bytes);
         Command command = put(new Content.File(digest, 5), List.of(bytes));

@@ -62,10 +62,10 @@ final class CommandFormatTest {
         assertThat(scene.catalog.<Integer>read(Catalog.View::format)).isEqualTo(1);
     }
 
-    /// The oldest releases of Lockstep skip the field that format 2 added, so this release must skip that field
-    /// in a command of format 1 too.
+    /// Log format 2 added the field `changed`, and the oldest Lockstep releases ignore that field. To reach the
+    /// same result as those releases, this release must ignore the field in a format 1 command.
     @Test
-    void lastChangeFieldIsIgnoredInFormat1() {
+    void fieldAddedByFormat2IsIgnoredInFormat1() {
         for (ByteString changed : List.of(
                 ByteString.EMPTY,
                 ByteString.copyFromUtf8("no revision"),

@@ -58,7 +58,7 @@ final class OperationsTest {
     }
 
     @Test
-    void proposalFromAnOlderIncarnationIsRefused() {
+    void proposalFromAnOlderClientSessionIsRefused() {
         scene.propose(proposal(2, 1));
 
         assertThat(scene.propose(proposal(1, 1)).result()).isEqualTo(Result.STALE_INCARNATION);
@@ -66,7 +66,7 @@ final class OperationsTest {
     }
 
     @Test
-    void newIncarnationMustStartWithSequenceNumberOne() {
+    void newClientSessionMustStartWithSequenceNumberOne() {
         scene.propose(proposal(1, 1));
 
         assertThat(scene.propose(proposal(2, 2)).result()).isEqualTo(Result.GAP);

@@ -175,7 +175,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void oldRecordsStayReadableWhileAReplacementIsPrepared() throws IOException {
+    void oldRecordsStayReadableWhileNewRecordsAreBeingLoaded() throws IOException {
         Bytes key = Bytes.utf8("key");
         try (RocksStore store = RocksStore.open(directory)) {
             store.commit(new OrderedStore.Batch().put(key, Bytes.utf8("old")));

@@ -88,8 +88,8 @@ final class AppendedEntriesIT {
         cluster.close();
     }
 
-    /// The leader resends entries after the follower has reported them as missing. By then, the leader may have
-    /// newer entries to send with them.
+    /// The leader resends entries after the follower has reported them as missing. The second request may contain
+    /// newer entries in addition to the resent entries.
     @Test
     void followerAcknowledgesOnlyEntriesThatAreInTheLocalLog() throws IOException {
         var _ = server.appendEntriesAsync(request(1, 2));

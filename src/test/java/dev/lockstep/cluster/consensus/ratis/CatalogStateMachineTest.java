@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the state machine by calling its methods one at a time, as the Ratis updater thread would.
+/// Tests the state machine by calling its methods one at a time, as Ratis would when it applies the log.
 final class CatalogStateMachineTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final long BYTES_MIN = 1000;
@@ -110,8 +110,8 @@ final class CatalogStateMachineTest {
         awaitWaiting(next);
         isSlow.countDown();
         Awaitility.await().atMost(PATIENCE).until(() -> state.appliedIndex() == 5);
-        // This call does not come from the Ratis updater thread, so it must not signal that the previous snapshot
-        // has finished loading.
+        // Only a call from the thread that loads the snapshot may signal that loading has finished. This call
+        // comes from the test thread, so the next snapshot must keep waiting.
         machine.getLastAppliedTermIndex();
         awaitWaiting(next);
         mayGoOn.countDown();

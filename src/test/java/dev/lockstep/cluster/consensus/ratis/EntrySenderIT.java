@@ -95,8 +95,8 @@ final class EntrySenderIT {
         }
     }
 
-    /// @param isAnswerDue whether log entries are in flight when the leader's sender fails. If so, the
-    ///     acknowledgement of those entries makes the new node a member
+    /// @param isAnswerDue whether log entries are in flight when the leader's sender fails. If so, the new node
+    ///     becomes a member when it acknowledges those entries
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void newNodeJoinsAlthoughTheFirstLogSenderFails(boolean isAnswerDue) throws IOException {

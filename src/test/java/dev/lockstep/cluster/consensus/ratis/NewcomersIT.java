@@ -73,7 +73,7 @@ final class NewcomersIT {
     }
 
     /// A node keeps its log when it rotates its key. The member list in that log does not contain the node's new
-    /// store id.
+    /// identity.
     @Test
     void learnerWithANewKeyAndAnOldLogStartsNoElection() throws IOException {
         Member learner = RatisCluster.newcomer(5);
@@ -149,8 +149,8 @@ final class NewcomersIT {
                         && cluster.log(other).members().voters().contains(learner));
     }
 
-    /// Appends the promotion to the leader's log, and stops the node `other` first, so that the promotion remains
-    /// uncommitted.
+    /// Starts promoting `learner` to a voter. The node `other` is stopped first, so that the promotion enters the
+    /// leader's log but cannot be committed.
     private void beginToVote(Member learner, Member other) throws IOException {
         while (true) {
             cluster.stop(other);
@@ -160,8 +160,8 @@ final class NewcomersIT {
             if (isVoter(learner)) {
                 return;
             }
-            // The leader has stepped down before it appended the promotion. It does so after one second without a
-            // majority, which can be too short on a busy machine, so the attempt is repeated.
+            // The leader has stepped down before it appended the promotion. A leader steps down after one
+            // second without a majority, and a busy machine may need longer to append the entry. Try again.
             cluster.start(other);
             cluster.await("there is a leader", () -> cluster.log(here).status().hasQuorum());
             // The transfer is retried, because it may fail, or the other node may be elected in the meantime.

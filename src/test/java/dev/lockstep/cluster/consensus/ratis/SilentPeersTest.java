@@ -83,7 +83,7 @@ final class SilentPeersTest {
     }
 
     @Test
-    void onlySilentPeersWithoutAPendingProbeAreProbed() {
+    void peerIsProbedOnlyWhileUnresponsiveAndNeverConcurrently() {
         peers.ask();
         peers.ask();
         assertThat(questions).hasSize(1);

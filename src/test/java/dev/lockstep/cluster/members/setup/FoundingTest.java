@@ -134,7 +134,8 @@ final class FoundingTest {
         }
     }
 
-    /// The wiped node gets a new store id, so the founding record with the old id has to be replaced.
+    /// The state directory of the wiped node gets a new id, so the founding record with the old id has to be
+    /// replaced.
     @Test
     void clusterCreationCompletesAlthoughANodeIsWiped() throws Exception {
         int kill = 0;
@@ -291,7 +292,7 @@ final class FoundingTest {
     /// A member that joined after the cluster was created has no founding record of its own, but must still
     /// refuse to found a second cluster.
     @Test
-    void wipedFoundersCreateNoClusterWhileALaterMemberSurvives() throws Exception {
+    void wipedFoundersCreateNoSecondClusterWhileANonFounderSurvives() throws Exception {
         FoundingScene scene = founded();
         scene.wipeState("node3");
         scene.permitReplacement("node3");
@@ -321,7 +322,7 @@ final class FoundingTest {
     }
 
     @Test
-    void folderMarkersPreventANewClusterAfterAllStateIsLost() throws Exception {
+    void leftoverFolderMarkersPreventFoundingANewCluster() throws Exception {
         FoundingScene scene = founded();
         for (String node : ALL) {
             scene.wipeState(node);
@@ -481,7 +482,7 @@ final class FoundingTest {
     }
 
     @Test
-    void errorsNameTheDamagedIdentityFileOrMarker() throws Exception {
+    void damagedIdentityFileOrMarkerIsNamedInTheError() throws Exception {
         FoundingScene scene = founded();
         scene.kill("node1");
         Path identity = scene.config("node1").state().resolve(Identity.FILE);

@@ -166,7 +166,7 @@ final class SecretTest {
     }
 
     @Test
-    void errorNamesTheLineThatIsTooShort() throws IOException {
+    void tooShortSecretIsReportedWithTheLineNumber() throws IOException {
         assertThatThrownBy(secret(OLD + "\n#short")::require).hasMessageContainingAll("line 2 is shorter", "comment");
     }
 

@@ -25,8 +25,8 @@ public final class Compaction {
     /// field is the amount of old log that is normally kept after a snapshot.
     private static final int DELAYED_BYTES_FACTOR = 8;
 
-    /// The maximum number of remembered log positions at which the log can be cut. A position is recorded each
-    /// time the log grows by a sixteenth of `keptBytesMin`, so the positions cover 16 GiB of log.
+    /// The maximum number of remembered positions up to which the log can be compacted. A position is recorded
+    /// each time the log grows by `keptBytesMin / 16`. This many positions cover 16 GiB of log.
     private static final int MARKS_MAX = 4096;
 
     private static final int MARKS_FOR_KEPT_BYTES = 16;
@@ -43,8 +43,8 @@ public final class Compaction {
     /// @param bytes the total size of the commands that this process has applied up to `index`
     private record Position(long index, long bytes) {}
 
-    /// @param keptBytesMin how many bytes of the entries that precede a snapshot may be kept, even if the
-    ///     snapshot is smaller
+    /// @param keptBytesMin how many bytes of old log entries may always be kept after a snapshot. More are kept
+    ///     only if the snapshot is larger than this
     /// @param neededIndex supplies the first log index that a follower still needs after it has received a
     ///     snapshot
     public Compaction(long keptBytesMin, LongSupplier neededIndex) {

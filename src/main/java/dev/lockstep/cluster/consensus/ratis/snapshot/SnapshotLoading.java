@@ -3,17 +3,17 @@ package dev.lockstep.cluster.consensus.ratis.snapshot;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Delays a snapshot from the leader until the previous snapshot is loaded. After loading a snapshot, the updater
-/// thread of Ratis 3.3.0 resets its "snapshot pending" state, even if another snapshot has arrived in the
-/// meantime. Ratis would never load the second snapshot, and the node would wait indefinitely for entries that
-/// its log no longer has.
+/// Delays a snapshot from the leader until the previous snapshot is loaded. In Ratis 3.3.0, the *updater* thread
+/// applies log entries and loads snapshots. After loading a snapshot, the updater resets its "snapshot pending"
+/// state, even if another snapshot has arrived in the meantime. Ratis would never load the second snapshot, and
+/// the node would wait indefinitely for entries that its log no longer has.
 ///
 /// Ratis does not report when the updater has reset that state. This class assumes that the reset is done as soon
 /// as the updater applies an entry or reads the applied index. Thread-safe.
 public final class SnapshotLoading {
-    /// The maximum wait for the updater to start loading a snapshot that has arrived. The updater thread normally
-    /// starts after it has applied the current log entry. It never starts if Ratis failed to move the snapshot
-    /// file into the snapshot directory.
+    /// The maximum wait for Ratis to start loading a snapshot that has arrived. Loading normally starts once the
+    /// current log entry is applied. Loading never starts if Ratis failed to move the snapshot file into the
+    /// snapshot directory.
     private static final long UNTAKEN_NANOS = TimeUnit.SECONDS.toNanos(10);
     /// The maximum wait for the previous snapshot to load. The leader gives up after 30 seconds and resends the
     /// snapshot.
@@ -22,12 +22,11 @@ public final class SnapshotLoading {
 
     private enum Phase {
         NONE,
-        /// A snapshot has arrived. Ratis moves the file into the snapshot directory and notifies the updater
-        /// thread.
+        /// A snapshot has arrived. Ratis moves the file into the snapshot directory and notifies the thread
+        /// that loads snapshots.
         ANNOUNCED,
         LOADING,
-        /// The snapshot is loaded, but the Ratis updater thread may not have reset its "snapshot pending" state
-        /// yet.
+        /// The snapshot is loaded, but Ratis may not have cleared its internal "snapshot pending" state yet.
         LOADED,
         /// No further snapshots will be loaded.
         CLOSED
@@ -68,7 +67,7 @@ public final class SnapshotLoading {
         };
     }
 
-    /// Called by the updater thread when it starts loading a snapshot.
+    /// Called when Ratis starts loading a snapshot, on the thread that does the loading.
     public synchronized void begin() {
         updater = Thread.currentThread();
         change(Phase.ANNOUNCED, Phase.LOADING);
@@ -78,8 +77,8 @@ public final class SnapshotLoading {
         change(Phase.LOADING, Phase.LOADED);
     }
 
-    /// Called when an entry is applied or the applied index is read. A call from the Ratis updater thread shows
-    /// that the thread has completely finished loading the previous snapshot.
+    /// Called when an entry is applied or the applied index is read. If the caller is the Ratis thread that
+    /// loaded the previous snapshot, the call proves that the loading has completely finished.
     public void goesOn() {
         if (phase == Phase.LOADED && Thread.currentThread().equals(updater)) {
             change(Phase.LOADED, Phase.NONE);

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 /// and are read at each start, but each snapshot writes the whole state. Only the thread that applies log entries
 /// uses this class, except for [#requestIfCheaper] and [#demand].
 public final class SnapshotSchedule {
-    /// A regular snapshot is due only after the log has grown by this multiple of the last snapshot's size,
-    /// unless the limit on the number of entries is reached first.
+    /// A snapshot is due when the log has grown by the size of the last snapshot times this factor. A snapshot is
+    /// due earlier if the limit on the number of entries is reached.
     private static final int LOG_BYTES_FOR_ONE = 2;
 
-    /// If the log since the last snapshot is smaller than `bytesMin` divided by this number, a new member replays
-    /// the log instead of waiting for a new snapshot.
+    /// A new member does not wait for a new snapshot if the log since the last snapshot is short. The log always
+    /// counts as short below `bytesMin / REPLAYED_FRACTION` bytes.
     private static final int REPLAYED_FRACTION = 16;
 
     private final long entriesMax;

@@ -35,8 +35,8 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
 
     private static final int WINDOW_PARTS_MAX = 32;
 
-    /// The timeout for an answer. It is longer than the time for which a follower may delay its answer to the
-    /// last part (see [SnapshotLoading]).
+    /// The timeout for an answer. A follower may delay its answer to the last part of a snapshot (see
+    /// [SnapshotLoading]), and this timeout is longer than that delay.
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
     private static final long POLL_MILLIS = 100;

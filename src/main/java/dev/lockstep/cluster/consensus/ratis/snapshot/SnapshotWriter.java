@@ -83,8 +83,8 @@ public final class SnapshotWriter {
     ///
     /// @return whether a snapshot was started
     public synchronized boolean begin(TermIndex applied) {
-        // After a restart, the state already contains commits that Ratis has yet to replay. A snapshot has to
-        // wait until the replay has caught up with the state.
+        // After a restart, the catalog may be ahead of the log entries that Ratis has replayed so far. No
+        // snapshot is taken until the replay has caught up with the catalog.
         if (writing != null || finished != null || isClosed || state.appliedIndex() > applied.getIndex()) {
             return false;
         }

@@ -134,8 +134,8 @@ public record OpenSegment(Path file) {
 
     /// Returns whether the record at offset `at` is torn (only partially written). A torn record is the last
     /// record, and either its end or one of its sectors was never written. The write-ahead log of etcd detects
-    /// unwritten sectors in the same way, by looking for zeros. A record that the disk corrupted later is not
-    /// torn, because that record was once complete and may have been acknowledged.
+    /// unwritten sectors in the same way, by looking for zeros. A record that was written completely and
+    /// corrupted later does not count as torn, because it may have been acknowledged.
     private static boolean isTorn(byte[] bytes, int at, int written) {
         long end = claimedEnd(bytes, at);
         if (written > end) {

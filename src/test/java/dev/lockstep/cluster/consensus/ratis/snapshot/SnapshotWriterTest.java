@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class SnapshotWriterTest {
     @Test
-    void checksumMatchesRatisWithoutMemoryMappingTheFile(@TempDir Path home) throws IOException {
+    void snapshotChecksumIsComputedCorrectlyWithoutMemoryMapping(@TempDir Path home) throws IOException {
         byte[] content = new byte[3_000_000];
         new Random(1).nextBytes(content);
         Path file = Files.write(home.resolve("snapshot"), content);
