@@ -65,8 +65,8 @@ public final class Changes {
             Duration patience) {}
 
     public sealed interface Answer {
-        /// @param index the log index up to which the client has all selected changes, once it has processed this
-        ///     answer
+        /// @param index the log index up to which the client has all selected changes, once it has processed
+        ///     this answer
         record ChangeBatch(long index, List<AgreedChange> changes) implements Answer {}
 
         /// The requested changes are not in the journal.

@@ -117,8 +117,8 @@ public enum HoldReason {
         /// The delay normally ends by itself. Later changes wait for the delayed change as [OrderRules]
         /// specifies.
         DELAYS,
-        /// The change may be blocked until a person fixes a problem. Only two kinds of later changes wait for the
-        /// blocked change: symlinks that point to it, and changes in the same ordered directory.
+        /// The change may be blocked until a person fixes a problem. Only two kinds of later changes wait for
+        /// the blocked change: symlinks that point to it, and changes in the same ordered directory.
         BLOCKS,
         /// Later files do not wait for the delayed change, even in an ordered directory.
         NONE

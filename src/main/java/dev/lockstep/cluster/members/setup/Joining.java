@@ -95,8 +95,8 @@ public final class Joining implements AutoCloseable {
             this.key = KeyFile.readOrMake(files, home.state());
             Optional<FolderMarker> marker = FolderMarker.read(home.folder());
             this.markedFor = marker.map(FolderMarker::cluster);
-            // The marker is ignored if the state directory that it names was removed, so that the folder can be
-            // used to join again.
+            // The folder's marker names a state directory. If that directory was removed, the marker is
+            // ignored, so that the folder can be used to join again.
             boolean isOwned = marker.isPresent() && marker.get().hasState();
             this.own = LocalStore.open(home, files, marker.filter(_ -> isOwned));
             requireBlank();
@@ -173,9 +173,9 @@ public final class Joining implements AutoCloseable {
                 new PeerPort(self(), bound, key, new AddressBook(), new NetworkLinks(System::nanoTime));
         private final Target member;
         private final Bytes secret;
-        /// Whether the inviting member supports witnesses and readers. [#plan] sets the actual value. The default
-        /// is true, because `lockstep up` joins without calling [#plan], and every member that answers a
-        /// [Bootstrap] supports both roles.
+        /// Whether the inviting member supports witnesses and readers. [#plan] sets the actual value. The
+        /// default is true, because `lockstep up` joins without calling [#plan], and every member that
+        /// answers a [Bootstrap] supports both roles.
         private boolean knowsDuties = true;
 
         private Invited(Address inviter, Invitation invitation) throws IOException {
@@ -273,8 +273,8 @@ public final class Joining implements AutoCloseable {
             }
         }
 
-        /// Makes this node a member. The invitation cannot be used again afterwards. If a user supplied the token
-        /// on the command line, call [#plan] first.
+        /// Makes this node a member. The invitation cannot be used again afterwards. If a user supplied the
+        /// token on the command line, call [#plan] first.
         ///
         /// @param isGuessed whether this node's address was detected automatically instead of being configured
         /// @return the address at which the inviting member reached this node
@@ -317,7 +317,7 @@ public final class Joining implements AutoCloseable {
         return new Invited(member, invitation);
     }
 
-    /// Returns the store id that this node will have in the member list.
+    /// Returns the id of this node's state directory, which will identify the node in the member list.
     public StoreId store() {
         return key.store();
     }

@@ -61,7 +61,8 @@ public final class ConflictsCommand implements Callable<Integer> {
 
         private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-        /// The number of concurrent requests. The node batches requests that arrive together into one log entry.
+        /// The number of concurrent requests. The node batches requests that arrive together into one log
+        /// entry.
         private static final int AT_ONCE = 16;
 
         @Mixin

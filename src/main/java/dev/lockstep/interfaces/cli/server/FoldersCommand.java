@@ -286,8 +286,8 @@ public final class FoldersCommand implements Callable<Integer> {
             }
         }
 
-        /// Deletes the folder's configuration file. If the file is the main configuration file and other folders
-        /// remain, the file is emptied instead, because the service needs that file to exist.
+        /// Deletes the folder's configuration file. If the file is the main configuration file and other
+        /// folders remain, the file is emptied instead, because the service needs that file to exist.
         private void forget(Path file) throws IOException, InterruptedException {
             boolean isLast = existing(first).equals(List.of(file));
             if (isLast) {
