@@ -82,8 +82,7 @@ public record JoinTerms(Duty duty, Precedence precedence) {
             case WITNESS ->
                 Optional.of(node + " is a witness and has no folder: make this change on one of the servers");
             case READER ->
-                Optional.of(
-                        node + " is a reader and only receives changes: make this change on one of the servers");
+                Optional.of(node + " is a reader and only receives changes: make this change on one of the servers");
             case SERVER, WRITING_READER -> Optional.empty();
         };
     }

@@ -266,8 +266,7 @@ public final class Members implements FoundingAnswers.MemberView {
 
     public void transferLeadership(NodeId to) throws IOException, InterruptedException {
         if (witness().equals(Optional.of(to))) {
-            throw new IOException(
-                    to + " is a witness and cannot be made the leader: specify a server");
+            throw new IOException(to + " is a witness and cannot be made the leader: specify a server");
         }
         if (isReader(to)) {
             throw new IOException(to + " is a reader and cannot be the leader: specify a server");

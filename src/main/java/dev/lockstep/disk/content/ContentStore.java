@@ -310,7 +310,8 @@ public final class ContentStore {
         return growing.stage(content, path, (from, to, sink) -> {
             try (OpenContent source = open(content.digest(), ContentCheck.BY_CALLER)) {
                 if (source == null) {
-                    throw new IOException("this node does not have the file content with the digest " + content.digest());
+                    throw new IOException(
+                            "this node does not have the file content with the digest " + content.digest());
                 }
                 source.read(from, to, sink);
             }

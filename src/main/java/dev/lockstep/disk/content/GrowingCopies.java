@@ -220,7 +220,8 @@ public final class GrowingCopies {
     private static void append(FileHandle file, Copy copy, Content.File content, Source source) throws IOException {
         long end = copy.stops().lastKey();
         if (copy.stops().size() + (content.sizeBytes() - end) / STEP_BYTES > STOPS_MAX) {
-            throw new IOException("the file has grown by too many bytes to be staged by appending; the digest is " + content.digest());
+            throw new IOException("the file has grown by too many bytes to be staged by appending; the digest is "
+                    + content.digest());
         }
         MessageDigest digester = Digest.continuing(copy.stops().lastEntry().getValue());
         long[] size = {end};
@@ -231,7 +232,8 @@ public final class GrowingCopies {
                     ByteBuffer block = bytes.slice(bytes.position(), length);
                     if (block.equals(HOLE)) {
                         throw new IOException(
-                                "a sparse file is not staged by appending, because that would fill its holes; the digest is " + content.digest());
+                                "a sparse file is not staged by appending, because that would fill its holes; the digest is "
+                                        + content.digest());
                     }
                     digester.update(block.duplicate());
                     file.write(block, size[0]);

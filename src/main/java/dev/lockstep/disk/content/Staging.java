@@ -269,7 +269,8 @@ public final class Staging {
             }
             try (FileHandle target = to.root().createExclusive(to.path(), 0600)) {
                 if (!contents.copyTo(content, target)) {
-                    throw new IOException("this node no longer has the file content with the digest " + content.digest());
+                    throw new IOException(
+                            "this node no longer has the file content with the digest " + content.digest());
                 }
             }
         }

@@ -156,7 +156,8 @@ final class LegacyIndex {
         } catch (FolderException unreadable) {
             log.atDebug()
                     .addKeyValue("cause", unreadable.toString())
-                    .log("a file could not be read while the folder index was upgraded, so the file's group is not recorded");
+                    .log(
+                            "a file could not be read while the folder index was upgraded, so the file's group is not recorded");
         }
         return new Stamp(
                 old.kind(),

@@ -112,7 +112,8 @@ final class CommitFeed {
             case CONFLICT_COPY -> "conflict";
             case DELETED, RELEASED -> "deleted";
             case DROPPED, UNDONE ->
-                throw new IllegalStateException("unexpected journal record: a dropped or reverted change has modified an entry: " + line);
+                throw new IllegalStateException(
+                        "unexpected journal record: a dropped or reverted change has modified an entry: " + line);
         };
         return new Happening(
                 line.by().clockMillis(),

@@ -351,7 +351,8 @@ public final class Proposer {
         if (hasSession()) {
             log.atInfo()
                     .addKeyValue("session", incarnation)
-                    .log("opening a new session with the cluster, because this node was unreachable, restored from a snapshot or cloned");
+                    .log(
+                            "opening a new session with the cluster, because this node was unreachable, restored from a snapshot or cloned");
         }
         state = State.CLOSED;
         incarnation++;

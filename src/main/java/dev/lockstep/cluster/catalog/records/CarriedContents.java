@@ -45,7 +45,8 @@ final class CarriedContents {
     /// @throws IllegalArgumentException if the command has no embedded file content with this number
     Content.File file(int number) {
         if (number < 1 || number > files.size()) {
-            throw new IllegalArgumentException("the command refers to file data that it does not contain: number " + number);
+            throw new IllegalArgumentException(
+                    "the command refers to file data that it does not contain: number " + number);
         }
         return files.get(number - 1);
     }

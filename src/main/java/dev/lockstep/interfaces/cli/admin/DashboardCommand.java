@@ -24,8 +24,9 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "dashboard",
-        description = "Print the URL of the dashboard. If other machines can reach the dashboard, the URL is also a"
-                + " sign-in link. The link works only once and expires after five minutes. The link gives access to all folders of this server. With --folder, --role or --name, it gives access to only one folder.")
+        description =
+                "Print the URL of the dashboard. If other machines can reach the dashboard, the URL is also a"
+                        + " sign-in link. The link works only once and expires after five minutes. The link gives access to all folders of this server. With --folder, --role or --name, it gives access to only one folder.")
 public final class DashboardCommand implements Callable<Integer> {
     private static final String LINK = "/v1/access/link";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

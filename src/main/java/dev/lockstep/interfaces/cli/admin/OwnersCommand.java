@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "owners",
-        description = "Show whether the cluster replicates file owners by name or by numeric id, or switch permanently to numeric ids.")
+        description =
+                "Show whether the cluster replicates file owners by name or by numeric id, or switch permanently to numeric ids.")
 public final class OwnersCommand implements Callable<Integer> {
     private static final Duration AGREE_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration CONVERT_TIMEOUT = Duration.ofHours(12);

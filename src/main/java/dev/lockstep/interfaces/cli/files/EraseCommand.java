@@ -177,7 +177,8 @@ public final class EraseCommand implements Callable<Integer> {
                     + " To erase a current version, change or delete its file first.");
         }
         if (!plan.shared().isEmpty()) {
-            lines.add("The following files, or their old versions, have the same content. These files keep that content:");
+            lines.add(
+                    "The following files, or their old versions, have the same content. These files keep that content:");
             plan.shared().forEach(one -> lines.add("  " + one));
         }
         if (plan.hasMoreShared()) {

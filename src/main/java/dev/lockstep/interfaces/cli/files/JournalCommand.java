@@ -61,7 +61,8 @@ public final class JournalCommand implements Callable<Integer> {
     @Option(
             names = "--who",
             paramLabel = "NAME",
-            description = "Show only the changes of this user: changes made through the API, and changes to the user's files.")
+            description =
+                    "Show only the changes of this user: changes made through the API, and changes to the user's files.")
     private @Nullable String who;
 
     @Option(

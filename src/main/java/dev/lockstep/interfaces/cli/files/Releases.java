@@ -58,7 +58,8 @@ record Releases(Path link, InstantSource clock) {
             throw new Refused(from + " is not a directory");
         }
         if (Files.isRegularFile(link, LinkOption.NOFOLLOW_LINKS)) {
-            throw new Refused(link + " is a regular file. Specify a symlink, a directory or a path that does not exist yet");
+            throw new Refused(
+                    link + " is a regular file. Specify a symlink, a directory or a path that does not exist yet");
         }
         Files.createDirectories(directory());
         if (directory().toRealPath().startsWith(from.toRealPath())) {

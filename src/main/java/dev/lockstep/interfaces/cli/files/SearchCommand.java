@@ -34,7 +34,8 @@ public final class SearchCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "WORD",
             arity = "1..*",
-            description = "Words to search for. A result has every word in its path, and at least one of the words in its file name.")
+            description =
+                    "Words to search for. A result has every word in its path, and at least one of the words in its file name.")
     private List<String> words = new ArrayList<>();
 
     @Option(

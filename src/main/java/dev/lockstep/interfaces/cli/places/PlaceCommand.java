@@ -85,7 +85,8 @@ public final class PlaceCommand implements Callable<Integer> {
 
     @Option(
             names = "--yes",
-            description = "If the directory lacks some of the cluster's files, delete those files on all servers without asking.")
+            description =
+                    "If the directory lacks some of the cluster's files, delete those files on all servers without asking.")
     private boolean isAgreed;
 
     private final Places places = Places.ofMachine();
@@ -182,7 +183,9 @@ public final class PlaceCommand implements Callable<Integer> {
         }
         for (Path one : own.stream().map(Folders::real).toList()) {
             if (one.startsWith(real) || real.startsWith(one)) {
-                throw new IOException(one + " is private to this server and must not be replicated. Choose a directory that does not contain that path and is not inside it");
+                throw new IOException(
+                        one
+                                + " is private to this server and must not be replicated. Choose a directory that does not contain that path and is not inside it");
             }
         }
     }

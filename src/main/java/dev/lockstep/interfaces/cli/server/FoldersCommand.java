@@ -237,7 +237,9 @@ public final class FoldersCommand implements Callable<Integer> {
                     + " folder's cluster, or must have left that cluster. The folder's files and history are"
                     + " kept on disk.")
     static final class Remove extends FolderSubcommand {
-        @Option(names = "--force", description = "Remove the folder even if other servers may still need this server as a member.")
+        @Option(
+                names = "--force",
+                description = "Remove the folder even if other servers may still need this server as a member.")
         private boolean isForced;
 
         @Override

@@ -314,7 +314,8 @@ public final class JoinCommand implements Callable<Integer> {
                     + " files are left unchanged.");
         }
         if (precedence == Precedence.THEIRS) {
-            System.err.println("The local files that are moved out of the folder are saved in " + config.undone() + ".");
+            System.err.println(
+                    "The local files that are moved out of the folder are saved in " + config.undone() + ".");
         } else if (precedence == Precedence.LOG && plan.different() + plan.onlyHere() > 0) {
             System.err.println("If the cluster has the newer files, add --theirs. If this folder has the newer files,"
                     + " add --ours.");

@@ -28,8 +28,9 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "up",
-        description = "Start the node. If this machine is not a member yet, first create or join the cluster. You can run the"
-                + " same command on every machine, in any order, and any number of times.")
+        description =
+                "Start the node. If this machine is not a member yet, first create or join the cluster. You can run the"
+                        + " same command on every machine, in any order, and any number of times.")
 public final class UpCommand implements Callable<Integer> {
     private static final Duration RETRY = Duration.ofMillis(500);
     private static final JoinTerms TERMS = new JoinTerms(JoinTerms.Duty.WRITING_READER, Precedence.LOG);

@@ -23,7 +23,9 @@ record DeletedNodes(KubernetesApi api, PodNode node) {
             }
             try {
                 node.remove(name);
-                log.atInfo().addKeyValue("node", name).log("removed a member because its Kubernetes Node object was deleted");
+                log.atInfo()
+                        .addKeyValue("node", name)
+                        .log("removed a member because its Kubernetes Node object was deleted");
                 var _ = secret.change(terms -> terms.without(name));
             } catch (IOException refused) {
                 refusal = refused;

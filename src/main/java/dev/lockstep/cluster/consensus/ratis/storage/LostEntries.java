@@ -43,7 +43,8 @@ public final class LostEntries {
         if (!isGivenUp && (newest == null || entry.compareTo(newest) > 0)) {
             log.atWarn()
                     .addKeyValue("logIndex", entry.getIndex())
-                    .log("this node's state directory was restored to an older state; until the node has fetched the lost log entries, it votes only for candidates that have them");
+                    .log(
+                            "this node's state directory was restored to an older state; until the node has fetched the lost log entries, it votes only for candidates that have them");
             leaderlessNanos = newest == null ? nanoTime.getAsLong() : leaderlessNanos;
             newest = entry;
         }
