@@ -126,7 +126,7 @@ final class RewindResources {
             case RewindResult.NoQuorum() ->
                 call.error(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "no quorum; nothing was changed");
             case RewindResult.Planned _, RewindResult.Made _, RewindResult.Interrupted _ ->
-                throw new IllegalStateException("internal error: the result of the rewind is not an error");
+                throw new IllegalStateException("cannot build an error response, because the rewind did not fail");
         }
     }
 

@@ -148,15 +148,11 @@ public final class LinkSurvey {
         try {
             wanted.take(greeting.getWish());
         } catch (IOException full) {
-<<<<<<< HEAD
-            // The failure is harmless, because the next greeting call reports the administrator's choice of a
-            // leader again.
-            log.atDebug().addKeyValue("cause", full.toString()).log("could not save which node is pinned as the leader");
-=======
             // The failure is harmless. The peers report the administrator's chosen leader in every periodic
             // call, so storing it is soon retried.
-            log.atDebug().addKeyValue("cause", full.toString()).log("the chosen leader could not be stored");
->>>>>>> t3
+            log.atDebug()
+                    .addKeyValue("cause", full.toString())
+                    .log("could not save which node is pinned as the leader");
         }
         return greeting;
     }
