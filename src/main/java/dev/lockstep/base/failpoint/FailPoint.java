@@ -120,14 +120,16 @@ public enum FailPoint {
         };
     }
 
-    /// Runs the action of this point. Use this method where the caller can handle an `IOException`.
+    /// Runs the action that is configured for this fail point. Use this method if the caller can handle an
+    /// `IOException`.
     public void reach() throws IOException {
         if (act()) {
             throw new IOException("failure injected at fail point " + this);
         }
     }
 
-    /// Runs the action of this point where no `IOException` can be thrown. The action `error` has no effect here.
+    /// Like [#reach], for callers that cannot throw an `IOException`. The configured action `error` has no effect
+    /// here.
     public void pass() {
         boolean _ = act();
     }

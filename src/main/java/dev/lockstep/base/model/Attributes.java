@@ -43,8 +43,8 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group) 
         return bits == directoryBits() ? this : new Attributes((mode & MODE_MASK) | bits, mtimeNanos, owner, group);
     }
 
-    /// Applies the differences between `before` and `now` to a copy of these attributes. A field that is equal in
-    /// `before` and `now` is left unchanged.
+    /// Returns a copy of these attributes in which each field that differs between `before` and `now` has its
+    /// value from `now`. All other fields are unchanged.
     public Attributes changed(Attributes before, Attributes now) {
         return new Attributes(
                 now.mode() == before.mode() ? mode : now.mode(),

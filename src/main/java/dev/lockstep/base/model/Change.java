@@ -21,9 +21,9 @@ public sealed interface Change {
                 EntryId.ROOT, OptionalInt.empty(), OptionalLong.empty(), Optional.empty(), Optional.empty());
     }
 
-    /// Converts this change for nodes that run an older release without support for `Mark`. No data is lost.
-    /// Without the marks, a conflict in a generated file produces a conflict copy, and an append replaces the
-    /// whole file.
+    /// Converts this change to a form that older releases can read, by removing the [Mark] flags. No data is
+    /// lost, but two features are unavailable. A conflict in a generated file then produces a conflict copy, and
+    /// an append replaces the whole file.
     default Change withoutMarks() {
         return switch (this) {
             case Put put -> new Put(put.entryPath(), put.entry(), put.base(), put.content(), put.attributes());
@@ -57,10 +57,10 @@ public sealed interface Change {
         }
     }
 
-    /// A flag on a [Put] that tells the other nodes how the file was written. Only the proposing node can observe
-    /// this.
+    /// A flag on a [Put] that tells the other nodes how the file was written. The other nodes cannot find that
+    /// out themselves.
     enum Mark {
-        /// Programs have only appended to the file since the base revision, and the inode is unchanged.
+        /// Programs have only appended to the file since the previous revision. The inode is unchanged.
         GROWN,
         /// A program had the file open for writing when the node read it.
         UNFINISHED,
@@ -73,7 +73,7 @@ public sealed interface Change {
     /// without adding more data.
     record Finish(EntryId entry, Revision revision) implements Change {}
 
-    /// Reports a local edit that the proposing node has reverted. The reverted version is added to the history of
+    /// Reports a local edit that the proposing node has reverted. The edited version is added to the history of
     /// the path. The current files of the cluster do not change.
     record Undone(EntryPath entryPath, Content content, Attributes attributes) implements Change {
         public Undone {
@@ -155,8 +155,8 @@ public sealed interface Change {
     ///
     /// @param entry the entry that must be at the path; empty if the path must not exist
     /// @param revision the required revision of the entry's content
-    /// @param changed the commit that must have been the last to modify the entry, counting attribute changes
-    ///     too; empty if only the content matters
+    /// @param changed the required last commit that modified the entry in any way, including its attributes;
+    ///     empty if only the content is compared
     record Expected(EntryPath entryPath, Optional<EntryId> entry, Revision revision, Optional<Revision> changed) {
         public Expected(EntryPath entryPath, Optional<EntryId> entry, Revision revision) {
             this(entryPath, entry, revision, Optional.empty());

@@ -39,8 +39,8 @@ public sealed interface Content {
         return this instanceof Directory;
     }
 
-    /// Returns how many bytes of this content are embedded in the Raft log. The result is the file size for a
-    /// small file, and 0 for anything else.
+    /// Returns how many bytes of file data are embedded in the Raft log. The result is the file size for a small
+    /// file. It is 0 for a large file, a directory or a symlink.
     default int inlineBytes() {
         return this instanceof File(Digest _, long sizeBytes) && sizeBytes <= Limits.INLINE_BYTES_MAX
                 ? (int) sizeBytes

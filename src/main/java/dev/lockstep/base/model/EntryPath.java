@@ -3,8 +3,8 @@ package dev.lockstep.base.model;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The path of an entry, with both the id and the name of each ancestor directory. If an ancestor is moved, the
-/// id still identifies it. If an ancestor is deleted, the name allows it to be created again.
+/// The path of an entry, with both the id and the name of each ancestor directory. The id identifies a directory
+/// even after a move. The name is needed to recreate a directory that was deleted.
 ///
 /// @param ancestors the directories from the top-level directory down to the parent, without the root
 public record EntryPath(List<Ancestor> ancestors, Name name) {

@@ -2,9 +2,10 @@ package dev.lockstep.base.model;
 
 import java.util.List;
 
-/// The size limits for replicating a change from one node to the others. The limited items are nested. A name is
-/// part of a path, and a path is part of a change. A proposal contains changes and the data of small files. A
-/// proposal is encoded as a command, which becomes a Raft log entry. Log entries are sent in network messages.
+/// The size limits for replicating a change from one node to the others. The limits apply to items that contain
+/// each other. A name is part of a path, and a path is part of a change. A proposal contains changes and the data
+/// of small files. A proposal is encoded as a command, which becomes a Raft log entry. Log entries are sent in
+/// network messages.
 ///
 /// The largest possible item must always fit into the enclosing item. Otherwise some changes could never be
 /// committed. [#TABLE] lists these pairs of limits, and a test checks each pair.
@@ -13,22 +14,25 @@ public final class Limits {
     /// a proposal can then hold fewer changes.
     public static final int PATH_BYTES_MAX = 4095;
 
-    /// The maximum estimated memory, in bytes, for the paths in one result list (see [RelativePath#weight]). A
-    /// longer list is truncated. A list of 10,000 typical paths stays below this limit.
+    /// The maximum memory, in bytes, that a list of paths in one response may occupy. [RelativePath#weight]
+    /// estimates the memory per path. A longer list is truncated. A list of 10,000 typical paths stays below this
+    /// limit.
     public static final int LIST_WEIGHT_MAX = 12 << 20;
 
-    /// The maximum length of the list of files that a node reports as impossible to write to its folder.
+    /// A node reports the files that it cannot write to its folder. This is the maximum number of files in that
+    /// report.
     public static final int REFUSALS_MAX = 100;
 
     /// The maximum size of a file whose content is stored in the log. Larger files are transferred separately.
     public static final int INLINE_BYTES_MAX = 32 << 10;
     /// The maximum total size of the file contents in one proposal.
     public static final int PROPOSAL_CONTENT_BYTES_MAX = 512 << 10;
-    /// The maximum number of path components in one change that moves or deletes many entries.
+    /// The maximum total number of path components (names) in all paths of one change. This limits changes that
+    /// move or delete many entries.
     public static final int CHANGE_NAMES_MAX = 3800;
 
-    /// The maximum size of a command that is proposed to the log. Released versions reject log entries larger
-    /// than 1 MiB, and cannot read back an entry whose size is within 8 bytes of 1 MiB.
+    /// The maximum size of a command that is proposed to the log. The limit is slightly below 1 MiB, because
+    /// released versions cannot read log entries that are larger than 1 MiB minus 8 bytes.
     public static final int COMMAND_BYTES_MAX = (1 << 20) - 1024;
     /// The maximum size of a Raft log entry, including the command, term, index and proposer. The limit must also
     /// be large enough for the entries that earlier releases have written.
@@ -42,7 +46,7 @@ public final class Limits {
 
     /// The maximum size of a request or a response in a call between nodes.
     public static final int CALL_BYTES_MAX = 4 << 20;
-    /// The maximum size of a network message that carries log entries or a call.
+    /// The maximum size of a network message. A message carries either Raft log entries or a call between nodes.
     public static final int MESSAGE_BYTES_MAX = 8 << 20;
 
     private static final int KIBIBYTE = 1 << 10;

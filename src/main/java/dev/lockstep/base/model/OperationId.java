@@ -4,7 +4,7 @@ package dev.lockstep.base.model;
 /// several times.
 ///
 /// @param node the proposing node
-/// @param incarnation the number of that node's session, `>= 1`
+/// @param incarnation the number of that node's session, `>= 1`; every start of the node begins a new session
 /// @param sequence the number of the proposal within the session, `>= 1`
 public record OperationId(NodeId node, long incarnation, long sequence) {
     public OperationId {

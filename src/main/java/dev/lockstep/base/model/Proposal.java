@@ -2,8 +2,8 @@ package dev.lockstep.base.model;
 
 import java.util.List;
 
-/// Changes that are proposed to the cluster as one log entry. The changes are applied in order, and each has its
-/// own base revision and its own outcome.
+/// Changes that are proposed to the cluster as one log entry. The changes are applied in order, and each change
+/// succeeds or fails separately.
 ///
 /// @param changes between 1 and [#CHANGES_MAX] changes
 /// @param contents the contents of the small files in the changes, without duplicates
@@ -19,9 +19,10 @@ public record Proposal(
         String person,
         boolean opensSession) {
     public static final int CHANGES_MAX = 256;
-    /// The number of changes per proposal that every release supports, unless the paths are very long.
+    /// The maximum number of changes in a proposal that older releases accept too. Fewer changes fit if the paths
+    /// are very long.
     public static final int GROUP_MAX = 64;
-    /// The maximum length of a person's name. A longer name is treated as unknown.
+    /// The maximum length of the user name in [#person]. A longer name is replaced by an empty string.
     public static final int PERSON_LENGTH_MAX = 255;
 
     public Proposal(OperationId operation, List<Change> changes, List<Bytes> contents) {
@@ -33,15 +34,17 @@ public record Proposal(
         this(operation, changes, contents, clockMillis, person, false);
     }
 
-    /// Returns the proposal with which a node starts a new session. The catalog accepts each session number only
-    /// once. After that, the catalog rejects proposals from the node's earlier sessions.
+    /// Returns the proposal with which a node opens a new session, for example after a restart. Sessions are
+    /// numbered. The catalog accepts this proposal only once per session number. From then on, the catalog
+    /// rejects proposals from the node's earlier sessions.
     public static Proposal opening(NodeId node, long incarnation, long clockMillis) {
         return new Proposal(
                 new OperationId(node, incarnation, 1), List.of(Change.nothing()), List.of(), clockMillis, "", true);
     }
 
-    /// Returns a proposal that ends another node's session (fencing). The proposal uses that node's next session
-    /// number, so the catalog rejects further proposals with the current number.
+    /// Returns a proposal that ends the current session of another node (fencing). The proposal carries the
+    /// number `incarnation + 1`. Once it is committed, the catalog rejects that node's proposals with the number
+    /// `incarnation`.
     public static Proposal revoking(NodeId node, long incarnation) {
         return new Proposal(new OperationId(node, incarnation + 1, 1), List.of(Change.nothing()), List.of());
     }

@@ -2,7 +2,8 @@ package dev.lockstep.base.model;
 
 import java.time.Duration;
 
-/// The limits of a node's history. When a limit is exceeded, the least valuable old versions are pruned.
+/// The limits on the history, which holds a node's old versions of files. When a limit is exceeded, the least
+/// valuable old versions are deleted.
 ///
 /// @param age how long an old version is kept after it was replaced or deleted
 /// @param isAsFolder whether the size limit grows with the folder. If true, the limit is `bytesMax` plus the
@@ -10,8 +11,8 @@ import java.time.Duration;
 /// @param isCountAsFolder whether the count limit grows with the folder. If true, the limit is `countMax` plus
 ///     the folder's peak number of entries during the last `age`
 public record Retention(Duration age, long bytesMax, long countMax, boolean isAsFolder, boolean isCountAsFolder) {
-    /// The default number of old versions that a node may keep even if the folder is tiny. Tests use system
-    /// properties to lower this number and the corresponding size.
+    /// The default limit on the number of old versions for an empty folder. The limit grows with the folder.
+    /// Tests lower this number and `BYTES_FLOOR` through system properties.
     public static final int COUNT_FLOOR = Integer.getInteger("lockstep.historyCountFloor", 100_000);
 
     private static final long BYTES_FLOOR = Long.getLong("lockstep.historyBytesFloor", 10L << 30);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// @param logIndex the log index of the commit, `>= 0`
 /// @param position the index of the change within the commit, `>= 0`
 public record Revision(long logIndex, int position) implements Comparable<Revision> {
-    /// The base revision of a new entry.
+    /// Stands for "no revision", for example as the previous revision of a new entry.
     public static final Revision NONE = new Revision(0, 0);
 
     public Revision {

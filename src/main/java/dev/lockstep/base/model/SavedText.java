@@ -32,8 +32,8 @@ public record SavedText(String text, boolean isUtf8) {
                 isUtf8);
     }
 
-    /// Returns the lines with [ordinary spaces][#withOrdinarySpaces], and without leading or trailing white
-    /// space.
+    /// Returns the lines of the text. Each line is cleaned with [#withOrdinarySpaces], and has no leading or
+    /// trailing white space.
     public List<String> lines() {
         return withOrdinarySpaces(text).lines().map(String::strip).toList();
     }

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// Polls or retries on the caller's thread, at a fixed interval or with backoff. The first attempt starts
 /// immediately. The timeout never interrupts an attempt: it is only checked after each attempt has finished.
 public record Polling(Duration pauseMin, Duration pauseMax, Duration timeout) {
+    /// One try of the operation that is polled or retried.
+    ///
     /// @param <E> the checked exception that the attempt may throw
     @FunctionalInterface
     public interface Attempt<T extends @Nullable Object, E extends Exception> {

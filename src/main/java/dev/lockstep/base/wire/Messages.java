@@ -13,7 +13,8 @@ import java.io.IOException;
 
 /// Converts protobuf messages and their fields to and from [Bytes].
 public final class Messages {
-    /// The maximum nesting depth of messages, and of groups in unknown fields. It must be the same on all nodes.
+    /// The maximum nesting depth that the protobuf parser accepts. The limit also applies to protobuf groups in
+    /// unknown fields. It must be the same on all nodes.
     private static final int NESTING_MAX = 16;
 
     private Messages() {}

@@ -9,9 +9,9 @@ public enum ContentCheck {
     /// check is skipped if the file is unchanged since the last check. A file in the replicated folder is trusted
     /// if its stat data match the folder index.
     STORED_FILES,
-    /// Like [#STORED_FILES], but also accepts a locally changed file that has grown since the scan, such as a log
-    /// file. Such a file probably still begins with the requested bytes. The caller must verify this by comparing
-    /// the digest.
+    /// Like [#STORED_FILES], but also accepts a file in the folder that has grown since it was scanned, such as a
+    /// log file. Such a file probably still begins with the requested bytes. The caller must verify the digest of
+    /// the bytes that it reads.
     BY_CALLER,
     /// Reads and hashes the whole content before returning it.
     ALL_BYTES

@@ -3,7 +3,8 @@ package dev.lockstep.disk.content;
 /// The locations in which [ContentStore#locate] can find file data. The package description shows how the data
 /// moves between these locations.
 public enum ContentLocation {
-    /// A small content that arrived in the log or was fetched from a peer. It may not be on disk yet.
+    /// The in-memory cache of small files, whose data arrived in the Raft log or was fetched from a peer. The
+    /// data may not be on disk yet.
     MEMORY,
     /// A file in the replicated folder.
     FOLDER,

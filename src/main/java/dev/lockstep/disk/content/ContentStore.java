@@ -28,9 +28,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Stores file contents on this node and looks them up by digest. A content can be in memory, in the staging
-/// directory, in the replicated folder or in the history. The package description explains these locations.
-/// Thread-safe.
+/// Stores file contents on this node and looks them up by digest. The content of a file can be in memory, in the
+/// staging directory, in the replicated folder or in the history. The package description explains these
+/// locations. Thread-safe.
 public final class ContentStore {
     public static final RelativePath STAGED = RelativePath.ROOT.child(Name.of("staged"));
     public static final RelativePath HISTORY = RelativePath.ROOT.child(Name.of("history"));
@@ -63,7 +63,8 @@ public final class ContentStore {
 
     /// Creates a store that keeps its files in the directories `staged` and `history` below `state`.
     ///
-    /// @param state the state directory, or the folder itself if the state directory is on another file system
+    /// @param state the directory below which the files are kept. This is normally the state directory. It is the
+    ///     replicated folder if the state directory is on another file system
     public ContentStore(
             FolderRoot state,
             RelativePath staged,
@@ -89,7 +90,7 @@ public final class ContentStore {
         return erasable;
     }
 
-    /// Returns the small contents that are held in memory and may not be on disk yet.
+    /// Returns the in-memory cache of small file contents, which may not be on disk yet.
     public InlineContents inline() {
         return inline;
     }
@@ -151,8 +152,8 @@ public final class ContentStore {
 
     // --- staged ---
 
-    /// Writes a small content to the staging directory. The file becomes durable with the next sync of the file
-    /// system.
+    /// Writes the content of a small file to the staging directory. The file becomes durable with the next sync
+    /// of the file system.
     public void stage(Digest digest, Bytes content) throws IOException {
         if (staged.has(digest)) {
             return;
@@ -174,20 +175,21 @@ public final class ContentStore {
         }
     }
 
-    /// Returns a receiver that writes a content sequentially into the directory `staged`. If the disk is full,
-    /// this method blocks while old versions are pruned. The control loop must therefore not call this method.
+    /// Returns a receiver that writes the content of a file sequentially into the directory `staged`. If the disk
+    /// is full, this method blocks while old versions are pruned. The node's control loop must therefore not call
+    /// this method.
     ///
     /// @throws InsufficientSpace if the disk has too little free space for the content
     public Receiver receive(Content.File content, Reservations.DataSize data) throws IOException {
         return receive(content, files::stagedPath, reservations.pruning().of(content, 0, data));
     }
 
-    /// Like [#receive(Content.File, Reservations.DataSize)], for a content that is not expected to be sparse.
+    /// Like [#receive(Content.File, Reservations.DataSize)], for a file that is not expected to be sparse.
     public Receiver receive(Content.File content) throws IOException {
         return receive(content, content::sizeBytes);
     }
 
-    /// Like [#receive(Content.File)], for a content whose digest and size are not known yet.
+    /// Like [#receive(Content.File)], for a file whose digest and size are not known yet.
     public Receiver receiveUnknown() throws IOException {
         return receive(null, files::stagedPath, reservations.pruning());
     }
@@ -257,12 +259,12 @@ public final class ContentStore {
         }
     }
 
-    /// Sets the callback that frees disk space when a content does not fit on the disk.
+    /// Sets the callback that frees disk space when a file does not fit on the disk.
     public void setReclaimer(AvailableSpace.Reclaimer maker) {
         reservations.setReclaimer(maker);
     }
 
-    /// Returns the free space of the disk that holds the staged contents.
+    /// Returns the free space of the disk that holds the staging directory.
     public AvailableSpace room() throws IOException {
         return reservations.room();
     }
@@ -288,8 +290,9 @@ public final class ContentStore {
         }
     }
 
-    /// Makes a durable copy of a local content in the staging directory. The copy is needed because the original
-    /// could disappear: a user may overwrite a file in the folder, and a file in the history may be pruned.
+    /// Copies file data that this node already has into the staging directory, and makes the copy durable. The
+    /// copy is needed because the original could disappear: a user may overwrite a file in the folder, and a file
+    /// in the history may be pruned.
     ///
     /// @throws IOException if this node does not have the content
     public void stagePrivately(Content.File content) throws IOException {
@@ -304,8 +307,9 @@ public final class ContentStore {
         }
     }
 
-    /// Stores a new revision of a growing file by appending the new bytes to this node's private copy of the
-    /// file. The revision must already exist on this node. See [GrowingCopies#stage].
+    /// Stores a new revision of a growing file, such as a log file. Only the new bytes are appended to this
+    /// node's private copy of the file. This node must already have the data of the new revision. See
+    /// [GrowingCopies#stage].
     public boolean stageGrown(Content.File content, RelativePath path) {
         return growing.stage(content, path, (from, to, sink) -> {
             try (OpenContent source = open(content.digest(), ContentCheck.BY_CALLER)) {
@@ -317,8 +321,8 @@ public final class ContentStore {
         });
     }
 
-    /// Copies a local content into a new receiver. This is the first half of [#stagePrivately], and the caller
-    /// must finish the receiver.
+    /// Copies file data that this node already has into a new receiver. Unlike [#stagePrivately], this method
+    /// leaves the call of [Receiver#finish] to the caller.
     ///
     /// @return null if this node does not have the content
     public @Nullable Receiver receiveOwn(Content.File content) throws IOException {
@@ -342,7 +346,7 @@ public final class ContentStore {
 
     // --- history ---
 
-    /// Writes a small content to the history, unless the history already has it.
+    /// Writes the content of a small file to the history, unless the history already has that content.
     public void keepHistory(Digest digest, Bytes content) throws IOException {
         if (state.stat(files.historyPath(digest)) != null) {
             return;
@@ -366,32 +370,33 @@ public final class ContentStore {
         }
     }
 
-    /// Verifies a content in the history again, and returns whether it is intact. A damaged content is removed,
-    /// and [StoredFiles#takeLost] reports its digest.
+    /// Reads an old version in the history again, and returns whether it still matches its digest. A damaged
+    /// version is removed, and [StoredFiles#takeLost] reports its digest.
     public boolean recheck(Digest digest) throws IOException {
         files.doubt(digest);
         RelativePath path = old.path(digest);
-        // A file that several revisions share may have grown in the meantime. The digest of the whole file then
-        // differs, although nothing is damaged.
+        // Several revisions can share one file, which may have grown in the meantime. The digest of the whole
+        // file would then differ, although nothing is damaged.
         return (path.equals(files.historyPath(digest)) && state.stat(path) == null)
                 ? prefixes.has(digest)
                 : files.verifyOrRemove(path, digest);
     }
 
-    /// Returns a receiver that writes a content sequentially into the history directory.
+    /// Returns a receiver that writes the content of a file sequentially into the history directory.
     public Receiver receiveHistory(Content.File content, Reservations.DataSize data) throws IOException {
         return receive(content, files::historyPath, reservations.free().of(content, 0, data));
     }
 
     // --- reading ---
 
-    /// Finds a content by file names and stat data alone, without reading any file. The copies of reverted files
-    /// are not searched.
+    /// Returns where this node stores the file content with this digest. The search uses only file names and stat
+    /// data, and reads no file. It skips the backup copies of reverted local changes.
     public Optional<ContentLocation> locate(Digest digest) throws IOException {
         return inline.get(digest) != null ? Optional.of(ContentLocation.MEMORY) : locateOnDisk(digest);
     }
 
-    /// Returns whether the content is in any location that [#locate] searches, other than memory.
+    /// Returns whether this node has the file content on disk. Searches the same locations as [#locate], except
+    /// memory.
     public boolean isOnDisk(Digest digest) throws IOException {
         return locateOnDisk(digest).isPresent();
     }
@@ -411,7 +416,7 @@ public final class ContentStore {
         return prefixes.has(digest) ? Optional.of(ContentLocation.HISTORY_PREFIX) : Optional.empty();
     }
 
-    /// Opens a content from any location on this node.
+    /// Opens the file content with this digest, wherever this node stores it.
     ///
     /// @return null if this node does not have the content, or if the content is damaged
     public @Nullable OpenContent open(Digest digest, ContentCheck check) throws IOException {
@@ -439,8 +444,8 @@ public final class ContentStore {
         }
     }
 
-    /// Returns a reader for opening many contents. The reader is faster than [#open] if the files are requested
-    /// in the order of their entry ids.
+    /// Returns an object that opens many file contents one after another. It is faster than [#open] if the files
+    /// are requested in the order of their entry ids.
     public NeighbouringFiles neighbours() {
         return inFolder.neighbours(this);
     }
@@ -475,8 +480,8 @@ public final class ContentStore {
         return open == null ? inFolder.openGrown(digest) : open instanceof OpenFile found ? found.growing() : open;
     }
 
-    /// Returns whether [#open] would find the content. The history is checked early, because most callers ask
-    /// about old contents.
+    /// Returns whether [#open] would find the file content. The history is checked early, because most callers
+    /// ask about old versions.
     public boolean has(Digest digest) throws IOException {
         if (inline.get(digest) != null
                 || files.verifyOrRemove(files.historyPath(digest), digest)
@@ -491,11 +496,11 @@ public final class ContentStore {
         }
     }
 
-    /// Opens a content in order to send it to a client. If the file turns out to hold different bytes, the read
-    /// fails before the client gets the last byte.
+    /// Opens the content of a file in order to send it to a client. If the file turns out to hold different
+    /// bytes, the read fails before the client gets the last byte.
     ///
-    /// @param path a file in the folder to use as a fallback; if that file has only grown, it still begins with
-    ///     the content
+    /// @param path a file in the folder to read if the content is not found by digest. If programs have only
+    ///     appended to that file, it still begins with the content
     /// @param verifies whether to read and verify the whole content first
     /// @return null if the content is missing or damaged
     public @Nullable OpenContent openToSend(Content.File content, RelativePath path, boolean verifies)
@@ -506,7 +511,7 @@ public final class ContentStore {
         return own == null ? inFolder.openBeginning(path, content) : own;
     }
 
-    /// Copies a content into an empty file and verifies the copy.
+    /// Copies stored file data into the empty file `target`, and verifies the copy.
     ///
     /// @return false if the content is missing or damaged
     public boolean copyTo(Content.File content, FileHandle target) throws IOException {

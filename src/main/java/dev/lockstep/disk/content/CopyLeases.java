@@ -17,9 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /// node's claims and its leases. Thread-safe.
 public final class CopyLeases {
     private final Set<Digest> claimed = ConcurrentHashMap.newKeySet();
-    /// The lock on this list also guards the state of the observers. The lock is held while a copy is moved or
-    /// deleted. Otherwise this node could confirm to a peer that it has a copy, and remove that copy a moment
-    /// later.
+    /// The registered observers. The lock on this list also guards their state. The lock is held while a stored
+    /// copy of a file is moved or deleted. Otherwise this node could tell a peer that it has the copy, and remove
+    /// the copy a moment later.
     private final List<Observer> observers = new ArrayList<>();
 
     @FunctionalInterface
@@ -27,7 +27,8 @@ public final class CopyLeases {
         void run() throws IOException;
     }
 
-    /// Marks a content as needed by an upcoming proposal of this node, so that other nodes keep their copies.
+    /// Records that an upcoming proposal of this node needs this file content. Other nodes then keep their copies
+    /// of the content.
     public void claim(Digest content) {
         claimed.add(content);
     }
@@ -40,8 +41,8 @@ public final class CopyLeases {
         return claimed.contains(content);
     }
 
-    /// Cancels any pending removal of this node's copy of a content. Call this before confirming to a peer that
-    /// this node has the content.
+    /// Cancels any pending removal of this node's copy of a file content. Call this before confirming to a peer
+    /// that this node has the content.
     public void renew(Digest content) {
         synchronized (observers) {
             for (Observer one : observers) {
@@ -50,7 +51,8 @@ public final class CopyLeases {
         }
     }
 
-    /// Creates an observer. Each background loop that removes unclaimed copies needs its own observer.
+    /// Creates an observer, which detects when a peer asks for a stored copy again. Each background loop that
+    /// removes unneeded copies must have its own observer.
     public Observer newObserver() {
         synchronized (observers) {
             observers.add(new Observer());
@@ -58,15 +60,16 @@ public final class CopyLeases {
         }
     }
 
-    /// Guards against a race in the removal of copies. This node first asks the other members which copies they
-    /// still need, and later removes the rest. The observer detects if a peer requests a copy between these two
-    /// steps.
+    /// Prevents a race when this node removes file copies that it stores for other nodes. This node first asks
+    /// the other members which copies they still need, and later removes the rest. The observer detects if a peer
+    /// requests a copy between these two steps.
     public final class Observer {
         private final Set<Digest> unrenewed = new HashSet<>();
 
         private Observer() {}
 
-        /// Replaces the set of copies that this observer watches for calls of `renew`.
+        /// Starts to watch these file copies, instead of the previous ones. A call of `renew` for a watched
+        /// copy shows that a peer still needs that copy.
         ///
         /// @return the previously watched copies for which `renew` was not called
         public Set<Digest> observe(Collection<Digest> copies) {
@@ -78,7 +81,8 @@ public final class CopyLeases {
             }
         }
 
-        /// Runs the action that removes a copy. Does nothing if `renew` was called for the copy since [#observe].
+        /// Runs the action that removes a stored file copy. Does nothing if a peer has asked for the copy
+        /// again (see `renew`) since the last call of [#observe].
         public void end(Digest content, Ending ending) throws IOException {
             synchronized (observers) {
                 if (unrenewed.remove(content)) {

@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 /// Lists and removes file contents for `lockstep erase`. Covers the contents that a [ContentStore] has in memory,
 /// in the staging directory and in the history. Thread-safe.
 public final class ErasableContents {
-    /// Matches the digests in a file name. The name of each file in the staging and history directories includes
-    /// the digests of the contents that the file may hold. The pattern skips digests of symlink targets, which
-    /// [StagedName] prefixes with `s`.
+    /// Matches the digests in a file name. In the staging and history directories, each file name includes the
+    /// digest of the file's data, or several possible digests. The pattern skips digests of symlink targets,
+    /// which [StagedName] prefixes with `s`.
     private static final Pattern DIGEST = Pattern.compile("(?<!s)01[0-9a-f]{64}");
 
     private final ContentStore store;
@@ -31,9 +31,9 @@ public final class ErasableContents {
         this.prefixes = prefixes;
     }
 
-    /// Passes each content to the action at least once, including contents that are being received or moved. To
-    /// avoid missing a moving content, the locations are searched in the order in which contents move through
-    /// them.
+    /// Passes the digest of each stored file content to the action at least once. This includes contents that are
+    /// being received or moved. A content moves from memory to the staging directory to the history. The search
+    /// follows the same order, so that it cannot miss a content that moves meanwhile.
     ///
     /// @return false if the listing may be incomplete, because a deleted directory is still being moved to the
     ///     history
@@ -58,13 +58,13 @@ public final class ErasableContents {
         return isComplete.get();
     }
 
-    /// Returns whether a pending proposal may depend on this node's copy of the content, as one of the copies in
-    /// the write quorum.
+    /// Returns whether a pending proposal may rely on this node's copy of the file content. A proposal needs a
+    /// minimum number of copies on different nodes (the write quorum).
     public boolean mayBeLeased(Digest digest) throws IOException {
         return staged.root().stat(store.files().stagedPath(digest)) != null || prefixes.has(digest);
     }
 
-    /// Removes all copies of a content. Files that are currently being received or moved are skipped, and
+    /// Removes all copies of a file content. Files that are currently being received or moved are skipped, and
     /// [#forEach] continues to report them. The removal becomes durable with the next periodic sync of the file
     /// system.
     public void erase(Digest digest) throws IOException {
@@ -75,8 +75,8 @@ public final class ErasableContents {
         prefixes.unlink(digest);
     }
 
-    /// Removes the bytes of erased revisions from the end of shared files. A shared file stores all revisions of
-    /// one growing file.
+    /// Truncates the history files that end with bytes of erased revisions. This concerns growing files, such as
+    /// logs, whose revisions are all stored in one shared history file.
     public void trimSharedFiles() throws IOException {
         store.growing().trim();
     }

@@ -21,7 +21,7 @@ public final class ErasableCopies {
 
     /// Decides which copies to erase.
     public interface Choice {
-        /// Returns whether the catalog still refers to the content at the time of this call.
+        /// Returns whether the catalog currently refers to the file content with this digest.
         boolean isRecorded(Digest content);
 
         /// Returns whether an erase request applies to a copy.
@@ -38,8 +38,8 @@ public final class ErasableCopies {
         this.use = use;
     }
 
-    /// Removes the copies that match an erase request, except those that the catalog still refers to. No new copy
-    /// can be made while this method runs.
+    /// Removes the backup copies that match an erase request. A copy is kept if the catalog still refers to its
+    /// content. No new copy can be made while this method runs.
     ///
     /// @return false if the call must be repeated later. This happens if the history records for some copies are
     ///     not committed yet, or if the thread was interrupted
@@ -63,8 +63,8 @@ public final class ErasableCopies {
         }
     }
 
-    /// Passes to the action each base revision that a remaining copy depends on. Some copies store only the bytes
-    /// that were appended to a base revision, and are unreadable without that revision.
+    /// Some backup copies store only the bytes that were appended to an earlier revision (the base), and are
+    /// unreadable without it. This method passes the base of each such copy to the action.
     public void forEachBase(Consumer<Content.File> action) throws IOException {
         forEach(copy -> Optional.ofNullable(copy.base()).ifPresent(action));
     }

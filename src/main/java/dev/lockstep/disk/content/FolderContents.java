@@ -58,15 +58,15 @@ public final class FolderContents {
         return null;
     }
 
-    /// Opens the local file from which this content was proposed. Returns null if there is no such file, or if
-    /// the file has been modified since.
+    /// Opens the locally changed file that a pending proposal has registered for this digest. Returns null if
+    /// there is no such file, or if the file has been modified since.
     @Nullable
     OpenContent openProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
         return own == null ? null : openAt(own.path(), own.stamp());
     }
 
-    /// Opens the local file from which this content was proposed, even if the file has grown since the scan.
+    /// Like [#openProposed], but also accepts a file that has grown since it was scanned.
     @Nullable
     OpenContent openGrown(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
@@ -82,8 +82,9 @@ public final class FolderContents {
         return null;
     }
 
-    /// Opens an earlier revision of a file that has only grown, such as a log file, for sending (see
-    /// [OpenFile#toSend]). Returns null unless the file at `path` begins with the bytes of `content`.
+    /// Opens an earlier revision of a growing file, such as a log file, by reading only the beginning of the
+    /// current file. Returns null unless the file at `path` begins with the bytes of `content`. The result is
+    /// ready to be sent to a client, see [OpenFile#toSend].
     @Nullable
     OpenContent openBeginning(RelativePath path, Content.File content) throws IOException {
         Stamp stamp = folder.stat(path);
@@ -111,15 +112,15 @@ public final class FolderContents {
         return folder.stay();
     }
 
-    /// Returns whether this content belongs to a pending proposal that only appends to a file. Peers then need
-    /// only the appended bytes.
+    /// Returns whether the file content with this digest belongs to a pending proposal that only appends to a
+    /// file. Peers then need only the appended bytes.
     public boolean isGrown(Digest digest) {
         ProposedFile own = proposed.get(digest);
         return own != null && own.grownAt().isPresent();
     }
 
-    /// Flushes to disk the local file from which this content was proposed. Does nothing if there is no such
-    /// file.
+    /// Fsyncs the locally changed file that a pending proposal has registered for this digest. Does nothing if
+    /// there is no such file.
     public void syncProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
         if (own == null) {
@@ -135,13 +136,15 @@ public final class FolderContents {
         }
     }
 
-    /// Returns the size of the local file from which this content was proposed, or 0 if there is no such file.
+    /// Returns the size of the locally changed file that a pending proposal has registered for this digest.
+    /// Returns 0 if there is no such file.
     long proposedBytes(Digest digest) {
         ProposedFile own = proposed.get(digest);
         return own == null ? 0 : own.stamp().sizeBytes();
     }
 
-    /// Returns whether a change with this content is being copied to peers or proposed.
+    /// Returns whether this node is currently proposing a file with this digest. This includes the time in which
+    /// the file is copied to peers.
     public boolean isProposed(Digest digest) {
         return proposed.containsKey(digest);
     }
@@ -150,30 +153,33 @@ public final class FolderContents {
         proposed.remove(digest);
     }
 
-    /// Returns the path of the local file from which this content was proposed. If the file has grown, returns
-    /// the path of the previous revision instead, because peers know the file by that path.
+    /// Returns the path of the locally changed file that a pending proposal has registered for this digest. If
+    /// the file was appended to, returns the path of its previous revision, because peers know the file by that
+    /// path.
     public Optional<RelativePath> proposedPath(Digest digest) {
         return Optional.ofNullable(proposed.get(digest))
                 .map(own -> own.grownAt().orElse(own.path()));
     }
 
-    /// Returns the mode and mtime of the local file from which this content was proposed.
+    /// Returns the mode and mtime of the locally changed file that a pending proposal has registered for this
+    /// digest.
     public Optional<Attributes> proposedAttributes(Digest digest) {
         return Optional.ofNullable(proposed.get(digest)).map(own -> own.stamp().attributes());
     }
 
-    /// Returns whether the folder index records this content for the file at this path.
+    /// Returns whether, according to the folder index, the file at this path has this digest.
     public boolean isAt(RelativePath path, Digest digest) {
         return index.byContent(digest, CANDIDATES_MAX).stream().anyMatch(held -> path.equals(index.path(held)));
     }
 
-    /// Returns whether the folder index records this content for this entry.
+    /// Returns whether, according to the folder index, the local file of this catalog entry has this content.
     public boolean isRecorded(EntryId entry, Content content) {
         IndexRecord record = index.main(entry);
         return record != null && record.content().equals(content);
     }
 
-    /// Returns the given file entries whose content is missing from the folder index or differs from the index.
+    /// Selects the catalog entries whose local file is missing or has a different content, according to the
+    /// folder index. Only entries for regular files are returned.
     public List<Entry> unrecorded(List<Entry> entries) {
         Map<EntryId, IndexRecord> records =
                 index.mains(entries.stream().map(Entry::id).toList());

@@ -38,11 +38,11 @@ import org.jspecify.annotations.Nullable;
 public final class GrowingCopies {
     /// The maximum number of bytes that are appended to a file in the folder in one step.
     private static final int STEP_BYTES = 4 << 20;
-    /// The maximum number of saved hash states per copy. This limits memory use when many bytes of the copy have
-    /// not been appended to the file in the folder yet.
+    /// The maximum number of intermediate hash states that are saved for one private copy. This limits memory use
+    /// if the private copy is far ahead of the file in the folder.
     private static final int STOPS_MAX = 4096;
-    /// The maximum number of copies that can be extended. Beyond this number, the least recently used copy is no
-    /// longer extended, and remains in the history.
+    /// The maximum number of growing files whose private copies this class keeps extending. If there are more,
+    /// the least recently used copy stops growing, but remains in the history.
     private static final int COPIES_MAX = 1024;
     private static final int SAMPLE_BYTES = 4096;
     private static final ByteBuffer HOLE =
@@ -72,8 +72,8 @@ public final class GrowingCopies {
 
     /// The private copy of one growing file.
     ///
-    /// @param stops maps a length to the hash state after that many bytes. The file in the folder grows from one
-    ///     of these lengths to the next. The map is not modified once other threads can see the copy
+    /// @param stops maps a length to the hash state after that many bytes. Each append to the file in the folder
+    ///     ends at one of these lengths. The map is not modified once other threads can see the copy
     private record Copy(RelativePath file, NavigableMap<Long, MessageDigest> stops) {
         boolean has(Content.File content) {
             MessageDigest stop = stops.get(content.sizeBytes());
@@ -173,8 +173,8 @@ public final class GrowingCopies {
         return longer;
     }
 
-    /// Makes a new copy from the file in the folder, and appends the new bytes. Returns null if the content does
-    /// not begin with the bytes of that file.
+    /// Starts a new private copy: copies the file from the folder, and appends the new bytes. Returns null if the
+    /// new revision does not begin with the bytes of the file in the folder.
     private @Nullable Copy begin(RelativePath path, Content.File base, Content.File content, Source source)
             throws IOException {
         RelativePath part = partNames.get();
@@ -215,8 +215,9 @@ public final class GrowingCopies {
         return true;
     }
 
-    /// Appends the rest of the content to the file, and saves the hash states in `copy`. The file is durable when
-    /// this method returns. After an error, the file is truncated to its previous size.
+    /// Appends the bytes of `content` that `file` does not have yet, and saves intermediate hash states in
+    /// `copy`. The file is durable when this method returns. After an error, the file is truncated to its
+    /// previous size.
     private static void append(FileHandle file, Copy copy, Content.File content, Source source) throws IOException {
         long end = copy.stops().lastKey();
         if (copy.stops().size() + (content.sizeBytes() - end) / STEP_BYTES > STOPS_MAX) {

@@ -9,28 +9,28 @@ import java.util.Map;
 import java.util.Map.Entry;
 import org.jspecify.annotations.Nullable;
 
-/// An in-memory cache of the small file contents that arrived since the last sync point (a periodic sync of the
-/// file system). The contents are ordered from oldest to newest. Until the next sync point, the Raft log may have
-/// the only durable copy. Thread-safe.
+/// An in-memory cache of the contents of small files, ordered from oldest to newest. It holds the contents that
+/// arrived since the last periodic sync of the file system. Until the next sync, the Raft log may have the only
+/// durable copy of these contents. Thread-safe.
 public final class InlineContents {
     private static final long BYTES_MAX = 12L << 20;
-    /// The estimated memory overhead of each cached content, in bytes.
+    /// The estimated memory overhead of each cached file content, in bytes.
     private static final int BYTES_EACH = 256;
 
     private final Map<Digest, InlineContent> waiting = new LinkedHashMap<>();
-    /// The cached contents that have already been written to the folder.
+    /// The cached file contents that have already been written to the folder.
     private final Map<Digest, InlineContent> placed = new LinkedHashMap<>();
 
     private long bytes;
 
-    /// One cached content.
+    /// The cached content of one small file.
     ///
     /// @param file the file in the folder to which the content was written, or null if it has not been written
     ///     yet
     private record InlineContent(
             Bytes content, long logIndex, @Nullable Inode file) {}
 
-    /// Adds a content to the cache.
+    /// Adds the content of a small file to the cache.
     ///
     /// @param logIndex the log index of the commit that carried the content
     public synchronized void add(Digest digest, Bytes content, long logIndex) {
@@ -50,7 +50,7 @@ public final class InlineContents {
         remove(digest);
     }
 
-    /// Records that a content was written to the given file in the folder.
+    /// Records that the cached bytes with this digest were written to the given file in the folder.
     public synchronized void placed(Digest digest, Inode file) {
         InlineContent before = waiting.remove(digest);
         if (before != null) {
@@ -58,18 +58,18 @@ public final class InlineContents {
         }
     }
 
-    /// Returns the file in the folder to which a content was written. Returns null if the content has not been
-    /// written yet or is not cached.
+    /// Returns the file in the folder to which the cached bytes with this digest were written. Returns null if
+    /// the bytes have not been written yet or are not cached.
     public synchronized @Nullable Inode placedIn(Digest digest) {
         InlineContent carried = placed.get(digest);
         return carried == null ? null : carried.file();
     }
 
-    /// Evicts contents until the cache is within its memory limit. Contents that were already written to the
+    /// Evicts file contents until the cache is within its memory limit. Contents that were already written to the
     /// folder are evicted first, and then the oldest remaining contents.
     ///
-    /// @return the next evicted content that is not in the folder, which the caller must save; null once the
-    ///     cache is within its limit
+    /// @return an evicted content that is not in the folder yet, so that the caller must save it to disk. The
+    ///     result is null once the cache is within its limit
     public synchronized @Nullable Entry<Digest, Bytes> takeSurplus() {
         while (bytes > BYTES_MAX) {
             boolean isWaiting = placed.isEmpty();
@@ -87,7 +87,8 @@ public final class InlineContents {
         return carried == null ? null : carried.content();
     }
 
-    /// Returns the contents of the commits whose log index is greater than `after` and at most `last`.
+    /// Returns the cached file contents from the commits whose log index is greater than `after` and at most
+    /// `last`.
     public synchronized Map<Digest, Bytes> between(long after, long last) {
         Map<Digest, Bytes> found = new LinkedHashMap<>();
         for (Map<Digest, InlineContent> some : List.of(placed, waiting)) {
@@ -100,7 +101,8 @@ public final class InlineContents {
         return found;
     }
 
-    /// Removes the contents of all commits up to `logIndex`. Call this only when all those contents are on disk.
+    /// Removes the cached file contents from all commits up to `logIndex`. Call this only when all those contents
+    /// are on disk.
     public synchronized void forgetUpTo(long logIndex) {
         for (Map<Digest, InlineContent> some : List.of(placed, waiting)) {
             some.values().removeIf(carried -> {

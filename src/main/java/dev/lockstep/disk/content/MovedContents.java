@@ -13,9 +13,9 @@ import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Moves the files of the staging or history directory by copying them. This is needed if rename(2) cannot reach
-/// the target, for example in another btrfs subvolume. The move is idempotent, so it can be repeated after a
-/// crash.
+/// Moves the files of the staging or history directory to another directory, by copying and then deleting them.
+/// This is needed if rename(2) does not work, for example between btrfs subvolumes. The move is idempotent, so it
+/// can be repeated after a crash.
 public final class MovedContents {
     private static final int PERMISSIONS = 0777;
 

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// file. Not thread-safe.
 public final class NeighbouringFiles {
     private static final int READ_AHEAD = 320;
-    /// The maximum number of prefetches per request. Prefetching is wasted if the requested files do not have
-    /// consecutive entry ids.
+    /// The maximum number of times that index records are prefetched for one request. The number is limited
+    /// because prefetching is useless if the requested files do not have consecutive entry ids.
     private static final int READS_MAX = 3;
 
     private final ContentStore store;
@@ -33,7 +33,7 @@ public final class NeighbouringFiles {
         this.index = index;
     }
 
-    /// Opens a content like [ContentStore#open], but first searches the prefetched index records.
+    /// Opens a file content like [ContentStore#open], but first searches the prefetched index records.
     public @Nullable OpenContent open(Digest digest) throws IOException {
         if (!ahead.containsKey(digest) && reads < READS_MAX) {
             reads++;

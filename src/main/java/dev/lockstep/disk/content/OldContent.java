@@ -2,7 +2,7 @@ package dev.lockstep.disk.content;
 
 import dev.lockstep.base.model.Digest;
 
-/// A content in this node's history.
+/// The content of an old file version in this node's history.
 ///
 /// @param diskBytes the disk space that the content occupies
 /// @param sinceNanos the time at which the content entered the history, in nanoseconds since 1970
@@ -11,7 +11,7 @@ import dev.lockstep.base.model.Digest;
 public record OldContent(Digest digest, long diskBytes, long sinceNanos, boolean wasPlaced) {
     private static final long BLOCK_BYTES = 4096;
 
-    /// Returns the disk space that a content of this size occupies, rounded up to whole blocks.
+    /// Returns the disk space that a file of this size occupies, rounded up to whole blocks.
     public static long diskBytes(long sizeBytes) {
         return Math.ceilDiv(sizeBytes, BLOCK_BYTES) * BLOCK_BYTES;
     }

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Lists, opens and removes the contents in this node's history. Thread-safe.
+/// Lists, opens and removes the old file versions in this node's history. Thread-safe.
 public final class OldContents {
     private static final long REMEMBERED_NANOS = Duration.ofMinutes(2).toNanos();
 
@@ -30,8 +30,8 @@ public final class OldContents {
     private final RelativePath history;
     private final Prefixes prefixes;
     private final long openedNanos;
-    /// The contents that were recently moved from the staging directory straight to the history, oldest first.
-    /// Each value is the [System#nanoTime] of the move. Guarded by `this`.
+    /// The digests of the files that recently moved from the staging directory to the history without ever being
+    /// in the folder. The oldest comes first. Each value is the [System#nanoTime] of the move. Guarded by `this`.
     private final Map<Digest, Long> unplaced = new LinkedHashMap<>();
 
     OldContents(FolderRoot state, RelativePath history, Prefixes prefixes, InstantSource clock) {
@@ -41,7 +41,8 @@ public final class OldContents {
         this.history = history;
     }
 
-    /// Records that a content was never in the folder. Call this before a staged content is moved to the history.
+    /// Records that a file content was never written to the folder. Call this before the file is moved from the
+    /// staging directory to the history.
     synchronized void markUnplaced(Digest digest) {
         forgetExpired();
         unplaced.remove(digest);
@@ -55,8 +56,8 @@ public final class OldContents {
         }
     }
 
-    /// Passes each content in the history to the action once, in no particular order. A content that is added or
-    /// removed during the call may be left out.
+    /// Passes each file content in the history to the action once, in no particular order. A content that is
+    /// added or removed during the call may be left out.
     public void forEach(Consumer<OldContent> action) throws IOException {
         forgetExpired();
         prefixes.forEach(action);
@@ -77,9 +78,10 @@ public final class OldContents {
         return new OldContent(digest, OldContent.diskBytes(stamp.sizeBytes()), stamp.ctimeNanos(), wasPlaced);
     }
 
-    /// Returns the next page of contents in the history, sorted by digest. Each call reads the whole directory.
+    /// Lists up to `limit` file contents in the history, sorted by digest. Each call reads the whole history
+    /// directory.
     ///
-    /// @param after the last digest of the previous page, or null for the first page
+    /// @param after the last digest that the previous call returned, or null to start at the beginning
     public List<OldContent> after(@Nullable Digest after, int limit) throws IOException {
         FirstInOrder<OldContent> first = new FirstInOrder<>(Comparator.comparing(OldContent::digest), limit);
         forEach(one -> {
@@ -90,7 +92,7 @@ public final class OldContents {
         return first.toList();
     }
 
-    /// Opens a content in the history without verifying it.
+    /// Opens an old file version in the history without verifying it.
     ///
     /// @return null if the content was removed, or if it is stored only as a prefix of a longer file
     public @Nullable FileHandle open(Digest digest) throws IOException {
@@ -104,8 +106,8 @@ public final class OldContents {
         }
     }
 
-    /// Returns the path of a file whose entire data equals this content. If there is no such file, returns a path
-    /// that does not exist.
+    /// Returns the path of the history file that contains exactly the data with this digest, and no further
+    /// bytes. If there is no such file, returns a path that does not exist.
     RelativePath path(Digest digest) throws IOException {
         RelativePath own = history.child(Name.of(digest.toString()));
         return state.stat(own) != null ? own : Objects.requireNonNullElse(prefixes.whole(digest), own);

@@ -39,7 +39,7 @@ public final class PartialDownloads {
         state.rename(path(digest), state, part, RenameMode.REPLACE);
     }
 
-    /// Returns the digests of all contents that have a partial download.
+    /// Returns the digests of all partially downloaded files.
     public List<Digest> list() throws IOException {
         List<Digest> begun = new ArrayList<>();
         state.forEachItem(staged, item -> {
@@ -50,13 +50,13 @@ public final class PartialDownloads {
         return begun;
     }
 
-    /// Removes a partial download, for example because the content is complete or no longer needed.
+    /// Removes a partial download, for example because the file is complete or no longer needed.
     public void drop(Digest digest) throws IOException {
         state.unlinkIfThere(path(digest));
     }
 
-    /// Saves the file `part` as the partial download of a content. The file is deleted instead if it is smaller
-    /// than [#BYTES_MIN] bytes, or smaller than an existing partial download.
+    /// Saves the file `part` as the partial download for this digest. The file is deleted instead if it is
+    /// smaller than [#BYTES_MIN] bytes, or smaller than an existing partial download.
     void keep(Digest digest, RelativePath part) throws IOException {
         Stamp stamp = state.stat(part);
         Stamp before = state.stat(path(digest));

@@ -34,8 +34,8 @@ final class Prefixes {
 
     private final FolderRoot state;
     private final RelativePath history;
-    /// The stat data of each shared file as of the last [#forEach], keyed by the digest of the longest revision
-    /// in the file.
+    /// The stat data that each shared history file had during the last [#forEach]. The key is the digest of the
+    /// longest revision in that file.
     private final Map<Digest, Stamp> longest = new HashMap<>();
 
     private record Prefix(Digest digest, RelativePath file, long sizeBytes) {}
@@ -70,14 +70,16 @@ final class Prefixes {
         return find(digest) != null;
     }
 
-    /// Opens a content without verifying it. Returns null if the content is not stored as a prefix.
+    /// Opens a revision of a growing file without verifying it. Returns null if no shared history file begins
+    /// with this revision.
     @Nullable
     OpenContent open(Digest digest) throws IOException {
         Prefix prefix = find(digest);
         return prefix == null ? null : new OpenFile(state.openRead(prefix.file()), prefix.sizeBytes(), null);
     }
 
-    /// Returns the path of the shared file if this revision spans the entire file. Returns null otherwise.
+    /// Returns the path of the shared history file that stores this revision, if the revision fills the whole
+    /// file. Returns null otherwise.
     @Nullable
     RelativePath whole(Digest digest) throws IOException {
         Prefix prefix = find(digest);
@@ -128,8 +130,8 @@ final class Prefixes {
         }
     }
 
-    /// Compares this content with the longest content seen so far in the same shared file. Passes the shorter of
-    /// the two to the action, and keeps the longer in `longestOfFile`.
+    /// Compares this revision with the longest revision seen so far in the same shared history file. Passes the
+    /// shorter revision to the action, and keeps the longer revision in `longestOfFile`.
     private void visit(Digest digest, Map<RelativePath, Prefix> longestOfFile, Consumer<OldContent> action)
             throws IOException {
         Prefix prefix = find(digest);
@@ -147,8 +149,8 @@ final class Prefixes {
         }
     }
 
-    /// Removes a revision. Removing the longest revision of a shared file also deletes that file, unless the file
-    /// has grown since [#forEach].
+    /// Removes a revision from the history. If it is the longest revision in its shared file, the file is deleted
+    /// too. The file is kept, however, if it has grown since the last [#forEach].
     synchronized void remove(Digest digest) throws IOException {
         Prefix prefix = find(digest);
         Stamp listed = longest.remove(digest);

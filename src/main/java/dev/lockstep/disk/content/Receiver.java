@@ -24,8 +24,8 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Receives the bytes of a content sequentially, verifies them, and stores them under their digest. The digest
-/// and the size may be unknown until the last byte has arrived. Not thread-safe.
+/// Receives the bytes of a file sequentially, verifies them, and stores them under their digest. The digest and
+/// the size may be unknown until the last byte has arrived. Not thread-safe.
 public final class Receiver implements AutoCloseable {
     private static final int OWNER_READS_AND_WRITES = 0600;
     private static final int HOLE_BYTES = 64 << 10;
@@ -67,8 +67,8 @@ public final class Receiver implements AutoCloseable {
         void as(Digest digest) throws IOException;
     }
 
-    /// Where a failed download saves its state for the next attempt: the bytes received so far, and the write
-    /// error.
+    /// The two objects in which a failed download saves its state for the next attempt. `partialDownloads` keeps
+    /// the bytes received so far, and `refusals` remembers the write error.
     record Remains(PartialDownloads partialDownloads, RefusedContents refusals) {}
 
     @FunctionalInterface
@@ -98,7 +98,7 @@ public final class Receiver implements AutoCloseable {
         this.expected = expected;
     }
 
-    /// Prefills the target file with an earlier revision, so that unchanged bytes need not be written. Uses a
+    /// Copies an earlier revision into the target file, so that unchanged bytes need not be written. Uses a
     /// reflink if the file system supports reflinks. Call this before the first [#write].
     ///
     /// @return the copied revision, which can be read until this receiver is closed
@@ -253,8 +253,8 @@ public final class Receiver implements AutoCloseable {
     /// Sets the mode and mtime that the file will probably need in the folder. This saves system calls later,
     /// when the file is moved into the folder. Call this after [#verify].
     public void prepare(Attributes attributes) throws IOException {
-        // The owner must keep read and write permission. This node still has to read the file. It also opens the
-        // file for writing later, to trigger an event for file watchers.
+        // The owner must keep read and write permission. This node still has to read the file. The node also
+        // opens the file for writing later, to notify file watchers.
         if ((attributes.mode() & OWNER_READS_AND_WRITES) == OWNER_READS_AND_WRITES) {
             file.setMode(attributes.mode());
         }

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The contents in the directory `staged`. They were received completely, but have not been written to the folder
+/// The files in the directory `staged`. They were received completely, but have not been written to the folder
 /// yet. Thread-safe.
 public final class StagedContents {
     private final FolderRoot state;
@@ -41,8 +41,8 @@ public final class StagedContents {
         return files.verifyOrRemove(files.stagedPath(digest), digest);
     }
 
-    /// Returns whether a content is in the staging directory. If so, also fsyncs the file and the directory,
-    /// because another thread may just have renamed the file without syncing the directory yet.
+    /// Returns whether the staging directory has a file with this digest. If so, also fsyncs the file and the
+    /// directory, because another thread may just have renamed the file without syncing the directory yet.
     public boolean syncIfPresent(Digest digest) throws IOException {
         leases.renew(digest);
         if (!has(digest)) {
@@ -60,9 +60,9 @@ public final class StagedContents {
         }
     }
 
-    /// Moves a staged content to the unused path `target` in the state directory.
+    /// Moves the staged file with this digest to the unused path `target` in the state directory.
     ///
-    /// @return false if the content is not staged
+    /// @return false if there is no such staged file
     public boolean take(Digest digest, RelativePath target) throws IOException {
         if (!has(digest)) {
             return false;
@@ -92,7 +92,7 @@ public final class StagedContents {
         copied.add(digest);
     }
 
-    /// Returns the contents that were passed to [#markCopied] since the last call.
+    /// Returns the digests that were passed to [#markCopied] since the last call.
     public Set<Digest> takeCopied() {
         Set<Digest> taken = Set.copyOf(copied);
         copied.removeAll(taken);
@@ -103,7 +103,7 @@ public final class StagedContents {
         state.unlinkIfThere(files.stagedPath(digest));
     }
 
-    /// Clears a content out of the staging directory. The staged file is deleted if the folder has the same
+    /// Removes a file from the staging directory. The file is deleted if the folder has a file with the same
     /// content, and is moved to the history otherwise.
     public void settle(Digest digest) throws IOException {
         if (state.stat(files.stagedPath(digest)) == null) {
@@ -116,8 +116,8 @@ public final class StagedContents {
         }
     }
 
-    /// Moves a content that was never written to the folder from the staging directory to the history. Does
-    /// nothing if the staging directory does not have the content.
+    /// Moves a file that was never written to the folder from the staging directory to the history. Does nothing
+    /// if the staging directory has no file with this digest.
     public void moveToHistory(Digest digest) throws IOException {
         if (state.stat(files.stagedPath(digest)) == null) {
             return;

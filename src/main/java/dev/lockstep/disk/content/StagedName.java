@@ -10,13 +10,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The temporary name of a file that is being moved between the folder and the state directory. The name lists
-/// the contents that the file may hold. After a crash, the node can therefore tell whether the file is the new
-/// revision, the replaced revision or a local edit.
+/// The temporary name of a file that is being moved between the folder and the state directory. The name includes
+/// the digests of the old and the new content. After a crash, the node can therefore tell whether the file is the
+/// new revision, the replaced revision or a local edit.
 ///
 /// @param base the revision that is in the folder, or [Revision#NONE] if there is none
-/// @param expected the fingerprint (see [#print]) of the content of `base`, or [#NOTHING] if there is no content
-///     or any content is accepted
+/// @param expected the fingerprint (see [#print]) of the content of `base`, or [#NOTHING] if there is no old
+///     content or the old content does not matter
 /// @param revision the revision to be written to the folder, or [Revision#NONE] if there is none
 /// @param placed the fingerprint of the content of `revision`, or [#NOTHING] if there is none
 /// @param unique makes this name different from all earlier names
@@ -29,8 +29,8 @@ public record StagedName(
     private static final int LENGTH_MAX = 225;
 
     public enum Use {
-        /// The file holds a new revision that is about to be moved into the folder. After the atomic swap with
-        /// the existing file, this name refers to the old content.
+        /// The file holds a new revision that is about to be moved into the folder. If the file is atomically
+        /// swapped with an existing file, the replaced file then has this temporary name.
         PLACE,
         /// The file holds the content of a deleted entry.
         GONE,
@@ -41,7 +41,7 @@ public record StagedName(
     /// The part of a name that makes it unique.
     ///
     /// @param incarnation a counter that increases with every start of the node
-    /// @param count a counter that increases with every name within one incarnation
+    /// @param count a counter that increases with every name that the node generates after its start
     public record Unique(long incarnation, long count) {}
 
     public static StagedName place(
@@ -70,8 +70,8 @@ public record StagedName(
         return new StagedName(use, entry, base, expected, revision, placed, other);
     }
 
-    /// Returns a fingerprint of a content: one letter for its kind, followed by its digest unless it is a
-    /// directory.
+    /// Returns the text that identifies an entry's content in a temporary name (its fingerprint). The text is one
+    /// letter for the file type, followed by the digest. A directory has no digest.
     public static String print(Content content) {
         return switch (content) {
             case Content.File(Digest digest, long _) -> "f" + digest;

@@ -34,8 +34,8 @@ public final class Staging {
 
     /// Prefix for the names of deleted directories that are being emptied.
     public static final String TREE = "tree-";
-    /// The maximum size of a content that the control loop copies or verifies itself. Larger contents are left to
-    /// other threads.
+    /// The maximum size of a file that the node's control loop copies or verifies itself. Other threads process
+    /// larger files, so that the loop is not blocked.
     public static final long PROMPT_BYTES_MAX = 1 << 20;
 
     private static final int EXECUTABLE = 0111;
@@ -52,8 +52,8 @@ public final class Staging {
     /// group and ACLs, so these values are read only once.
     private @Nullable Stamp made;
 
-    /// The stat data of the directory whose SELinux label is cached in `label`. This is the target directory of
-    /// the most recent new file.
+    /// The stat data of the directory for which the most recent new file was staged. The field `label` caches the
+    /// SELinux label of that directory.
     private @Nullable Stamp labelling;
 
     private KeptAttributes label = KeptAttributes.NONE;
@@ -75,8 +75,8 @@ public final class Staging {
     /// A file that is ready to be renamed into the folder.
     ///
     /// @param stamp the stat data; the size and mtime must still be the same after the rename
-    /// @param isTaken whether this is the downloaded file itself instead of a copy, so that this node has the
-    ///     data only once
+    /// @param isTaken true if this is the downloaded file itself, and false if it is a copy. If true, this node
+    ///     has no other copy of the data
     /// @param open the handle of the file if the file is still open for writing, or null. The handle is closed
     ///     after the rename, so that file watchers get the same event as when a program saves the file
     public record Staged(
@@ -139,8 +139,8 @@ public final class Staging {
         };
     }
 
-    /// Creates a marker symlink to record that this node is about to create a directory. The caller removes the
-    /// marker once the directory is in the folder index.
+    /// Records that this node is about to create a directory, by writing a symlink as a marker. The caller
+    /// removes the marker once the directory is in the folder index.
     ///
     /// Unlike a file, a directory cannot be prepared elsewhere and then renamed. A new directory must inherit the
     /// set-group-ID bit, quota, encryption and other flags from its real parent.
@@ -191,7 +191,8 @@ public final class Staging {
                         false);
     }
 
-    /// Returns a second unused temporary path, to hold either the staged file or the file that is being replaced.
+    /// Returns another unused temporary path next to a staged file. The path can hold either the staged file or
+    /// the file that is being replaced.
     public Location another(Location staged) {
         StagedName name = StagedName.parse(staged.path().name()).orElseThrow();
         return staged.directory().child(name.with(nextUnique()).toName());
@@ -214,8 +215,8 @@ public final class Staging {
         }
         boolean isOutsideLog = inline == null && file.sizeBytes() > Limits.INLINE_BYTES_MAX;
         if (isBeside && (isLarge || (isOutsideLog && !contents.fits(file.sizeBytes())))) {
-            // Returning null makes the caller fetch the content outside the control loop. The fetch can use an
-            // existing copy on this node, and frees disk space if necessary.
+            // Returning null makes the caller fetch the file data on another thread than the control loop.
+            // The fetch can use an existing copy on this node, and frees disk space if necessary.
             return null;
         }
         if (isLarge) {
@@ -235,9 +236,9 @@ public final class Staging {
         if (inline != null && staysOpen(entry, isExchanged)) {
             return writeOpen(entry, inline, at, like);
         }
-        // When the staged file is swapped with the file in the folder, a user's edit may end up under the name
-        // `at`. After a crash, a half-written file under that name would look like such an edit. The file is
-        // therefore written under another name first.
+        // Write the file under another name first. After a crash, a half-written file at `at` would be
+        // mistaken for a user's edit. The reason is that the later swap moves the user's file from the folder
+        // to `at`.
         Location part = isExchanged ? at.directory().child(Name.of(PART + incarnation + "." + count)) : at;
         Stamp stamp = write(entry, file, inline, part, like);
         if (stamp != null && isExchanged) {
@@ -274,14 +275,15 @@ public final class Staging {
             }
         }
 
-        /// Records that [#make] has succeeded, so that the entry can be staged.
+        /// Records that [#make] has copied the file, so that the next call of `stage` can use the copy.
         public void made() {
             copied.put(entry, content);
         }
     }
 
-    /// Returns the copy task that the last call of [#stage] is waiting for. Run the task, and then retry that
-    /// call. Returns null if no copy is needed, or if this node does not have the content.
+    /// Returns the task that copies a large file to another disk, if the last call of [#stage] needed such a
+    /// copy. Run the task, and then call `stage` again. Returns null if no copy is needed, or if this node does
+    /// not have the file data.
     public @Nullable Copy takeWanted() {
         Copy taken = wanted;
         wanted = null;

@@ -43,7 +43,7 @@ public final class StoredFiles {
     /// The verifications of large files that are in progress. Other threads wait for the running verification
     /// instead of reading the same file again. This matters because peers retry slow requests.
     private final Map<Digest, CompletableFuture<Void>> reading = new ConcurrentHashMap<>();
-    /// The contents in the history that were found to be damaged since the last call of [#takeLost].
+    /// The digests of the history files that were found to be damaged since the last call of [#takeLost].
     private final Set<Digest> lost = ConcurrentHashMap.newKeySet();
 
     StoredFiles(FolderRoot state, RelativePath staged, RelativePath history, PartialDownloads partialDownloads) {
@@ -53,7 +53,7 @@ public final class StoredFiles {
         this.partialDownloads = partialDownloads;
     }
 
-    /// Drops the cached verification result for a content, so that the next check reads the file again.
+    /// Drops the cached verification result for a digest, so that the next check reads the file again.
     void doubt(Digest digest) {
         checked.remove(digest);
     }
@@ -102,7 +102,7 @@ public final class StoredFiles {
         boolean isRight() throws IOException;
     }
 
-    /// Runs a verification after all other verifications of the same content have finished (single flight).
+    /// Runs a verification, but first waits until no other thread is verifying a file with the same digest.
     private boolean alone(Digest digest, Reading read) throws IOException {
         CompletableFuture<Void> own = new CompletableFuture<>();
         for (var other = reading.putIfAbsent(digest, own); other != null; other = reading.putIfAbsent(digest, own)) {
@@ -137,12 +137,12 @@ public final class StoredFiles {
         }
     }
 
-    /// Returns up to `limit` contents that are staged or in the history.
+    /// Returns the digests of up to `limit` files in the staging directory or the history.
     public List<Digest> some(int limit) throws IOException {
         return contents(List.of(staged, history), limit);
     }
 
-    /// Returns up to `limit` staged contents.
+    /// Returns the digests of up to `limit` files in the staging directory.
     public List<Digest> someStaged(int limit) throws IOException {
         return contents(List.of(staged), limit);
     }
@@ -161,7 +161,7 @@ public final class StoredFiles {
         return found;
     }
 
-    /// Returns the contents in the history that were found to be damaged since the last call.
+    /// Returns the digests of the history files that were found to be damaged since the last call.
     public Set<Digest> takeLost() {
         Set<Digest> taken = Set.copyOf(lost);
         lost.removeAll(taken);

@@ -27,9 +27,10 @@ public final class UndoneContents {
         source = new Source(state, index);
     }
 
-    /// Decides how much of a replaced file must be saved in the history. If there is no backup copy of the file
-    /// among the reverted files, returns the whole content. If the backup copy stores only appended bytes,
-    /// returns the base revision that precedes those bytes.
+    /// Decides which data must be saved in the history when a file is replaced. The answer depends on the backup
+    /// copies of reverted local changes. If the file has no backup copy, the result is the file's whole content.
+    /// If the backup copy stores only appended bytes, the result is the earlier revision to which they were
+    /// appended.
     ///
     /// @return null if this node already has all the bytes elsewhere
     public Content.@Nullable File toKeep(Content.File displaced) throws IOException {
@@ -42,8 +43,9 @@ public final class UndoneContents {
         return base == null || store.isOnDisk(base.digest()) ? null : base;
     }
 
-    /// Opens the backup copy of a reverted file without verifying it. Returns null if the copy is missing, or if
-    /// the copy stores only appended bytes and the base revision is missing.
+    /// Opens the backup copy of a reverted file without verifying it. Returns null if the copy is missing. Also
+    /// returns null if the copy stores only appended bytes, and this node lacks the revision that precedes those
+    /// bytes.
     @Nullable
     OpenContent open(Digest digest) throws IOException {
         Source from = source;

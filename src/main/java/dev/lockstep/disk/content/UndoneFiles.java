@@ -58,8 +58,8 @@ public final class UndoneFiles {
     /// @param path the current path of the file in the folder
     /// @param historyPath the path to use for the history record and for the backup copy
     /// @param base the committed revision that the application modified, or null if there is none
-    /// @param earlier the previous version of the file, if that version was copied but has not been reverted yet;
-    ///     otherwise null
+    /// @param earlier an earlier local version of the file that already has a backup copy but has not been
+    ///     reverted yet; null if there is none
     public record Written(
             RelativePath path,
             RelativePath historyPath,
@@ -67,7 +67,7 @@ public final class UndoneFiles {
             @Nullable Content base,
             @Nullable Content earlier) {}
 
-    /// Opens the copies in the state directory.
+    /// Opens the backup copies that are stored in the state directory.
     ///
     /// @param contents the store through which the copies become readable by digest
     /// @param clock provides the time for the directory names
@@ -90,8 +90,8 @@ public final class UndoneFiles {
         return use;
     }
 
-    /// Like [#keep(Written)], but also queues the history record for the copy. Both steps happen under one lock,
-    /// so a concurrent `lockstep erase` never sees the copy without the record.
+    /// Like [#keep(Written)], but also queues `line`, the history record that describes the backup copy. Both
+    /// steps happen under one lock, so a concurrent `lockstep erase` never sees the copy without the record.
     public boolean keep(Written written, Bytes line) throws IOException {
         synchronized (index) {
             boolean isKept = keep(written);
@@ -107,7 +107,7 @@ public final class UndoneFiles {
     }
 
     /// Returns the possible original paths of a backup copy. If the name contains `.added-after-`, there are two
-    /// candidates, because the suffix may have been added for the copy or may be part of the original name.
+    /// candidates. This class may have added that suffix, or the original name may already have had it.
     static Stream<RelativePath> origins(RelativePath copy) {
         RelativePath path = new RelativePath(copy.names().subList(Math.min(2, copy.depth()), copy.depth()));
         Bytes name = copy.name().bytes();
@@ -117,8 +117,8 @@ public final class UndoneFiles {
         return hasSuffix ? Stream.of(path, path.parent().child(new Name(name.slice(0, added)))) : Stream.of(path);
     }
 
-    /// Copies a file or symlink from the folder. This can take a long time. The copy is durable when this method
-    /// returns.
+    /// Makes a backup copy of a file or symlink in the folder. This can take a long time. The copy is durable
+    /// when this method returns.
     ///
     /// @return false if the file has changed since it was observed
     public boolean keep(Written written) throws IOException {
@@ -296,7 +296,7 @@ public final class UndoneFiles {
         }
     }
 
-    /// Returns an unused path for a copy, and creates its parent directories.
+    /// Returns an unused path for a backup copy, and creates its parent directories.
     private RelativePath free(RelativePath path, long bytes) throws IOException {
         requireFreeSpace(bytes);
         RelativePath top = current;

@@ -32,7 +32,7 @@ final class UndoneIndex {
     /// Whether the index directory exists. A node that has never reverted a file can skip all lookups.
     private volatile boolean isUsed;
 
-    /// The copy of one reverted version.
+    /// The backup copy of a local file version that was reverted.
     ///
     /// @param path the path of the copy in the state directory; the file may be longer than this version
     /// @param base the earlier revision to which bytes were appended, if the copy stores only the appended bytes;
@@ -48,7 +48,7 @@ final class UndoneIndex {
         this.isUsed = state.stat(DIRECTORY) != null;
     }
 
-    /// Writes the record for a copy. The record is durable when this method returns.
+    /// Writes the index record for a backup copy. The record is durable when this method returns.
     void add(Copy copy) throws IOException {
         isUsed = true;
         RelativePath record = recordPath(copy.content().digest());
@@ -62,7 +62,8 @@ final class UndoneIndex {
         state.fsyncDirectory(record.parent());
     }
 
-    /// Returns the copy of a content, or null if the content was never reverted or its copy was deleted.
+    /// Returns the backup copy of the reverted file with this digest. Returns null if no such file was reverted,
+    /// or if its copy was deleted.
     @Nullable
     Copy find(Digest digest) throws IOException {
         if (!isUsed || state.stat(recordPath(digest)) == null) {
@@ -86,7 +87,7 @@ final class UndoneIndex {
         }
     }
 
-    /// Returns the directories that contain the records. There are at most 256.
+    /// Returns the subdirectories of `undone-index`, which contain the index records. There are at most 256.
     List<RelativePath> shards() throws IOException {
         return !isUsed || state.stat(DIRECTORY) == null
                 ? List.of()

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// [UndoneFiles]). Also deletes backup copies on request. Thread-safe. Deletions hold the lock of the
 /// `UndoneIndex`, so they never overlap with a write by [UndoneFiles].
 public final class UndoneUsage {
-    /// The maximum number of missing base revisions that one call of [#review] reports.
+    /// The maximum number of missing revisions that one call of [#review] reports. A backup copy that stores only
+    /// appended bytes needs the revision that precedes those bytes (its base).
     private static final int BASES_MAX = 256;
 
     private final FolderRoot state;
@@ -33,7 +34,7 @@ public final class UndoneUsage {
     private final AtomicReference<Size> size = new AtomicReference<>(new Size(0, 0));
     private final AtomicReference<UndoneChanges> changes = new AtomicReference<>(new UndoneChanges(0, null));
 
-    /// The number and the total size of all copies.
+    /// The number and the total size of all backup copies of reverted files.
     ///
     /// @param bytes the sum of their file sizes
     public record Size(long files, long bytes) {
@@ -42,8 +43,8 @@ public final class UndoneUsage {
         }
     }
 
-    /// The changes that were reverted since the node started. This includes changes that have no copy, such as
-    /// deletions.
+    /// The local changes that were reverted since the node started. This includes changes that need no backup
+    /// copy, such as deletions.
     ///
     /// @param lastWritten the path of the most recent reverted change that wrote a file, or null if there is none
     public record UndoneChanges(long count, @Nullable RelativePath lastWritten) {}
@@ -76,8 +77,8 @@ public final class UndoneUsage {
         size.updateAndGet(before -> before.with(files, bytes));
     }
 
-    /// Removes expired copies and recounts the remaining ones. The recount is necessary because users delete
-    /// copies by hand.
+    /// Removes expired backup copies and recounts the remaining ones. The recount is necessary because users
+    /// delete copies by hand.
     ///
     /// @param isExpired decides from the ctime of a copy (nanoseconds since 1970) whether to remove the copy
     /// @return the number of removed copies
@@ -120,8 +121,8 @@ public final class UndoneUsage {
         }
     }
 
-    /// Removes a copy unless it has changed since it was selected. Also removes the parent directories that
-    /// become empty.
+    /// Removes a backup copy unless it has changed since it was selected. Also removes the parent directories
+    /// that become empty.
     private boolean remove(RelativePath copy, Stamp seen) throws IOException {
         synchronized (index) {
             if (!seen.equals(state.stat(copy))) {

@@ -5,8 +5,8 @@ import dev.lockstep.base.model.Digest;
 import java.util.Collection;
 import java.util.Set;
 
-/// The digests of current files whose data is not available on any server, according to the most recent count of
-/// copies. Thread-safe.
+/// The digests of files that exist in the cluster's catalog, but whose data no server has. The set is updated
+/// each time the copies on all servers are counted. Thread-safe.
 public final class UnheldContents {
     private volatile Set<Digest> lost = Set.of();
 

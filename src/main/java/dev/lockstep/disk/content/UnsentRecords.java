@@ -35,7 +35,7 @@ public final class UnsentRecords {
 
     private final AtomicLong count = new AtomicLong();
 
-    /// The oldest history records that have not been sent.
+    /// A batch of the oldest queued history records, which have not been sent to the cluster yet.
     ///
     /// @param endOffset the file offset just after the last of these records
     public record Batch(List<Bytes> lines, long endOffset) {}

@@ -1,7 +1,7 @@
 /// Stores the contents of files on this node, and finds them by digest. The inputs are bytes from the log, from
-/// peers and from API clients, and files that were displaced from the folder. The output is a content that is
-/// open for reading. `ContentStore` is the entry point. To "place" a content means to write it to its path in the
-/// folder.
+/// peers and from API clients, and files that were displaced from the folder. The output is file data that is
+/// open for reading. Below, "a content" means the data of one file version. `ContentStore` is the entry point. To
+/// "place" a content means to write it to its path in the folder.
 ///
 /// ## Where can a content be?
 ///

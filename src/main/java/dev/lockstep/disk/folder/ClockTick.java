@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 final class ClockTick {
     private static final int TRIALS = 16;
     private static final int WRITES_MAX = 20_000;
-    /// The tick that is assumed for file systems whose timestamps have a resolution of one or two seconds.
+    /// The timestamp resolution to assume for file systems whose clock advances only every one or two seconds.
     private static final long COARSEST_NANOS = 2_000_000_000L;
 
     private ClockTick() {}

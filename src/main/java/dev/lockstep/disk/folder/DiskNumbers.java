@@ -8,14 +8,14 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Assigns stable numbers to the file systems in a folder, see [Stamp#device]. The kernel's device number can
 /// change with every mount, but the number assigned here does not. Thread-safe.
 final class DiskNumbers {
-    /// The boundary between the two schemes for numbering file systems. A number from this value upwards is a
-    /// hash of stable properties of the file system. A smaller number is the file system's device number minus
-    /// the folder's device number. The second scheme is used for subvolumes and other parts of the folder's own
-    /// mount, and on kernels before 5.8.
+    /// The lowest disk number that is derived from a hash. Disk numbers are assigned in two ways. Normally, the
+    /// number is a hash of stable properties of the file system, and is at least this value. For subvolumes and
+    /// other parts of the folder's own mount, and on kernels before 5.8, the number is smaller. It is then the
+    /// file system's device number minus the folder's device number.
     static final long MADE = 1L << 62;
 
-    /// The offset that is added to the id of an unknown mount to get its disk number. The offset exceeds any
-    /// difference between two device numbers, so the two kinds of disk number cannot collide.
+    /// A mount that has not been assigned a disk number yet gets its mount id plus this offset. The offset is so
+    /// large that the sum cannot equal a disk number that is derived from device numbers.
     private static final long UNKNOWN = 1L << 61;
 
     /// The mount id and the device number that the kernel currently uses for a file system.
@@ -85,7 +85,8 @@ final class DiskNumbers {
         return Statx.stamp(statx, number == 0 ? 0 : kept.getOrDefault(number, number));
     }
 
-    /// Maps the newly assigned disk number `now` to the number `before`, which the same file system had earlier.
+    /// Lets a file system keep its earlier disk number: `before` is reported instead of the newly assigned number
+    /// `now`.
     void keep(long now, long before) {
         kept.put(now, before);
     }

@@ -42,7 +42,7 @@ public final class Durability {
 
     /// @param roots directories that cover all the file systems that the node writes to
     /// @param clock a monotonic clock in nanoseconds
-    /// @param inDoubt called immediately after any failure that may have lost data
+    /// @param inDoubt called immediately after any failed sync that may have lost data
     /// @param mustEnd called when the process has to exit
     public Durability(List<FolderRoot> roots, LongSupplier clock, Runnable inDoubt, Consumer<IOException> mustEnd) {
         this.roots = List.copyOf(roots);

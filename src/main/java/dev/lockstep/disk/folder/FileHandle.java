@@ -75,8 +75,8 @@ public interface FileHandle extends EntryPermissions, AutoCloseable {
         return List.of();
     }
 
-    /// Like [#hasOpenWriters], but keeps the lease. A program that later opens the file for writing has to wait
-    /// until this handle is closed.
+    /// Like [#hasOpenWriters], but keeps the kernel's lease on the file, see fcntl(2). A program that later opens
+    /// the file for writing has to wait until this handle is closed.
     ///
     /// @return false if a program has the file open for writing
     boolean tryToHoldOffWriters() throws FolderException;

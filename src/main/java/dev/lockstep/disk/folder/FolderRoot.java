@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// symlink. Operations throw [IllegalStateException] after [#close()]. They also throw it if the root path is
 /// passed where an entry below the root is required.
 public interface FolderRoot extends AutoCloseable {
-    /// The path in the folder that is reserved for the node's own files. The path is either a directory or a
-    /// marker file that identifies the node, see [#isMarked].
+    /// The path in the folder that is reserved for the node's own files. The entry at this path is either a
+    /// directory, or a file that names the node to which the folder belongs. See [#isMarked].
     RelativePath HIDDEN = RelativePath.of(".lockstep");
 
     /// The path of a temporary test file or directory that exists briefly while a node starts, see
@@ -76,8 +76,9 @@ public interface FolderRoot extends AutoCloseable {
     /// The attribute becomes durable with the next sync of the file system.
     void setAgeNote(RelativePath directory, Bytes text) throws FolderException;
 
-    /// Checks whether the root has a folder marker. The marker is normally an extended attribute. Without
-    /// extended attributes, it is either the file [#HIDDEN] or the file `marker` in the directory [#HIDDEN].
+    /// Checks whether the root has the marker that names the node to which the folder belongs. The marker is
+    /// normally an extended attribute. Without extended attributes, it is either the file [#HIDDEN] or the file
+    /// `marker` in the directory [#HIDDEN].
     default boolean isMarked() throws FolderException {
         if (marker() != null) {
             return true;
@@ -118,7 +119,8 @@ public interface FolderRoot extends AutoCloseable {
     @Nullable
     Stamp statWithLists(RelativePath path) throws FolderException;
 
-    /// Returns the extended attributes to set on the file that will be written to `path` next.
+    /// Returns the extended attributes that a file must get before it is moved to `path`. These are the
+    /// attributes to preserve from the existing file, or the SELinux label for a new file.
     ///
     /// @param isNew true if no entry exists at the path yet
     default KeptAttributes keptAttributes(RelativePath path, boolean isNew) throws FolderException {

@@ -34,8 +34,8 @@ public final class Inotify implements AutoCloseable {
 
     public static final int IS_DIRECTORY = 0x40000000;
 
-    /// The minimum number of events that fill the read buffer, given that one event takes at most 272 bytes. If
-    /// [#read] returns fewer events, the kernel's queue has been drained.
+    /// The minimum number of events in a full read buffer, because one event takes at most 272 bytes. If [#read]
+    /// returns fewer events, it has emptied the kernel's queue.
     public static final int EVENTS_IN_FULL_READ = Scratch.IO_BYTES / 272;
 
     /// The errno EBADF.

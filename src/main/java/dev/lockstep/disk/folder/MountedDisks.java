@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// written into its directory. Thread-safe.
 public final class MountedDisks {
     private static final int NAMED_MAX = 3;
-    /// The name of the directory, in the root of each disk, that holds staged files and files that were replaced.
-    /// It is never replicated.
+    /// The name of the node's private directory in the root of each mounted disk. The directory holds staged
+    /// files and replaced files, and is never replicated.
     private static final Name HIDDEN = Name.of(".lockstep");
 
     private final @Nullable DiskNumbers numbers;
@@ -39,13 +39,13 @@ public final class MountedDisks {
     /// The missing disks that an administrator has confirmed as permanently lost. This set is kept only until the
     /// process exits.
     private final Set<Map.Entry<RelativePath, MountChange>> accepted = ConcurrentHashMap.newKeySet();
-    /// The staging directories that this process has used.
+    /// The staging directories on mounted disks that this process has used.
     private final Set<RelativePath> used = ConcurrentHashMap.newKeySet();
-    /// The root directories of the disks that this node has written to since their last sync.
+    /// The root directories of the disks with unsynced writes by this node.
     private final Set<RelativePath> written = ConcurrentHashMap.newKeySet();
 
-    /// Records that a directory is on a different file system than before. The numbers are values of
-    /// [Stamp#device].
+    /// Describes a directory that is on a different file system than before. All three components are disk
+    /// numbers, see [Stamp#device].
     ///
     /// @param around the file system of the parent directory
     public record MountChange(long before, long now, long around) {
@@ -99,8 +99,8 @@ public final class MountedDisks {
         Stamp now = root.stat(path);
         if (now != null && isRenumbered(recorded, now)) {
             if (recorded.device() == around) {
-                // The directory is a bind mount from the same disk as its parent. The folder index recorded the
-                // directory with the parent's disk number, so the new number does not indicate a missing disk.
+                // The directory is a bind mount from the same disk as its parent. The folder index still has
+                // the parent's disk number for it, so the new number does not mean that a disk is missing.
                 accepted.add(Map.entry(path, new MountChange(around, now.device(), around)));
             } else if (numbers != null) {
                 numbers.keep(now.device(), recorded.device());
@@ -125,8 +125,8 @@ public final class MountedDisks {
         throw FolderException.of(Errno.OTHER_DEVICE, "scan", path);
     }
 
-    /// Whether both sets of stat data describe the same directory, and the disk numbers differ only because they
-    /// come from different numbering schemes. [DiskNumbers#MADE] describes the two schemes.
+    /// Whether `recorded` and `now` describe the same directory on the same disk, although their disk numbers
+    /// differ. This happens because disk numbers can be assigned in two ways, see [DiskNumbers#MADE].
     private static boolean isRenumbered(Stamp recorded, Stamp now) {
         return now.device() != recorded.device()
                 && now.inode() == recorded.inode()
@@ -135,9 +135,9 @@ public final class MountedDisks {
                 && (now.device() < DiskNumbers.MADE || recorded.device() < DiskNumbers.MADE);
     }
 
-    /// Returns true if the disk number of a path gives no sign of an unmounted disk. This includes two special
-    /// cases. A deleted directory on a subvolume of the folder's own mount is not a missing disk. A file whose
-    /// device number differs from that of its parent directory, as on overlayfs, is not a missing disk either.
+    /// Returns true if there is no sign that a disk was unmounted. That is the case if the path's disk number is
+    /// unchanged, and in two special cases. The first is a deleted directory on a subvolume of the folder's own
+    /// mount. The second is a file that has a different device number than its parent directory, as on overlayfs.
     private static boolean isNone(MountChange change, @Nullable Stamp now) {
         return change.before() == change.now()
                 || (now == null && change.before() < DiskNumbers.MADE)
@@ -228,8 +228,9 @@ public final class MountedDisks {
         DirectoryHandle open(RelativePath point) throws FolderException;
     }
 
-    /// Makes the writes to all mounted disks durable. Disks that cannot be opened are skipped. Any user can
-    /// create such a disk, by mounting a private FUSE file system or by stopping its daemon, see mount.fuse3(8).
+    /// Makes the writes to all mounted disks durable. Disks that cannot be opened are skipped, because any user
+    /// can cause that situation. For example, a user can mount a private FUSE file system or stop a FUSE daemon,
+    /// see mount.fuse3(8).
     ///
     /// @throws FolderException if a sync fails, or if a disk has failed after this node wrote to it
     void sync(Opener opener) throws FolderException {

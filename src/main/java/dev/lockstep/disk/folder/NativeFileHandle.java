@@ -444,7 +444,7 @@ final class NativeFileHandle implements FileHandle {
         }
     }
 
-    /// Releases the lease. Closing the handle also releases it.
+    /// Releases the kernel's lease on the file, see fcntl(2). Closing the handle also releases it.
     private void release() throws FolderException {
         int number = descriptor.acquire();
         Scratch scratch = scratches.take();

@@ -29,7 +29,8 @@ final class ReadOnlyDirectories {
         void run() throws FolderException;
     }
 
-    /// Runs the change. If permission is denied, makes the directories writable and tries once more.
+    /// Runs an operation that creates, removes or renames an entry. If permission is denied, makes the
+    /// directories writable and tries once more.
     static void pass(Operation change, Supplier<List<Directory>> directories) throws FolderException {
         try {
             change.run();

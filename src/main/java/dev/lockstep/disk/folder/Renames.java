@@ -9,8 +9,8 @@ import java.io.IOException;
 /// Renames files into the folder and within it, using the modes of renameat2(2). Most FUSE and network file
 /// systems do not support these modes, so this class falls back to the closest alternative calls.
 ///
-/// A "private" name is a path outside the folder that only this node uses, and a "private" file is a file with
-/// such a name. A plain rename to or from a private name therefore cannot replace another program's file.
+/// The fallbacks use temporary paths outside the folder. Only this node uses these paths, so a plain rename to
+/// such a path cannot replace another program's file.
 public final class Renames {
     private Renames() {}
 
@@ -19,7 +19,8 @@ public final class Renames {
         Location find() throws IOException;
     }
 
-    /// Moves a user's file back to a path in the folder, or to another name in the same directory.
+    /// Moves a user's file back into the folder. The file gets the given path, or another name in the same
+    /// directory.
     public interface Owner {
         void giveBack(Location file, RelativePath path) throws IOException;
     }
@@ -106,8 +107,8 @@ public final class Renames {
     /// that gap, but could destroy a file that a program has just saved there.
     ///
     /// @param between an unused temporary path outside the folder
-    /// @param owner moves the old file back into the folder if a program creates a file with the same name during
-    ///     the gap
+    /// @param owner moves the old file back into the folder if the swap fails. This happens if a program creates
+    ///     a file with the same name during the gap
     public static void exchange(Location shown, Location hidden, Location between, Owner owner) throws IOException {
         try {
             // With this order of arguments, the last inotify event for the name is MOVED_TO and not MOVED_FROM.
@@ -149,8 +150,8 @@ public final class Renames {
         }
     }
 
-    /// Assigns the file to the project quota of the target directory, if that quota may have caused the rename to
-    /// fail. Returns true if the file's quota has changed, so that a retry can succeed.
+    /// Handles a rename that may have failed because the target directory has a project quota. Assigns the file
+    /// to that quota, and returns true if the file's quota has changed. The caller can then retry the rename.
     private static boolean joinsQuota(FolderException refused, Location hidden, Location to) throws FolderException {
         return refused.errno() == Errno.OTHER_DEVICE
                 && hidden.root().joinQuota(hidden.path(), to.root(), to.path().parent());

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 /// the same time, the version that comes first in the log wins. The other version is recorded in the history and
 /// gets no conflict copy.
 ///
-/// The folder's own list, which has the syntax of [IgnoreRules], takes precedence over the built-in list.
-/// Immutable.
+/// Users can list generated files in `.lockstepgenerated`, in the syntax of [IgnoreRules]. That list takes
+/// precedence over the built-in list. Immutable.
 public final class GeneratedFiles {
     /// The name of the file that lists the generated files, which is in the root of the folder.
     public static final Name FILE = Name.of(".lockstepgenerated");

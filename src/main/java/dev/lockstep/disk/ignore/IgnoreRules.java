@@ -54,6 +54,8 @@ public final class IgnoreRules implements IgnoredPaths {
     /// Caches the result for the most recent directory, because callers check files one directory at a time.
     private volatile Directory last = new Directory(RelativePath.ROOT, "", null);
 
+    /// The cached result of matching the ignore rules against one directory.
+    ///
     /// @param way the path that the rules are matched against, with a trailing slash
     /// @param ignoring the rule that ignores this directory or one of its ancestors; null if there is no such
     ///     rule
@@ -135,7 +137,7 @@ public final class IgnoreRules implements IgnoredPaths {
         try (FileHandle file = root.openRead(path)) {
             ByteBuffer target = ByteBuffer.allocate(BYTES_MAX + 1);
             while (target.hasRemaining() && file.read(target, target.position()) > 0) {
-                // The loop condition reads until the buffer is full or the file ends.
+                // The body is empty, because the loop condition does the reading.
             }
             return Bytes.copyOf(target.flip());
         }
@@ -174,7 +176,8 @@ public final class IgnoreRules implements IgnoredPaths {
         return new IgnoreRules(rules, problems);
     }
 
-    /// Returns the result for a file that is too large: no rules, and one problem that explains why.
+    /// Returns the result for a rules file that is too large. The result has no rules, and [#problems] reports
+    /// the reason.
     public static IgnoreRules tooLarge() {
         return new IgnoreRules(
                 List.of(), List.of("the file is larger than " + BYTES_MAX + " bytes, so none of its rules apply"));
@@ -224,7 +227,8 @@ public final class IgnoreRules implements IgnoredPaths {
         return rule != null && rule.ignores();
     }
 
-    /// Like [#isIgnored], but also returns the deciding line. Returns empty if no rule matches the path.
+    /// Like [#isIgnored], but also returns the line of the rule that matched. Returns empty if no rule matches
+    /// the path.
     public Optional<Decision> decide(RelativePath path, boolean isDirectory) {
         return Optional.ofNullable(deciding(path, isDirectory))
                 .map(rule -> new Decision(rule.line(), shown(rule.bytes()), rule.ignores()));

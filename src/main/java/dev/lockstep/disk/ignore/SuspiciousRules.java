@@ -150,8 +150,8 @@ public final class SuspiciousRules {
         return new Doubt(doubt.rule(), doubt.reason(), right, doubt.meant(), doubt.isClear());
     }
 
-    /// Detects invisible characters in a rule. Only an invisible character at the start of the rule proves a
-    /// mistake. File names can contain such characters, but rarely begin with one.
+    /// Detects invisible characters in a rule. Such a character is a certain mistake only at the start of the
+    /// rule, because real file names can contain invisible characters but rarely begin with one.
     private static Optional<Doubt> invisible(Rule rule, String text) {
         String ordinary = SavedText.withOrdinarySpaces(text).strip();
         boolean isFirst = SavedText.invisibleCharacter(text.substring(0, Math.min(1, text.length())))
@@ -212,8 +212,8 @@ public final class SuspiciousRules {
                 : Optional.empty();
     }
 
-    /// Builds the suggestion for a line. The corrected text is checked again, because it may contain a second
-    /// mistake.
+    /// Builds the suggested correction for a suspicious rule. The corrected text is checked again, because it may
+    /// contain a second mistake.
     private static Optional<Doubt> right(Rule rule, String reason, String text, Path folder) {
         List<String> right = misread(rule, text, folder)
                 .or(() -> several(rule, text).filter(Doubt::isClear))

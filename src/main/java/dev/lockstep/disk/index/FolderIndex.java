@@ -36,9 +36,9 @@ public final class FolderIndex implements AutoCloseable {
     private static final byte BY_CONTENT = 'c';
     private static final byte SPARE = 's';
     private static final byte PROPOSAL = 'o';
-    /// The key under which a clean shutdown stores two totals: the number of records and the size of the recorded
-    /// files. The key is not written if the index has hard links, or several files for one entry (spare records).
-    /// Release 1.0.0 writes and reads only the first total, and removes the key at startup.
+    /// The database key under which a clean shutdown stores two totals: the number of records and the total file
+    /// size. The totals are not stored if the folder has hard links, or several local files for one catalog
+    /// entry. Release 1.0.0 uses only the first total, and removes the key at startup.
     private static final byte[] RECORD_COUNT = {'n'};
     private static final byte[] NOTHING = {};
     /// The kinds of proposed change. Each kind is stored as its index in this list.
@@ -130,12 +130,12 @@ public final class FolderIndex implements AutoCloseable {
         return new SyncNotes(store);
     }
 
-    /// The number of records.
+    /// The number of records in the folder index.
     public synchronized long entries() {
         return entries;
     }
 
-    /// The total size of the recorded files.
+    /// The total size of all files in the folder index.
     public synchronized long fileBytes() {
         return fileBytes;
     }
@@ -201,8 +201,8 @@ public final class FolderIndex implements AutoCloseable {
         return value == null ? null : inode(value, 0);
     }
 
-    /// Reads a value from the database. Each read can evict a cached value, so buffered writes are flushed after
-    /// many reads. Otherwise a value could leave the cache before it is in the database.
+    /// Reads a value from the database. After many reads, this method first flushes the buffered writes. Until
+    /// they are flushed, those values can only be read from the cache, and each read may evict one of them.
     private byte @Nullable [] read(byte[] key) {
         if (++readSinceWrite > LruCache.KEPT_MAX - 2 * PENDING_MAX) {
             write();
@@ -283,8 +283,8 @@ public final class FolderIndex implements AutoCloseable {
         });
     }
 
-    /// Like [#at(DiskName)], but reads the database directly and does not see buffered writes. Does not fill the
-    /// caches.
+    /// Returns the record for a name, like [#at(DiskName)]. This method reads the database directly, so it does
+    /// not see buffered writes. Does not fill the caches.
     public @Nullable IndexRecord storedAt(DiskName diskName) {
         byte[] inode = store.get(diskNameKey(diskName));
         byte[] value = inode == null ? null : store.get(key(BY_INODE, inode(inode, 0)));
@@ -437,8 +437,8 @@ public final class FolderIndex implements AutoCloseable {
     }
 
     /// Records that a new file has replaced the file `old`, and now represents the same catalog entry. If the new
-    /// file represented a different entry before, the two files swap entries. If the files are directories, the
-    /// children of the old directory become children of the new directory.
+    /// file already had an index record for another entry, that record is assigned to `old`. If the files are
+    /// directories, the children of the old directory become children of the new directory.
     ///
     /// @param record the index record for the new file
     public synchronized void replace(Inode old, IndexRecord record) {
@@ -498,8 +498,8 @@ public final class FolderIndex implements AutoCloseable {
         updateFlags(file, record.isSpare());
         count(record);
         fileBytes += sizeBytes(record) - (before == null ? 0 : sizeBytes(before));
-        // The cached record must equal the record that would be read back from the database. If the stat data has
-        // no access control lists, the database omits the lists from the attributes too.
+        // Cache exactly the record that a read from the database would return. If the stat data has no ACLs,
+        // the database also drops the ACLs from the attributes.
         records.put(
                 file, record.stamp().lists() == null ? record.with(Owners.withoutLists(record.attributes())) : record);
         RecordBytes.put(encoding.clear(), record);

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// @param intent the next change that this node will make to the file. It is recorded in advance, so that the
 ///     change is not mistaken for a user's change after a crash
 /// @param stamp the stat data of the file when this node last read or wrote it
-/// @param isSettled whether the file system's clock ticked between the file's last change and the reading of
-///     `stamp`. If false, the file could have changed again within the same tick, so unchanged stat data does not
-///     prove that the content is unchanged
+/// @param isSettled whether `stamp` was read in a later tick of the file system's clock than the file's last
+///     change. If false, the file could have changed again within the same tick. Unchanged stat data then does
+///     not prove that the content is unchanged
 public record IndexRecord(
         EntryId id,
         Inode inode,
@@ -53,9 +53,9 @@ public record IndexRecord(
     ///     is planned
     public record Intent(DiskName diskName, Attributes attributes, Optional<Content> longer) {}
 
-    /// Resolves a change that this node announced in the record (the intent) but may not have completed, for
-    /// example because of a crash. The returned record has no intent. It gets the intended name if the file on
-    /// disk has that name, and the intended attributes if the file has those attributes.
+    /// Updates this record after a planned rename or attribute change (the `intent`) may have been interrupted,
+    /// for example by a crash. The returned record has no intent. It has the planned name if the file on disk has
+    /// that name, and the planned attributes if the file has those attributes.
     public IndexRecord resumed(DiskName seenAt, Attributes seen) {
         if (intent.isEmpty()) {
             return this;
@@ -96,7 +96,7 @@ public record IndexRecord(
                 id, inode, diskName, content, revision, attributes, isSpare, intent, stamp, isSettled, other);
     }
 
-    /// Returns a record that assigns the same file to a different entry.
+    /// Returns a copy of this record in which the local file represents a different catalog entry.
     public IndexRecord being(EntryId other, Revision now, boolean asSpare) {
         return new IndexRecord(
                 other, inode, diskName, content, now, attributes, asSpare, Optional.empty(), stamp, isSettled, writer);
@@ -107,14 +107,14 @@ public record IndexRecord(
                 id, inode, diskName, content, revision, attributes, becomesSpare, intent, stamp, isSettled, writer);
     }
 
-    /// Returns a record which announces that this node is about to rename the file or change its attributes.
-    /// Write the record to the index before changing the file.
+    /// Returns a copy of this record that notes a planned rename or attribute change of the file. Write the copy
+    /// to the folder index before changing the file.
     public IndexRecord intending(DiskName to, Attributes then) {
         return with(Optional.of(new Intent(to, then, Optional.empty())));
     }
 
-    /// Returns a record which announces that this node is about to append to the file. Write the record to the
-    /// index before appending.
+    /// Returns a copy of this record that notes a planned append to the file. Write the copy to the folder index
+    /// before appending.
     public IndexRecord appending(Content longer) {
         return with(Optional.of(new Intent(diskName, attributes, Optional.of(longer))));
     }

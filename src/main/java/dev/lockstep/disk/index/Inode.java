@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 public record Inode(long device, long number, long birthNanos, long name) implements Comparable<Inode> {
     /// The root directory of the folder.
     public static final Inode ROOT = new Inode(0, 0, 0, 0);
-    /// A pseudo-inode that represents the staging directory. Older releases moved a file to that directory while
-    /// the file's new name was still in use.
+    /// A pseudo-inode that represents the staging directory. Older releases parked a renamed file in that
+    /// directory while another file still had the new name.
     public static final Inode ASIDE = new Inode(0, 0, 0, 1);
 
     static final int BYTES = 4 * Long.BYTES;
@@ -31,7 +31,8 @@ public record Inode(long device, long number, long birthNanos, long name) implem
                 stamp.links() > 1 && !isDirectory ? digest(diskName) : 0);
     }
 
-    /// The file's identity after a rename.
+    /// Returns the file's identity after a rename. The identity changes only if the file has several hard links,
+    /// because it then includes a hash of the name.
     public Inode movedTo(DiskName diskName) {
         return name == 0 ? this : new Inode(device, number, birthNanos, digest(diskName));
     }

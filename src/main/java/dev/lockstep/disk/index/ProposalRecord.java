@@ -17,8 +17,8 @@ public record ProposalRecord(Receipt receipt, List<RecordedChange> changes) {
 
     /// One change of the stored proposal.
     ///
-    /// @param agreed the records to store in the folder index once the cluster has decided on the change,
-    ///     whatever the outcome is
+    /// @param agreed the folder index records of the changed files. They are applied to the index once the
+    ///     outcome of the change is known, whatever that outcome is
     public record RecordedChange(Effect kind, List<IndexRecord> agreed) {
         public RecordedChange {
             agreed = List.copyOf(agreed);
@@ -27,13 +27,15 @@ public record ProposalRecord(Receipt receipt, List<RecordedChange> changes) {
 
     /// Describes how the folder index is updated when the outcome of a proposed change is known.
     public enum Effect {
-        /// The records get the entry id and the revision from the outcome.
+        /// The file's records are written to the folder index, with the entry id and revision that the
+        /// cluster assigned.
         PUT,
-        /// The records are written unchanged, or dropped if the entry was deleted.
+        /// The records of the moved files are written to the folder index. A record is dropped instead if the
+        /// cluster has deleted its entry.
         MOVE,
-        /// The records are written unchanged.
+        /// The file's records are written to the folder index as they were saved with the proposal.
         ATTRIBUTES,
-        /// The records are removed from the index.
+        /// The file's records are removed from the folder index.
         DELETE
     }
 }

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A sorted map with bounded heap usage. A small map is kept entirely on the heap. A large map spills to the
-/// [Workspace], and the heap then only buffers its writes. The spilled records are released only when the map
-/// becomes empty, so call [#clear] before discarding the map. Thread-safe.
+/// [Workspace], and the heap then only buffers its writes. The map's records on disk are deleted only when the
+/// map becomes empty, so call [#clear] before discarding the map. Thread-safe.
 public final class SpillingMap<K extends Comparable<K>, V> {
     private final IndexStore store;
     private final Supplier<byte[]> ranges;

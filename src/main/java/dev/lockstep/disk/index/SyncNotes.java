@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// Bookkeeping data that is saved in the folder index at each sync point (a periodic sync of the file system).
-/// Writing a file's record makes another sync point necessary, but writing this data does not. Thread-safe.
+/// Bookkeeping data that is saved in the folder index at each periodic sync of the file system. Unlike a change
+/// to a file's index record, a change to this data does not make another sync necessary. Thread-safe.
 public final class SyncNotes {
     private static final byte GENERATION = 'g';
     private static final byte[] WAITING = {'u'};
@@ -20,8 +20,9 @@ public final class SyncNotes {
         this.store = store;
     }
 
-    /// Returns the lowest acceptable value of a disk's generation counter, or 0 if the disk needs no counter. If
-    /// the counter on the disk is lower, the disk has been restored to an older state.
+    /// Returns the minimum value that a disk's generation counter must have. The node stores this growing counter
+    /// on the disk, so a lower value means that the disk was restored to an older state. Returns 0 if the disk
+    /// needs no counter.
     ///
     /// @param device the number of the disk, see [dev.lockstep.disk.folder.metadata.Stamp#device]
     /// @return empty if no periodic sync has been recorded for that disk yet
@@ -37,7 +38,7 @@ public final class SyncNotes {
                 key(device), ByteBuffer.allocate(Long.BYTES).putLong(generation).array())));
     }
 
-    /// Like [#setGeneration], but for several disks, and makes the values durable.
+    /// Durably saves the minimum generation counter for each of several disks. See [#generation].
     public void setGenerations(Map<Long, Long> byDevice) throws IOException {
         if (!byDevice.isEmpty()) {
             byDevice.forEach(this::setGeneration);

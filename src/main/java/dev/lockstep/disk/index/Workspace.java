@@ -45,7 +45,7 @@ public final class Workspace {
         return new Scope();
     }
 
-    /// The collections of one task, which are released together. Not thread-safe.
+    /// A group of temporary collections that one task uses. Closing the scope discards them all. Not thread-safe.
     public final class Scope implements AutoCloseable {
         private final List<SpillingMap<?, ?>> maps = new ArrayList<>();
 

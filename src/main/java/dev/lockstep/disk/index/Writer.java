@@ -4,8 +4,8 @@ package dev.lockstep.disk.index;
 ///
 /// @param isMidway whether the recorded content was read while the program was writing, and may be incomplete
 /// @param isOvertaken whether this node has appended replicated bytes to the file since the program opened it.
-///     The program may not have seen those bytes. If the program's edit drops them, the edit is treated as a
-///     conflict
+///     The program may not have seen those bytes. If the program writes a version without those bytes, that
+///     version is treated as a conflict
 public record Writer(boolean isMidway, boolean isOvertaken) {
     public static final Writer NONE = new Writer(false, false);
     public static final Writer MIDWAY = new Writer(true, false);

@@ -64,8 +64,8 @@ public final class Scratch {
         return path.address();
     }
 
-    /// Splits an overlong path for several system calls. Starting at the index `from`, takes as many names as fit
-    /// into one path argument, and returns the end index.
+    /// Splits a path that is too long for one system call. Returns the end index of the longest run of names that
+    /// starts at `from` and fits into one path argument.
     public static int chunkEnd(List<Name> names, int from) {
         int bytes = 0;
         int end = from;
@@ -104,7 +104,8 @@ public final class Scratch {
         return put(Bytes.utf8("/proc/self/fd/" + descriptor));
     }
 
-    /// Writes the path of an entry in an open directory, for calls without a descriptor argument.
+    /// Writes a path that leads to `name` in an open directory. This is for system calls that accept only a path,
+    /// and no directory descriptor.
     public long putBelow(int directory, Name name) {
         byte[] start = ("/proc/self/fd/" + directory + "/").getBytes(StandardCharsets.US_ASCII);
         MemorySegment.copy(start, 0, path, ValueLayout.JAVA_BYTE, 0, start.length);

@@ -50,6 +50,8 @@ final class Accounts {
     private final BooleanSupplier isByNumber;
     private final Map<Object, Answer> answers = new ConcurrentHashMap<>();
 
+    /// The result of looking up one user or group.
+    ///
     /// @param group the primary group, if the account is a user
     /// @param isAnswered false if the lookup failed
     private record Account(String name, int id, int group, boolean isAnswered) {

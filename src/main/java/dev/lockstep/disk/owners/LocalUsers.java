@@ -134,8 +134,8 @@ public final class LocalUsers {
         Stamp made = new Stamp(kind, 0, 0, 0, 0, 0, 0, access.mode() | (directory.mode() & SET_GROUP), 1, user, group);
         Attributes agreed = owners.attributesOf(made.having(lists.besideMode().toString()), null, null);
         if (owners.isByNumber()) {
-            // An API request that is authenticated with a credential runs as root. Leave the owner empty, so that
-            // files created by such a request get the owner of their directory.
+            // API requests that present a credential run as root. Leave the owner empty, so that a file
+            // created by such a request gets the owner of its directory.
             return user == 0 ? agreed.ownedBy("", agreed.group()) : agreed;
         }
         // Store the group name "root" explicitly instead of leaving the group empty. With an empty group, a file
@@ -170,11 +170,11 @@ public final class LocalUsers {
         return rights == LIST ? IntStream.of(READ, SEARCH) : IntStream.of(rights);
     }
 
-    /// Checks whether some user has the permission `has` on the entry `open`, but lacks the permission `lacks` on
-    /// the entry `closed`. Root is excluded.
+    /// Checks whether some user other than root may access the first entry but not the second. `has` is the
+    /// permission to check on the first entry, and `lacks` is the permission to check on the second.
     ///
-    /// The check covers the owners of both entries and the users in their ACLs. It also covers a hypothetical
-    /// other user, for every combination of up to two groups that the entries mention.
+    /// The check covers the owners of both entries and the users in their ACLs. It also covers any other user who
+    /// belongs to at most two of the groups that the entries mention.
     ///
     /// @param open the stat data of the first entry, including its access control lists
     /// @param closed the stat data of the second entry, including its access control lists

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// and the setgid and sticky bits of directories. The switch itself changes no entry. Each owner, group and bit
 /// keeps its replicated value until somebody changes it on a disk.
 public final class Owners {
-    /// The maximum number of problems with owners that the status lists.
+    /// The maximum number of ownership problems that `lockstep status` shows.
     private static final int UNSET_MAX = 10;
 
     private static final int GROUP_READS = 040;
@@ -108,8 +108,8 @@ public final class Owners {
 
     /// Whether the user or group id on disk is unchanged, so that the replicated name remains valid.
     ///
-    /// There is one exception if the cluster replicates numeric ids. Suppose that root replaces a file that has
-    /// no replicated owner. Root is then treated as a new owner, even if the id on disk was already 0.
+    /// There is one exception in a cluster that replicates numeric ids. If root replaces a file that has no
+    /// replicated owner, the id counts as changed, although it was 0 before too.
     private boolean isLeft(int id, int left, String agreed, boolean isSameFile) {
         return id == left && (isSameFile || id != 0 || !agreed.isEmpty() || !isByNumber());
     }
@@ -128,8 +128,8 @@ public final class Owners {
         return id == 0 && isSameFile ? ROOT : accounts.agreedName(id);
     }
 
-    /// Whether the replicated owner is `root` or a numeric id, and equals the id on disk. Any local name of that
-    /// id is ignored.
+    /// Whether the replicated owner `agreed` denotes the id on disk without any name lookup. That is the case for
+    /// `root` and the id 0, and for a numeric owner such as `+1001` and the id 1001.
     private static boolean isSet(String agreed, int id) {
         return id == 0 ? agreed.equals(ROOT) : id != Accounts.UNKNOWN && Accounts.number(agreed) == id;
     }
@@ -137,7 +137,7 @@ public final class Owners {
     /// Replaces the user and group names in the replicated attributes with the numeric ids that the entry has on
     /// this node. Any setgid and sticky bits that are set locally are added to the replicated bits.
     ///
-    /// @param left the stat data that was recorded together with the replicated attributes
+    /// @param left the entry's stat data from the folder index, recorded together with `agreed`
     /// @return empty if this node could not set all replicated attributes. Replicating the local ids would then
     ///     change who has access
     public Optional<Attributes> inNumbers(Attributes agreed, Stamp left) {
@@ -176,7 +176,7 @@ public final class Owners {
     /// Adds the local access control lists to the attributes, in their replicated form. Lists that cannot be
     /// replicated are omitted.
     ///
-    /// @param seen attributes that have the mode on disk, and the group's name without lists
+    /// @param seen the attributes as found on disk; the group field does not include ACLs yet
     private Attributes allowing(Attributes seen, AccessLists now, AccessLists agreed, AccessLists left) {
         if (now.isEmpty() && agreed.isEmpty()) {
             return seen;
@@ -197,9 +197,9 @@ public final class Owners {
     /// @param who a user or group given by id, such as `u:5`
     /// @return the same user or group by name, such as `u:games`; empty if it cannot be replicated
     private String name(String who, AccessLists agreed) {
-        // If the replicated ACL already has a name for this id, keep that name, even though the cluster has
-        // switched to numeric ids. Otherwise the named entry would appear to be missing on this node, and could
-        // never be removed from the ACL.
+        // If the replicated ACL has a name for this id, keep that name even after the cluster has switched to
+        // numeric ids. Otherwise this node would assume that it had failed to set the named entry, and the
+        // entry could never be removed from the ACL.
         for (String known : isByNumber() ? agreed.named() : List.<String>of()) {
             if (id(known).equals(who)) {
                 return known;
@@ -239,11 +239,11 @@ public final class Owners {
 
     // --- setting owners and permissions ---
 
-    /// Chooses the fallback owner and group for an existing entry, for the case that the wanted values cannot be
-    /// set. The fallback is normally the current owner. If the wanted owner is root and root owns the parent
-    /// directory, the fallback is root. The same rule applies to the group.
+    /// Chooses the owner and group that an existing entry gets if the wanted owner and group cannot be set. The
+    /// fallback is normally the current owner. If the wanted owner is root and root owns the parent directory,
+    /// the fallback is root. The same rule applies to the group.
     ///
-    /// @return the `like` argument for [#give]
+    /// @return stat data with the fallback owner and group, to be passed to [#give] as `like`
     public static Stamp like(Attributes wanted, Stamp now, Location at) throws FolderException {
         boolean isOwner = wanted.owner().equals(ROOT);
         boolean isGroup = AccessLists.groupIn(wanted.group()).equals(ROOT);
@@ -309,8 +309,8 @@ public final class Owners {
     }
 
     /// Whether a file already has the wanted numeric owner, group and permissions. This is the usual case after
-    /// names were converted to numeric ids. Callers can then skip [#give], which would only clear the file's
-    /// setuid and setgid bits.
+    /// names were converted to numeric ids. Callers should then skip [#give], because its only effect would be to
+    /// clear the file's setuid and setgid bits.
     public boolean hasNumbersOf(Attributes wanted, Stamp now) {
         return isByNumber()
                 && now.kind() == Kind.FILE
@@ -384,9 +384,9 @@ public final class Owners {
         }
     }
 
-    /// Returns the local user or group that can unintentionally read a private file of root. Such a file was
-    /// created by root on another node. On this node, the file gets the owner and group of its parent directory
-    /// instead.
+    /// Returns the local user or group that can read a file which only root was meant to read. This happens if
+    /// root created a private file on another node. On this node, the file gets the owner and group of its parent
+    /// directory.
     private Optional<String> privateFileReader(Attributes agreed, Stamp left) {
         if ((agreed.mode() & OTHERS_READ) != 0) {
             return Optional.empty();
@@ -405,8 +405,8 @@ public final class Owners {
         return name.isEmpty() ? Integer.toUnsignedString(id) : name;
     }
 
-    /// Adds a message, unless another message with the same prefix exists. Each kind of problem is thus reported
-    /// for only one file.
+    /// Adds a message about an ownership problem, unless a message that begins with `start` already exists. Each
+    /// kind of problem is thus reported for only one file.
     private void addOnce(String start, String end) {
         if (unset.stream().noneMatch(line -> line.startsWith(start))) {
             unset.add(start + end);
@@ -436,8 +436,8 @@ public final class Owners {
         return Integer.toUnsignedString(number) + (other.isEmpty() ? " is not set here" : " is " + other + " here");
     }
 
-    /// Call this each time the whole folder has been compared with the catalog. Discards the recorded owner
-    /// problems that this comparison did not find again.
+    /// Call this each time the whole folder has been compared with the catalog. Ownership problems that the
+    /// comparison did not find again are no longer reported.
     public void wereCompared() {
         wereCompared = true;
         unsetBefore = unset;

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// bind the port while the node is down. Only the node's user and root can write to the socket's directory.
 public final class ApiSocket {
     private static final String SERVICE_DIRECTORY = "/run/lockstep";
-    /// The socket of the packaged service, which all users may connect to. systemd creates its directory
-    /// (`RuntimeDirectory=`).
+    /// The socket path that the packaged systemd service uses. All users may connect to this socket. systemd
+    /// creates its directory (`RuntimeDirectory=`).
     public static final Path OF_SERVICE = Path.of(SERVICE_DIRECTORY, "api");
 
     /// `sockaddr_un` holds 108 bytes (unix(7)), of which the JDK uses at most 106.
@@ -30,7 +30,7 @@ public final class ApiSocket {
     /// Chooses the path to listen on, and removes a stale socket that a killed node has left there.
     ///
     /// @param state the state directory, which the caller has locked
-    /// @param isFirst whether the node serves the first folder of this process
+    /// @param isFirst whether this is the first node in this process, which runs one node per folder
     /// @return null if the path is too long for a socket, or a running node uses it
     public static @Nullable Path free(Path state, boolean isFirst) throws IOException {
         boolean isService = isFirst && SERVICE_DIRECTORY.equals(System.getenv("RUNTIME_DIRECTORY"));

@@ -64,8 +64,8 @@ public class DurableFiles {
         }
     }
 
-    /// Like [#stage], but overwrites an existing file in place. The file keeps its attributes, and never
-    /// disappears temporarily.
+    /// Overwrites an existing file in place, and makes its content durable. Unlike with [#stage], the file keeps
+    /// its attributes and never disappears temporarily.
     public void overwrite(Path staged, Bytes bytes) throws IOException {
         try (FileChannel out = FileChannel.open(
                 staged, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {

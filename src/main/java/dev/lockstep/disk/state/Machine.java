@@ -63,8 +63,9 @@ public record Machine(Path proc, String fileNameEncoding) {
     /// Identifies the mount that contains a directory. The result has the form `namespace/others/number`, where
     /// `number` is the mount id. Mount ids can only be compared within one mount namespace.
     ///
-    /// Every start of a container or service creates a new namespace, and the kernel reuses namespace ids. To
-    /// distinguish two namespaces with the same id, `others` is a hash of the ids of all other mounts.
+    /// The part `others` is a hash of the ids of all other mounts. It distinguishes two namespaces that have the
+    /// same id. This is needed because the kernel reuses namespace ids, and every start of a container or service
+    /// creates a new namespace.
     String mount(Path directory) {
         String table;
         List<String> mounts;

@@ -42,9 +42,11 @@ public record RunRecord(
             synced (\\d{1,18}) (\\d{1,18})
             """);
 
+    /// Identifies the mount that contains a directory.
+    ///
     /// @param device the device number of the file system
     /// @param mount the result of [Machine#mount], such as `mnt:[4026531841]/27`. If the kernel has unique mount
-    ///     ids, the ids of the mounts of `/` and of the directory are appended, each after a plus sign
+    ///     ids, `+A+B` is appended. A is the mount id of `/`, and B is the mount id of the directory
     public record MountId(String device, String mount) {
         static MountId of(Machine machine, ToLongFunction<Path> uniqueMounts, Path directory) throws IOException {
             long top = uniqueMounts.applyAsLong(directory.toAbsolutePath().getRoot());
@@ -105,8 +107,8 @@ public record RunRecord(
         return before.isRecovering || (!before.isClean && !isSameMachine);
     }
 
-    /// Returns an updated record after a periodic sync of the file system. `isClean` is preserved, because a sync
-    /// that is in progress may finish after a clean shutdown has been recorded.
+    /// Returns an updated record after a periodic sync of the file system. The flag `isClean` keeps its value,
+    /// because a sync may still finish after the node has recorded a clean shutdown.
     public RunRecord synced(long logIndex, long nowMillis) {
         return new RunRecord(boot, folder, state, isClean, false, logIndex, nowMillis);
     }
@@ -130,8 +132,8 @@ public record RunRecord(
         CheckedFile.write(files, directory, FILE, text);
     }
 
-    /// @return the saved record, or empty if no node has ever run in this directory. If the record is missing or
-    ///     damaged although a node has run, the result is a record that reports lost writes
+    /// @return the saved record, or empty if no node has ever run in this directory. If a node has run but the
+    ///     record is missing or damaged, the result says that any write may have been lost
     public static Optional<RunRecord> read(Path directory) throws IOException {
         Optional<String> text;
         try {
@@ -160,8 +162,9 @@ public record RunRecord(
         return last;
     }
 
-    /// Sets the modification time of the record's file, which [#writtenNanos] returns. This passes the estimated
-    /// time of a power loss on to the next run, in case the recovery is interrupted.
+    /// Sets the modification time of the file that stores the run record. The node uses this to save the
+    /// estimated time of a power loss. If the recovery is interrupted, the next run reads that time with
+    /// [#writtenNanos].
     public static void date(Path directory, long nanos) throws IOException {
         Files.setLastModifiedTime(directory.resolve(FILE), FileTime.from(nanos, TimeUnit.NANOSECONDS));
     }
@@ -177,7 +180,7 @@ public record RunRecord(
                 : OptionalLong.empty();
     }
 
-    /// Returns a record that assumes that every write may be lost.
+    /// Returns a run record for the worst case, in which any earlier write may have been lost.
     private static RunRecord lost() {
         MountId nowhere = new MountId("", "");
         return new RunRecord("", nowhere, nowhere, false, true, 0, 0);

@@ -24,8 +24,8 @@ public final class RunningTime implements AutoCloseable {
     /// The threshold for detecting that somebody has changed the wall clock. A change is assumed if the wall
     /// clock drifts from the running time by more than this amount.
     private static final long STEP_MILLIS = Duration.ofSeconds(10).toMillis();
-    /// The maximum number of recorded time spans. Beyond this number, the oldest span is dropped. Files from that
-    /// period then appear younger than they are.
+    /// The maximum number of remembered spans. A span is a period in which nobody changed the wall clock. If
+    /// there are more spans, the oldest is dropped, and files from that period appear younger than they are.
     private static final int SPANS_MAX = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(RunningTime.class);
@@ -37,7 +37,7 @@ public final class RunningTime implements AutoCloseable {
     private final long startedNanos;
     /// The total running time when this run started.
     private final long beforeMillis;
-    /// The spans in order of running time. The list is never empty.
+    /// The periods in which nobody changed the wall clock, oldest first. The list is never empty.
     private final List<Span> spans;
     private long savedMillis;
 
@@ -94,8 +94,8 @@ public final class RunningTime implements AutoCloseable {
         long wallMillis = TimeUnit.NANOSECONDS.toMillis(wallNanos);
         OptionalLong then = spans.stream()
                 .filter(span -> wallMillis - span.aheadMillis() >= span.fromMillis() - STEP_MILLIS
-                        // If the node was killed, the span may have continued for up to one save interval after
-                        // its recorded end.
+                        // A killed node may have run for up to one save interval longer than the saved end of
+                        // the span shows.
                         && wallMillis - span.aheadMillis() <= span.toMillis() + SAVE_EVERY_MILLIS)
                 .mapToLong(span -> wallMillis - span.aheadMillis())
                 .max();

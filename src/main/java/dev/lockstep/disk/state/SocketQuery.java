@@ -43,7 +43,7 @@ final class SocketQuery {
 
     /// Returns the user who owns the socket of an open connection.
     ///
-    /// @param local the address of that user's end of the connection
+    /// @param local the address of the socket whose owner is wanted
     /// @param peer the address of the other end
     /// @return an empty `OptionalInt` if the connection is closed; an empty `Optional` if the kernel does not
     ///     answer

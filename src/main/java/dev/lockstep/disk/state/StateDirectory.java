@@ -140,8 +140,8 @@ public final class StateDirectory implements AutoCloseable {
         return path;
     }
 
-    /// Checks that the incarnation file exists if the node has run before. That file holds the number of the
-    /// node's last start, which the cluster uses to identify the node's proposals.
+    /// Checks that a node that has run before still has its `incarnation` file. The file holds a counter that
+    /// increases with every start. The cluster uses the counter to identify the node's proposals.
     ///
     /// @param hasPlaced whether this state directory has taken part in the cluster before
     /// @throws StartRefused if the file is missing
@@ -153,10 +153,10 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /// Assigns and durably records the incarnation number for this start of the node. The number is higher than
-    /// all earlier numbers. The cluster identifies this node's proposals by the number, so it must never repeat,
-    /// even if the directory is restored from a backup. The number is therefore at least the current time in
-    /// seconds.
+    /// Chooses a number for this start of the node (the incarnation number), and saves it durably. The number is
+    /// higher than the numbers of all earlier starts. The cluster identifies this node's proposals by the number,
+    /// so it must never repeat, even if the directory is restored from a backup. The number is therefore at least
+    /// the current time in seconds.
     ///
     /// @throws DamagedFile if the last number cannot be read
     public long nextStart(InstantSource clock) throws IOException {

@@ -55,8 +55,8 @@ final class InlineContentsTest {
         assertThat(contents.takeSurplus()).isNull();
     }
 
-    /// Evicting a content that is not in the folder yet is expensive. The content would have to be saved to disk,
-    /// and read back later.
+    /// Evicting a file content that is not in the folder yet is expensive. The content would have to be saved to
+    /// disk, and read back later.
     @Test
     void contentAlreadyWrittenToTheFolderIsEvictedFirst() {
         InlineContents contents = new InlineContents();

@@ -64,10 +64,11 @@ final class OldContentsTest {
         assertThat(store.has(digest)).isTrue();
     }
 
-    /// `moveToHistory` is called for every replaced revision, including revisions that were written to the
-    /// folder. The call must clear `wasPlaced` only if the content really was still in the staging directory.
+    /// `moveToHistory` is called for every replaced revision, even if the revision was written to the folder. The
+    /// call may mark a revision as never written (`wasPlaced` is false) only if its file was still in the staging
+    /// directory.
     @Test
-    void onlyStagedContentIsArchivedAsNeverWrittenToTheFolder() throws IOException {
+    void onlyStagedFilesAreMarkedAsNeverWrittenToTheFolder() throws IOException {
         Digest placed = aPlacedContent();
         store.staged().moveToHistory(placed);
         assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && one.wasPlaced());
@@ -76,8 +77,9 @@ final class OldContentsTest {
         assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && !one.wasPlaced());
     }
 
-    /// Adds contents to the history until one has `wasPlaced` set. That flag requires a ctime after the creation
-    /// of the `ContentStore`. The first attempts may fail, because the file system's clock can lag.
+    /// Adds files to the history until one counts as having been in the folder (`wasPlaced`). That requires a
+    /// ctime later than the creation of the `ContentStore`. The first files may not qualify, because the file
+    /// system's clock can lag.
     private Digest aPlacedContent() throws IOException {
         for (int i = 0; ; i++) {
             keep(i);
@@ -102,7 +104,7 @@ final class OldContentsTest {
     }
 
     @Test
-    void downloadIntoAnUnlinkedFileLeavesNoTemporaryFile() throws IOException {
+    void downloadForOneTimeUseLeavesNoFileBehind() throws IOException {
         Content.File content =
                 new Content.File(Digest.of(content(0)), content(0).size());
         try (Receiver receiver = store.receive(content)) {

@@ -49,7 +49,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void fileSharedByRevisionsIsDeletedWithTheLongestRevision() throws IOException {
+    void removingTheLongestRevisionDeletesTheSharedHistoryFile() throws IOException {
         assertThat(scene.store.old().after(null, 10_000))
                 .extracting(OldContent::diskBytes)
                 .containsExactlyInAnyOrder(4096L, 0L, 0L);
@@ -64,7 +64,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void sharedFileThatGrowsDuringPruningIsKept() throws IOException {
+    void pruningKeepsAHistoryFileThatHasJustGrown() throws IOException {
         assertThat(scene.store.old().after(null, 10_000)).hasSize(3);
         Files.writeString(shared, "d", StandardOpenOption.APPEND);
 

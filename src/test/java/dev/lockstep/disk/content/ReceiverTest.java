@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the guarantees that a peer relies on after this node has received a content.
+/// Tests that a received file is verified and durable, because the sending peer relies on that.
 final class ReceiverTest {
     private static final Bytes BYTES = Bytes.utf8("a content of some size");
     private static final Content.File CONTENT = new Content.File(Digest.of(BYTES), BYTES.size());

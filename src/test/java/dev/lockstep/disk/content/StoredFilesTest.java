@@ -96,7 +96,7 @@ final class StoredFilesTest {
     }
 
     @Test
-    void historyFileCorruptedAfterVerificationIsRemoved() throws IOException {
+    void historyFileIsRemovedIfCorruptedAfterVerification() throws IOException {
         mayRead.complete(true);
         try (StoreFixture scene = new StoreFixture(directory, this::counting)) {
             Digest digest = keep(new byte[10]);

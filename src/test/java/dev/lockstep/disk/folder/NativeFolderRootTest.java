@@ -87,7 +87,7 @@ final class NativeFolderRootTest {
     /// After a thread has moved a file, the thread's cache of open directories must not show the file at the old
     /// path.
     @Test
-    void directoryCacheReflectsRenamesByTheSameThread() throws IOException {
+    void renamingADirectoryInvalidatesTheThreadsDirectoryCache() throws IOException {
         Files.createDirectories(dir.resolve("a/below"));
         Files.createDirectories(dir.resolve("b"));
         Files.writeString(dir.resolve("a/f"), "of a");
@@ -174,8 +174,8 @@ final class NativeFolderRootTest {
         assertRefused(Errno.NOT_DIRECTORY, () -> root.list(created("plain")));
     }
 
-    /// Filling the disk rarely makes a write fail, because a node checks the free space first. This test instead
-    /// writes beyond the largest possible offset, which the kernel refuses on every file system.
+    /// A full disk rarely makes a write fail, because a node checks the free space first. To provoke a failed
+    /// write, this test writes beyond the largest possible offset. The kernel refuses that on every file system.
     @Test
     void writeThatTheKernelRefusesThrowsAnException() throws IOException {
         try (FileHandle file = root.createExclusive(path("f"), 0644)) {
@@ -280,7 +280,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void ownerIsSetOnlyOnTheExpectedInode() throws IOException {
+    void chownFailsIfThePathLeadsToADifferentInode() throws IOException {
         create("f", "F");
         create("g", "G");
         root.symlink(Bytes.utf8("f"), path("l"));
@@ -357,7 +357,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void filesCanBeMovedAndLinkedBetweenTwoRoots() throws IOException {
+    void filesCanBeMovedAndHardLinkedBetweenTwoFolders() throws IOException {
         try (NativeFolderRoot state = NativeFolderRoot.open(outside)) {
             state.mkdir(path("staged"), 0700);
             state.createExclusive(path("staged/1"), 0644).close();
@@ -412,7 +412,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void checkForOpenWritersSurvivesConcurrentOpens() throws Exception {
+    void concurrentOpensDoNotBreakTheDetectionOfWriters() throws Exception {
         create("f", "");
         try (FileHandle file = root.openRead(path("f"))) {
             assertThat(file.hasOpenWriters()).isFalse();

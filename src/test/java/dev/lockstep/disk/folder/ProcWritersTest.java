@@ -42,7 +42,7 @@ final class ProcWritersTest {
     }
 
     @Test
-    void sharedMappingCountsAsAWriterEvenAfterTheFileIsClosed() throws IOException {
+    void processWithASharedMmapIsAWriterEvenAfterClosingTheFile() throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
                 channel.map(FileChannel.MapMode.READ_WRITE, 0, 3, arena);

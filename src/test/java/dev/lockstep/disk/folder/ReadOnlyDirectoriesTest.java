@@ -92,7 +92,7 @@ final class ReadOnlyDirectoriesTest {
     /// The rename first makes the source directory writable, and then fails because the target directory belongs
     /// to another user. The source directory must become read-only again.
     @Test
-    void refusedRenameIntoAnotherUsersDirectoryChangesNoPermissions() throws Exception {
+    void permissionsAreUnchangedAfterADeniedRename() throws Exception {
         Assumptions.assumeTrue((int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0);
         Files.setAttribute(home.resolve("other"), "unix:uid", 0);
         asUser(root -> assertThatThrownBy(() -> root.rename(

@@ -16,8 +16,8 @@ class RenameSupportTest {
     @TempDir
     Path home;
 
-    /// Runs the check for rename support on a wrapped state directory. The wrapper refuses to rename existing
-    /// files in the given modes.
+    /// Runs [RenameSupport#of] on a simulated file system. In the modes `refused`, renaming an existing file
+    /// fails with the error `refusal`.
     private RenameSupport supportOf(Errno refusal, Set<RenameMode> refused) throws Exception {
         Path folder = Files.createDirectories(home.resolve("folder"));
         Path state = Files.createDirectories(home.resolve("state"));

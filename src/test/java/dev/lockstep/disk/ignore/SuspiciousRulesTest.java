@@ -134,7 +134,7 @@ class SuspiciousRulesTest {
     }
 
     @Test
-    void twoNamesOnOneLineAreReportedIfTheFilesExist() throws Exception {
+    void lineThatNamesTwoExistingDirectoriesCausesAWarning() throws Exception {
         make("build/", "dist/");
         assertThat(doubts("build dist\n"))
                 .singleElement()
@@ -171,7 +171,7 @@ class SuspiciousRulesTest {
     }
 
     @Test
-    void warningIsTentativeIfTheSearchTimesOut() throws Exception {
+    void warningSaysMayMatchNothingIfTheFolderSearchTimesOut() throws Exception {
         for (int i = 0; i < 1000; i++) {
             make("f" + i);
         }
@@ -196,7 +196,7 @@ class SuspiciousRulesTest {
     }
 
     @Test
-    void trailingNoBreakSpaceInARuleCanMatchLiterally() {
+    void ruleEndingInANonBreakingSpaceMatchesANameWithThatSpace() {
         assertThat(IgnoreRules.parse(Bytes.utf8("draft\u00a0\n")).isIgnored(RelativePath.of("draft\u00a0"), false))
                 .isTrue();
     }

@@ -72,7 +72,8 @@ public final class MemoryIndexStore implements IndexStore {
     @Override
     public void close() {}
 
-    /// Returns a scope for temporary collections that spill into an in-memory store.
+    /// Returns a workspace scope for tests. Its temporary collections overflow into memory instead of a database
+    /// on disk.
     public static Workspace.Scope scope() {
         return new Workspace(new MemoryIndexStore()).scope();
     }

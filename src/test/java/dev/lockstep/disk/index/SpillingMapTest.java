@@ -55,7 +55,7 @@ final class SpillingMapTest {
     }
 
     @Test
-    void setUsesDiskStorageOnlyAfterExceedingTheMemoryLimit() {
+    void spillingSetWritesToDiskOnlyAboveTheMemoryLimit() {
         MemoryIndexStore store = new MemoryIndexStore();
         SpillingSet<EntryId> set = new Workspace(store).set(Codec.ENTRY, MEMORY_MAX);
         List<EntryId> ids = LongStream.range(0, 1000).mapToObj(EntryId::new).toList();

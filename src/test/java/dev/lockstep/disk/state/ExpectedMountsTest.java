@@ -51,7 +51,7 @@ final class ExpectedMountsTest {
     }
 
     @Test
-    void stateOnTheRootFileSystemRequiresNoMount() throws IOException {
+    void stateDirectoryOnTheRootFileSystemRequiresNoMount() throws IOException {
         setMounted(false);
         mounts.remember(home);
         assertThat(mounts.record()).doesNotExist();
@@ -59,7 +59,7 @@ final class ExpectedMountsTest {
     }
 
     @Test
-    void diskInFstabIsRequiredUnlessMarkedNoauto() throws IOException {
+    void diskListedInFstabMustBeMountedUnlessMarkedNoauto() throws IOException {
         setMounted(false);
         String line = "/dev/sdb1\t" + escapedDisk() + "  ext4 ";
         Files.writeString(

@@ -74,9 +74,10 @@ final class RunningTimeTest {
         assertAge(ahead, DAY);
     }
 
-    /// A machine whose clock has no battery starts in 1970, and keeps that time until a time server answers.
+    /// A machine without a clock battery boots with a date in 1970. The date stays wrong until a time server
+    /// answers.
     @Test
-    void correctingASlowClockDoesNotMakeFilesAppearOlder() {
+    void correctingAClockThatWasBehindDoesNotMakeFilesAppearOlder() {
         Instant right = wallClock;
         wallClock = Instant.ofEpochSecond(60);
         pass(Duration.ofMinutes(1));

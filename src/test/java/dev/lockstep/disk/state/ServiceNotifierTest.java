@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ServiceNotifierTest {
     private static final short UNIX = 1;
     private static final int DATAGRAM = 2;
-    /// A number of messages that overflows the kernel's queue for a socket. The limit `net.unix.max_dgram_qlen`
-    /// is 10 by default, and 512 with systemd.
+    /// Enough messages to overflow the kernel's queue for a socket. The limit `net.unix.max_dgram_qlen` is 10 by
+    /// default, and 512 with systemd.
     private static final int MORE_THAN_KEPT = 2000;
 
     @TempDir

@@ -107,7 +107,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void everyStartIncrementsTheIncarnationNumber() throws Exception {
+    void startCounterIncreasesEachTimeTheNodeStarts() throws Exception {
         for (int start = 1; start <= 3; start++) {
             try (StateDirectory state = open(config("f", "s"))) {
                 assertThat(StateDirectory.hasRun(state.path())).isEqualTo(start > 1);
@@ -117,7 +117,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void incarnationNumberIsNotReusedAfterRestoringABackup() throws Exception {
+    void startCounterDoesNotRepeatAfterRestoringABackup() throws Exception {
         try (StateDirectory state = open(config("f", "s"))) {
             state.nextStart(AT_SECOND_100);
             String older = Files.readString(state.part(StateDirectory.INCARNATION));
@@ -129,7 +129,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void errorNamesTheDamagedIncarnationFile() throws Exception {
+    void errorForADamagedStartCounterFileIncludesThePath() throws Exception {
         try (StateDirectory state = open(config("f", "s"))) {
             Path file = state.part(StateDirectory.INCARNATION);
             Files.writeString(file, "seven");

@@ -23,7 +23,8 @@ public final class ConflictMark {
 
     private ConflictMark() {}
 
-    /// @param count the counter at the end of the mark; 1 omits the counter
+    /// @param count a number that distinguishes conflict copies with otherwise equal names. It is appended to the
+    ///     marker unless it is 1
     public static String of(NodeId node, Digest fingerprint, long count) {
         String digits = fingerprint.toString().substring(2, 2 + FINGERPRINT_DIGITS);
         return BEGINNING + node + " " + digits + (count == 1 ? "" : " " + count) + ")";

@@ -22,16 +22,16 @@ public final class LockFiles {
             "\\..+\\.kate-swp",
             // KiCad
             "~.+\\.kicad_[a-z]+\\.lck"));
-    /// Name patterns that indicate a lock file only for symlinks. CVS uses the same names for regular files, in
-    /// which it saves a user's edits.
+    /// Matches names that indicate a lock file only if the entry is a symlink. A regular file with such a name is
+    /// not a lock file, because CVS saves a user's edits under these names.
     private static final Pattern SYMLINKS = Pattern.compile(
             // Emacs
             "\\.#.+");
 
     private LockFiles() {}
 
-    /// Like `isOne`, but also treats any empty `*.lock` file as a lock file. A non-empty `*.lock` file is
-    /// excluded, because it may be a package manager's list of dependencies.
+    /// Returns whether the entry is a known application's lock file (see [#isOne]) or an empty `*.lock` file. A
+    /// non-empty `*.lock` file does not count, because it may be a package manager's list of dependencies.
     public static boolean isLock(Name name, Content content) {
         return isOne(name, content)
                 || (content instanceof Content.File file

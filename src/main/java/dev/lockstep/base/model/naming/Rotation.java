@@ -3,8 +3,8 @@ package dev.lockstep.base.model.naming;
 import dev.lockstep.base.model.Name;
 import java.util.regex.Pattern;
 
-/// Recognizes the renames that rotate log files. Programs that follow or ship logs depend on two properties of
-/// such a rename: the old file keeps its inode, and no other file temporarily takes the name of the log.
+/// Recognizes the renames that rotate log files. Programs that read logs continuously rely on two properties of
+/// such a rename. The renamed file keeps its inode, and no other file temporarily takes the name of the log.
 public final class Rotation {
     /// Matches a counter, or a part of a date or time.
     private static final Pattern NUMBER = Pattern.compile("[._-][0-9][0-9T:]*");

@@ -5,14 +5,14 @@ import dev.lockstep.disk.content.read.OpenContent;
 import java.io.IOException;
 import java.util.List;
 
-/// A piece of a content, produced by content-defined chunking. A chunk boundary depends only on the bytes just
+/// A piece of a file, produced by content-defined chunking. A chunk boundary depends only on the bytes just
 /// before it. Two revisions therefore have the same boundaries where their bytes are equal, even after an
 /// insertion.
 ///
 /// @param sum a checksum that is only used to compare chunks; the whole content is verified by its digest
 public record Chunk(int length, long sum) {
     public static final int LENGTH_MAX = 1 << 20;
-    /// Splits a range of a content into chunks.
+    /// Splits a byte range of a file into chunks.
     ///
     /// @param from the offset of the first chunk
     /// @param limit the approximate number of bytes to split

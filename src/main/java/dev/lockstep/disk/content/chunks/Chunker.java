@@ -11,8 +11,8 @@ import java.util.zip.CRC32C;
 /// Splits a stream of bytes into [Chunk]s with a gear hash (Xia et al., "FastCDC", 2016). Not thread-safe.
 final class Chunker {
     private static final int LENGTH_MIN = 1 << 17;
-    /// The mask that selects the 17 hash bits that define a chunk boundary. A chunk that has reached the minimum
-    /// length ends at the first offset where all these bits are zero. On average, that is one in 2^17 offsets.
+    /// The mask that selects the 17 hash bits that define a chunk boundary. Once a chunk has its minimum length,
+    /// the chunk ends at the first offset where all these bits are zero. On average, that is one in 2^17 offsets.
     private static final long ENDS = -1L << (Long.SIZE - 17);
     /// The size of the rolling window: the hash at an offset depends on this number of preceding bytes.
     private static final int WINDOW_BYTES = Long.SIZE;

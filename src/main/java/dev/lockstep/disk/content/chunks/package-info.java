@@ -1,5 +1,5 @@
 /// Splits large file contents into chunks, so that only the changed chunks of an edited file are transferred. The
-/// input is the bytes of a content, and the output is a list of chunk lengths and checksums.
+/// input is the bytes of a file, and the output is a list of chunk lengths and checksums.
 ///
 /// May use `content.read`.
 @NullMarked

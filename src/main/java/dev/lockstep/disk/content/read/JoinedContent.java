@@ -9,7 +9,8 @@ import java.security.MessageDigest;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// A content that is stored in two parts: a base content, followed by the bytes that were appended to it.
+/// The content of a file that is stored in two parts: an earlier revision (`base`), and the bytes that were
+/// appended to that revision (`added`).
 public record JoinedContent(OpenContent base, OpenContent added) implements OpenContent {
     @Override
     public long sizeBytes() {

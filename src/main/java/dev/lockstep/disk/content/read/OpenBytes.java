@@ -6,7 +6,7 @@ import dev.lockstep.disk.folder.FileHandle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// An open content whose bytes are in memory.
+/// An [OpenContent] that reads the file data from memory.
 public record OpenBytes(Digest digest, Bytes content) implements OpenContent {
     @Override
     public long sizeBytes() {

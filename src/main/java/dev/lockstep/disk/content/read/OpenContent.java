@@ -24,7 +24,7 @@ public interface OpenContent extends AutoCloseable {
     /// @throws IOException if the file no longer holds this content
     void read(ByteBuffer target, long offset) throws IOException;
 
-    /// Receives the bytes of a content sequentially.
+    /// Receives the bytes of a file sequentially.
     @FunctionalInterface
     interface Sink {
         void write(ByteBuffer bytes) throws IOException;
@@ -40,7 +40,8 @@ public interface OpenContent extends AutoCloseable {
         }
     }
 
-    /// Returns whether this content begins with the content `other`. Reads and hashes that many bytes.
+    /// Returns whether this file data begins with the bytes of `other`. To find out, this method hashes as many
+    /// bytes as `other` has.
     default boolean beginsWith(Content.File other) throws IOException {
         if (other.sizeBytes() > sizeBytes()) {
             return false;
@@ -65,7 +66,7 @@ public interface OpenContent extends AutoCloseable {
     /// @throws IOException if the file no longer holds this content
     Digest digest() throws IOException;
 
-    /// Returns whether `file` could be a copy of this content that was left incomplete by a power loss (a torn
+    /// Returns whether `file` could be an incomplete copy of this content, as a power loss leaves it (a torn
     /// write). Such a file is not longer than the content, and each of its bytes is either correct or zero.
     default boolean isTornIn(FileHandle file) throws IOException {
         long sizeBytes = file.stamp().sizeBytes();

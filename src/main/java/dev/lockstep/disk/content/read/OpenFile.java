@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// An open content whose bytes are in a file.
+/// An [OpenContent] that reads the data from an open file.
 public final class OpenFile implements OpenContent {
     /// The buffer size for sending. It is small, because the buffer stays in memory while a slow client reads.
     private static final int SEND_BYTES = 32 << 10;
@@ -74,9 +74,9 @@ public final class OpenFile implements OpenContent {
         }
     }
 
-    /// Prepares this content for sending to a client. The file may grow or be renamed during the transfer.
-    /// [#read(long, long, Sink)] then verifies the digest before it delivers the last bytes, in two cases: if the
-    /// file has changed, or if the whole content is read and has not been verified yet.
+    /// Prepares this file for sending to a client. The file may grow or be renamed during the transfer. If the
+    /// file has changed, [#read(long, long, Sink)] verifies the digest before it delivers the last bytes. That
+    /// method also verifies the digest if it reads the whole content and the content has not been verified yet.
     ///
     /// @param verifies whether to verify the digest during this call as well
     /// @return this object. If the file does not match the content, closes the file and returns null

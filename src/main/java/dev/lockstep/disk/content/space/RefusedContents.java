@@ -35,8 +35,8 @@ public final class RefusedContents {
         this.clock = clock;
     }
 
-    /// Checks whether this content may be retried after a failed write. A retry is allowed once the backoff delay
-    /// has passed, or if the clock was set back.
+    /// Checks whether this node may try again to write a file whose last write failed. A retry is allowed once
+    /// the backoff delay has passed, or if the clock was set back.
     ///
     /// @throws WriteRefused if the delay has not passed yet
     public synchronized void requireDue(Digest content) throws WriteRefused {
@@ -47,7 +47,8 @@ public final class RefusedContents {
         }
     }
 
-    /// Runs a write operation for a content, and starts or extends the backoff if the operation fails.
+    /// Runs an operation that writes file data. If the operation fails, starts or lengthens the delay before the
+    /// next retry.
     ///
     /// @param content the content that is written, or null if its digest is not known yet
     public <T> T write(Content.@Nullable File content, Writing<T> writing) throws IOException {

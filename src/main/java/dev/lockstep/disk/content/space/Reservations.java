@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// called the "spare space". The Raft log and the databases on the same disk need that margin. Thread-safe.
 public final class Reservations {
     private static final long SPARE_BYTES_MAX = 64L << 20;
-    /// On a small disk, the safety margin of free space is the disk size divided by this number.
+    /// On a small disk, the space that must stay free is the disk size divided by this number.
     private static final long SPARE_PART = 16;
 
     private static final long SPARE_FILES = 64;
-    /// The minimum number of bytes by which an exhausted reservation is extended.
+    /// When a reservation is used up, it is extended by at least this number of bytes.
     private static final long STEP_BYTES = 1 << 20;
 
     private static final int UNDERRATED_MAX = 1024;
@@ -28,8 +28,8 @@ public final class Reservations {
     private volatile AvailableSpace.Reclaimer maker = NO_PRUNING;
     /// The number of bytes that are reserved but not written yet.
     private final AtomicLong promisedBytes = new AtomicLong();
-    /// The number of bytes to reserve when the download of a sparse file is retried. A file is listed here if it
-    /// needed more disk space than the sender had reported.
+    /// Maps the digest of a sparse file to the number of bytes to reserve when its download is retried. The map
+    /// only has files that needed more disk space than the sender had reported.
     private final Map<Digest, Long> underrated = new ConcurrentHashMap<>();
 
     /// Supplies the disk space that a sparse file really needs. This callback is only used if the file's full
@@ -65,8 +65,8 @@ public final class Reservations {
         return space.bytes() < spareBytes(space) / 2 || space.files() < SPARE_FILES / 2;
     }
 
-    /// Returns a new, empty reservation. If the disk is too full to extend the reservation, old versions are
-    /// pruned. Pruning blocks, so the control loop must not use such a reservation.
+    /// Returns a new, empty reservation of disk space. If the disk is too full when the reservation is extended,
+    /// old file versions are pruned. Pruning blocks, so the node's control loop must not use such a reservation.
     public Reservation pruning() {
         return new Reservation(maker, true);
     }
@@ -82,7 +82,7 @@ public final class Reservations {
         return new Reservation(NO_PRUNING, false);
     }
 
-    /// The disk space that is reserved for one content. Not thread-safe.
+    /// The disk space that is reserved for one file. Not thread-safe.
     public final class Reservation implements AutoCloseable {
         private final AvailableSpace.Reclaimer reclaimer;
         private final boolean isChecked;
@@ -94,7 +94,7 @@ public final class Reservations {
             this.reclaimer = reclaimer;
         }
 
-        /// Reserves the disk space for a content.
+        /// Reserves the disk space for the content of a file.
         ///
         /// @param presentBytes the number of bytes that are already on the disk, and need no reservation
         /// @throws InsufficientSpace if the content does not fit
@@ -121,8 +121,8 @@ public final class Reservations {
             return this;
         }
 
-        /// Reserves the bytes if they fit. They are added to `promisedBytes` before the free space is read, so
-        /// that two threads never rely on the same free space.
+        /// Reserves the bytes if they fit. This method first adds the bytes to `promisedBytes`, and then
+        /// reads the free space. Two threads can therefore never reserve the same space.
         ///
         /// @return null if the bytes were reserved, or else the exception to throw
         private @Nullable InsufficientSpace lack(long bytes) throws IOException {
@@ -161,7 +161,7 @@ public final class Reservations {
             return reclaimer.reclaimSpace(bytes);
         }
 
-        /// Records that the reservation for a content was too small. The next attempt will reserve twice the
+        /// Records that the reservation for a file was too small. The next attempt will reserve twice the
         /// space that this attempt has used.
         public void markTooSmall(Digest content) {
             if (underrated.size() >= UNDERRATED_MAX) {

@@ -34,8 +34,8 @@ public sealed class WriteRefused extends IOException permits InsufficientSpace {
             if (cause instanceof WriteRefused) {
                 return Optional.of(message);
             }
-            // A peer that runs release 1.0.0 reports no disk error except a full disk. That report has to be
-            // found in the error text.
+            // A peer that runs release 1.0.0 reports only one kind of disk error, a full disk, and only as
+            // part of the error text. Search the text for it.
             int from = message.indexOf(Errno.NO_SPACE.text());
             reason = from < 0 ? reason : Optional.of(message.substring(from));
         }

@@ -1,5 +1,5 @@
 /// Reserves disk space for file contents before they are written, and reports writes that fail. The inputs are
-/// the size of a content and the errors of the disk. The output is either a reservation or a `WriteRefused`
+/// the size of a file and the errors of the disk. The output is either a reservation or a `WriteRefused`
 /// exception.
 ///
 /// May use `folder`, `folder.metadata` and `linux`.

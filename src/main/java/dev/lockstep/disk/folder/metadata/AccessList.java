@@ -195,10 +195,10 @@ public final class AccessList {
         return permissions(OWNER) << 6 | group << 3 | others;
     }
 
-    /// Returns this ACL, updated with a mode that was replicated separately. If the mode differs from
-    /// [#modeAlone], somebody ran `chmod` on a node without ACL support. The changed bits then replace the
-    /// permissions of the group and of "others". Changed group bits also become the mask, which limits the named
-    /// users and groups.
+    /// Returns this ACL, adjusted to the replicated permission bits `mode`. Normally `mode` equals [#modeAlone],
+    /// and nothing changes. A difference means that somebody ran `chmod` on a node without ACL support. The
+    /// changed bits then replace the corresponding permissions in the ACL. Changed group bits also become the
+    /// mask, which limits the named users and groups.
     public AccessList under(int mode) {
         AccessList list = new AccessList();
         list.rules.putAll(rules);
@@ -247,7 +247,7 @@ public final class AccessList {
         return list;
     }
 
-    /// Returns this local ACL, extended by the replicated entries that this node was unable to set.
+    /// Returns this local ACL, plus the entries of the replicated ACL that this node could not set on its disk.
     ///
     /// @param agreed the replicated ACL
     /// @param left the replicated entries that this node was able to set, with names instead of ids

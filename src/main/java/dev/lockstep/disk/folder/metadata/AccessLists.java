@@ -62,7 +62,8 @@ public record AccessLists(AccessList access, AccessList defaults) {
         return new AccessLists(access.translated(translation), defaults.translated(translation));
     }
 
-    /// Adds to both lists the replicated entries that this node was unable to set. See [AccessList#completed].
+    /// Adds to both local ACLs the replicated entries that this node could not set on its disk. See
+    /// [AccessList#completed].
     public AccessLists completed(AccessLists agreed, AccessLists left) {
         return new AccessLists(
                 access.completed(agreed.access, left.access), defaults.completed(agreed.defaults, left.defaults));
@@ -75,7 +76,8 @@ public record AccessLists(AccessList access, AccessList defaults) {
 
     // --- encoding in the replicated group field ---
 
-    /// Extracts the name of the group from a replicated group field, without the lists that may follow it.
+    /// Extracts the group name from the `group` field of the replicated attributes. ACLs may follow the name in
+    /// that field, and are left out.
     public static String groupIn(String replicated) {
         int comma = replicated.indexOf(',');
         boolean isFollowed = comma >= 0
@@ -85,14 +87,14 @@ public record AccessLists(AccessList access, AccessList defaults) {
         return isFollowed ? replicated.substring(0, comma) : replicated;
     }
 
-    /// Extracts the lists that follow the name of the group in a replicated group field.
+    /// Extracts the ACLs from the `group` field of the replicated attributes, where they follow the group name.
     public static AccessLists in(String replicated) {
         int end = groupIn(replicated).length();
         return end == replicated.length() ? NONE : parse(replicated.substring(end + 1));
     }
 
-    /// Returns the replicated group field: the name of the group, followed by these lists. Returns only the name
-    /// if the lists are empty or too long, or if a user or group name contains a comma.
+    /// Builds the `group` field of the replicated attributes: the group name, followed by these ACLs. Returns
+    /// only the name if the lists are empty or too long, or if a user or group name contains a comma.
     public String behind(String group) {
         String replicated = isEmpty() ? group : group + "," + this;
         return Attributes.isName(replicated) && in(replicated).equals(this) ? replicated : group;

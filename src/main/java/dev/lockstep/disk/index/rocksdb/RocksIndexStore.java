@@ -37,7 +37,8 @@ public final class RocksIndexStore implements IndexStore {
     private static final long CACHE_BYTES = 8 << 20;
     private static final long WRITE_BUFFER_BYTES = 8 << 20;
     private static final int BLOOM_BITS = 10;
-    /// The maximum number of records that an iterator steps over before it seeks to the next key instead.
+    /// To reach a key, an iterator first steps through at most this number of records. If the key is further
+    /// away, the iterator seeks to it.
     private static final int NEXT_MAX = 8;
 
     /// An upper bound on the length of a key.

@@ -57,9 +57,9 @@ final class AccessListsTest {
         assertThat(AccessList.decode(list.encode())).hasToString("u::rw,u:-1:r,g::rw,m::rw,o::r");
     }
 
-    /// Without ACLs, the mode must not grant any user or group more than the list and its mask allowed.
+    /// On a file system without ACLs, the permission bits must not give anybody more access than the ACL did.
     @Test
-    void modeUsedWithoutAclSupportGrantsNoExtraAccess() {
+    void replacingAnAclWithPermissionBitsGrantsNoExtraAccess() {
         Map<String, Integer> modes = Map.of(
                 PAYROLL,
                 0600,
@@ -102,7 +102,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void localAclChangePreservesEntriesThatCouldNotBeSetLocally() {
+    void editingAnAclPreservesEntriesForUsersUnknownOnThisNode() {
         AccessList agreed = AccessLists.parse("u::rw,u:games:r,u:stranger:rw,g::-,m::rw,o::-")
                 .access();
         AccessList left = AccessLists.parse("u::rw,u:games:r,g::-,m::rw,o::-").access();

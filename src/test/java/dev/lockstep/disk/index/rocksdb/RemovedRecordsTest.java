@@ -21,7 +21,7 @@ final class RemovedRecordsTest {
     private Path home;
 
     @Test
-    void prefixScanDoesNotVisitRemovedRecordsOutsideThePrefix() throws Exception {
+    void prefixScanDoesNotReadTombstonesOutsideThePrefix() throws Exception {
         try (RocksIndexStore store = RocksIndexStore.open(home.resolve("index"));
                 RocksDB counting = RocksDB.open(home.resolve("other").toString())) {
             for (int i = 0; i < RECORDS; i++) {
