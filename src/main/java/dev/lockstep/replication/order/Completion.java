@@ -42,20 +42,20 @@ public record Completion(long timeNanos, long sequence, int depth, long number) 
         return new Completion(0, revision.logIndex(), 0, revision.position());
     }
 
-    /// For a change that a directory listing has found, returns a copy of this position that includes the event
-    /// that caused the listing.
+    /// Returns a copy of this position with the sequence number of an inotify event. Use it for a change that was
+    /// found by listing a directory.
     ///
-    /// @param hint the sequence number of that event
+    /// @param hint the sequence number of the event that caused the listing
     public Completion foundBy(long hint) {
         return new Completion(timeNanos, hint, depth, number);
     }
 
-    /// Returns a position before this event, but after all earlier events.
+    /// Returns a position just before the inotify event at this position, but after all earlier events.
     public Completion justBefore() {
         return new Completion(timeNanos, sequence, depth, number - 1);
     }
 
-    /// Returns a position after this event, but before all later events.
+    /// Returns a position just after the inotify event at this position, but before all later events.
     public Completion justAfter() {
         return new Completion(timeNanos, sequence, depth, number + 1);
     }
@@ -68,8 +68,9 @@ public record Completion(long timeNanos, long sequence, int depth, long number) 
         return compareTo(other) < 0;
     }
 
-    /// Returns whether this change may have been completed before the other change. A change that a directory
-    /// listing has found has no exact position. It may be as early as the event that caused the listing.
+    /// Returns whether this change may have been completed before the other change. If a change was found by
+    /// listing a directory, its exact position is unknown. The change may be as old as the inotify event that
+    /// caused the listing.
     boolean mayPrecede(Completion other) {
         return other.isListed()
                 || sequence < other.sequence

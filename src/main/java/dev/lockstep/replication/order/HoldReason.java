@@ -77,9 +77,9 @@ public enum HoldReason {
     LATER_FILES(Effect.NONE, "is a symlink and waits for files below its target"),
 
     /// The change is a deletion in an ordered directory, and later changes in that directory are not loaded into
-    /// memory yet. One of those changes may replace a version that was committed before the deletion. The
-    /// deletion therefore waits until all pending files are written to the folder. Other changes do not wait for
-    /// the deletion.
+    /// memory yet. One of those changes may supersede a file version that has to be written before the deletion.
+    /// The deletion therefore waits until all pending files are written to the folder. Other changes do not wait
+    /// for the deletion.
     DELETED_LAST(Effect.NONE, "will be deleted after the node has written all pending files to the folder"),
 
     // --- both directions ---
@@ -91,9 +91,10 @@ public enum HoldReason {
     /// directory, a free name or a complete scan. The change waits for a later plan. If later plans have no step
     /// for the change either, the reason becomes [#STUCK].
     NOT_PLANNED(Effect.DELAYS, "waits for its parent directory, for a free name or for the end of a scan"),
-    /// No reconciliation plan has had a step for the change for 10 s although the scan is complete, or no such
-    /// plan is expected any more (see [UnplannedChanges]). Later changes stop waiting for this change, so that
-    /// one file cannot block the folder. The change still proceeds if a later plan has a step for it.
+    /// The change seems to be stuck. Either reconciliation has produced no step for it for 10 s although the scan
+    /// is complete, or no later plan is expected to have such a step (see [UnplannedChanges]). Later changes stop
+    /// waiting for this change, so that one file cannot block the folder. The change still proceeds if a later
+    /// plan does have a step for it.
     STUCK(Effect.NONE, "waits until its directory exists or its name is free"),
 
     // --- waiting for another change ---
@@ -108,8 +109,8 @@ public enum HoldReason {
     /// level of the folder. The deletion waits until the earlier change proceeds. If the earlier change is a slow
     /// transfer, the deletion waits for at most 60 s.
     EARLIER_CHANGE(Effect.DELAYS, "will be deleted after earlier changes are replicated"),
-    /// Another change is held back that is either earlier in the same ordered directory, or in the same
-    /// [OrderPass.Batch]. This change waits without a time limit until the other change proceeds.
+    /// The change is in an ordered directory, and waits for another change that is held back. The other change is
+    /// either an earlier one in that directory, or belongs to the same [OrderPass.Batch]. There is no time limit.
     ORDERED_DIRECTORY(Effect.DELAYS, "is in an ordered directory and waits for another change in that directory");
 
     /// Describes whether later changes have to wait for a change that is held back.

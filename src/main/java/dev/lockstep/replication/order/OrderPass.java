@@ -124,8 +124,9 @@ public final class OrderPass<K> {
         return turn.change.kind() == ChangeKind.DELETION ? 2 : turn.change.kind() == ChangeKind.SYMLINK ? 1 : 0;
     }
 
-    /// Sorts each symlink behind any file that may have had an earlier, skipped version before the symlink was
-    /// created. Then sorts each deletion behind such files and symlinks in the same way.
+    /// Moves symlinks and deletions to a later position if a file was saved both before and after them. The first
+    /// version of such a file was skipped, so the symlink or deletion has to wait for the later version. Symlinks
+    /// are moved first, because a deletion waits for symlinks in the same way.
     private static <K> void moveBehindSubstitutes(List<Turn<K>> all, Predicate<Turn<K>> isMovable) {
         int rankMax = all.stream().mapToInt(OrderPass::rank).max().orElse(0);
         for (int rank = 1; rank <= rankMax; rank++) {
@@ -146,8 +147,9 @@ public final class OrderPass<K> {
         }
     }
 
-    /// Sorts each change in `moved` behind every change in `substitutes` whose first skipped version may be older
-    /// than the moved change. Both lists are sorted first, so that one sweep is enough.
+    /// Moves each change in `moved` behind the changes in `substitutes` that it may depend on. These are the
+    /// changes whose first, skipped version may be older than the moved change. Both lists are sorted first, so
+    /// that one sweep is enough.
     private static <K> void moveBehind(List<Turn<K>> moved, List<Turn<K>> substitutes) {
 
         moved.sort(Comparator.comparing(turn -> turn.position, Completion.BY_EVENT));

@@ -121,7 +121,7 @@ public final class OrderRules {
     /// were saved in quick succession in order, such as a video segment and the playlist that lists it. The time
     /// limit prevents unrelated files from delaying each other for long.
     ///
-    /// The file also waits if earlier files may exist that are not known yet.
+    /// The file also waits if this node may not have discovered all earlier files yet.
     private static Optional<Hold> afterFiles(PendingChange<?> file, Predecessors earlier, long nowNanos) {
         if (isOverdue(file, nowNanos)) {
             return Optional.empty();

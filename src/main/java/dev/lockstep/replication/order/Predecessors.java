@@ -22,8 +22,8 @@ public final class Predecessors {
     private final Map<RelativePath, Obstacle> orderedDirectories = new HashMap<>();
     private final Map<Optional<NodeId>, OfOrigin> origins = new HashMap<>();
 
-    /// The held-back changes that have not been added to `at` and `atOrBelow` yet. Only symlinks need those two
-    /// maps, and symlinks are rare, so the maps are filled on demand.
+    /// The held-back changes that have not been added to the maps `at` and `atOrBelow` yet. Those maps are needed
+    /// only to order symlinks. Symlinks are rare, so the maps are filled on demand.
     private final Deque<Held> unindexed = new ArrayDeque<>();
 
     private final Map<RelativePath, Held> at = new HashMap<>();
@@ -56,9 +56,9 @@ public final class Predecessors {
 
         private final Map<RelativePath, Held> slowByTop = new HashMap<>();
 
-        /// The blocked symlink changes, keyed by the symlink's old target. Such a change may never succeed, or
-        /// only after deletions have freed disk space. It therefore delays only the deletions below the old
-        /// target, which programs are still using.
+        /// The symlink updates that are blocked, keyed by the symlink's old target. Such an update may never
+        /// succeed, or may succeed only after deletions have freed disk space. It therefore does not delay
+        /// all deletions, but only those below the old target, which programs are still using.
         private final Map<RelativePath, Held> blockedLinks = new HashMap<>();
     }
 
@@ -139,8 +139,9 @@ public final class Predecessors {
         return Optional.ofNullable(orderedDirectories.get(directory));
     }
 
-    /// Returns why an earlier file is held back, or empty if no file is. Slow files are ignored. If `file` was
-    /// saved during a bulk copy in other directories, the files of that copy are ignored too.
+    /// Returns why an earlier file is held back, or empty if no earlier file is held back. Slow files are
+    /// ignored. If `file` was saved while a bulk copy was running in other directories, the files of that bulk
+    /// copy are ignored too.
     Optional<Obstacle> anyFile(PendingChange<?> file) {
         return find(
                 file,

@@ -43,9 +43,9 @@ public final class Proposer {
     /// The delay before a retry. It is short because a new leader may be elected at any time, and a retry costs
     /// nothing while there is no leader.
     private static final long RETRY_NANOS = 50_000_000;
-    /// How long to wait for the outcome of a committed proposal after this node has applied its log index. After
-    /// this timeout the proposal is sent again. The outcome can be missing if the log entry arrived inside a Raft
-    /// snapshot.
+    /// How long to wait for the outcome of a committed proposal, once this node has applied the Raft log up to
+    /// that proposal. After this timeout the proposal is sent again. The outcome can be missing if the log entry
+    /// arrived inside a Raft snapshot.
     private static final long APPLY_PATIENCE_NANOS = 2_000_000_000;
     private static final long STALLED_NANOS = 500_000_000;
     /// How long proposals may be pending before the first warning is logged. The interval doubles with each
@@ -170,9 +170,9 @@ public final class Proposer {
         return hasSession() && !isRetrying && (window == 0 ? inFlight.size() < IN_FLIGHT_MAX : fitsIntoWindow(window));
     }
 
-    /// Returns whether another proposal may be sent over a high-latency link. Up to 1.5 congestion windows of
-    /// proposals may be unanswered. One window is not enough, because each answer may also have to wait until the
-    /// leader's log entry has crossed the link.
+    /// Returns whether another proposal may be sent over a high-latency link. The unanswered proposals may total
+    /// 1.5 times the link's congestion window, in bytes. One window is not enough, because each answer may be
+    /// delayed while the leader's log entry crosses the same link.
     private boolean fitsIntoWindow(int window) {
         long unanswered = inFlight.values().stream()
                 .filter(flight -> flight.committedAtNanos == 0)
@@ -320,8 +320,8 @@ public final class Proposer {
         if (flight == null) {
             return Consequence.NONE;
         }
-        // The receipt of a proposal that opens a session must match exactly. If there is any doubt, it is cheap
-        // to open another session.
+        // A proposal that opens a session counts as this node's own only if its id and checksum match
+        // exactly. If there is any doubt, it is cheap to open another session.
         if (state == State.OPENING ? !flight.receipt.equals(answered) : !flight.receipt.matches(answered)) {
             return loseSession();
         }

@@ -155,12 +155,12 @@ public final class FolderReplica implements AutoCloseable {
             CloseOrder closed,
             Scans scans) {}
 
-    /// The parts that keep the folder index consistent with the disk after restarts, power losses and lost
-    /// events.
+    /// The parts of the control loop that keep the folder index consistent with the disk after restarts, power
+    /// losses and lost inotify events.
     private record Upkeep(
             DoubtfulFiles doubtful, Recovery recovery, Rescans rescans, FolderAge age, SyncPoints syncPoints) {}
 
-    /// The parts that propose local changes, and that receive the commits from the log.
+    /// The parts of the control loop that propose local changes and receive the commits from the Raft log.
     private record Proposing(
             LocalChangePolicy localChanges,
             OpenProposals proposals,
@@ -168,7 +168,7 @@ public final class FolderReplica implements AutoCloseable {
             ProposalGate gate,
             CommitIntake intake) {}
 
-    /// The parts that write committed changes to the folder.
+    /// The parts of the control loop that write committed changes to the folder.
     private record Placing(Steps steps, PlacementProblems problems) {}
 
     public FolderReplica(
@@ -210,9 +210,9 @@ public final class FolderReplica implements AutoCloseable {
         this.turn = turnOrder();
     }
 
-    /// Returns the parts of the control loop in the order in which each iteration runs them. This is the order of
-    /// the stages that a change passes from the disk to the Raft log. A change that does not have to wait can
-    /// therefore pass several stages in one iteration.
+    /// Returns the parts of the control loop in the order in which each iteration runs them. The order follows
+    /// the route of a change from the disk to the Raft log. A change that does not have to wait can therefore go
+    /// through several parts in one iteration.
     private List<TurnTaker> turnOrder() {
         LongSupplier clock = scheduling.clock();
         OpenProposals proposals = proposing.proposals();
@@ -221,11 +221,12 @@ public final class FolderReplica implements AutoCloseable {
                 // OwnerSwitch corrects the owners of new files that are already scanned, so it has to run before
                 // those files are proposed.
                 new OwnerSwitch(trees.disk().owners(), trees.index(), trees.observation()),
-                // The scan updates the observed state of the folder. Planning, barriers and sync points read that
-                // state.
+                // The scan updates this node's view of the files on disk. Planning, LocalBarriers and
+                // SyncPoints use that view, so they run later.
                 scanning,
-                // Recovery cleans up newly discovered disks before anything is written to them. The rescans check
-                // whether the scan has finished or has halted deletions.
+                // Recovery cleans up newly discovered disks before anything is written to them. Rescans runs
+                // after the scan, because it checks whether the scan has finished and whether deletions were
+                // halted.
                 upkeep.recovery(),
                 upkeep.rescans(),
                 // The next two parts can request a reconciliation plan, so they run before Planning.
@@ -233,18 +234,18 @@ public final class FolderReplica implements AutoCloseable {
                 gate,
                 // Planning writes committed changes to the folder, and queues local changes to be proposed.
                 new Planning(trees, proposing.intake(), upkeep.recovery(), proposals, gate, placing.steps(), clock),
-                // Planning has changed the backlog. The window can now load more entries into memory, or move
-                // excess entries to disk.
+                // Planning has changed the backlog of out-of-sync entries. BacklogWindow can now load more of
+                // those entries into memory, or move excess entries to disk.
                 window,
                 // The changes that Planning has queued are sent in the same iteration, if the proposer has
                 // capacity.
                 proposals,
-                // Barriers and sync points only check how far replication has got, so they run after the parts
-                // that do the work.
+                // LocalBarriers and SyncPoints only check how far replication has progressed, so they run
+                // after the parts that do the work.
                 barriers,
                 upkeep.syncPoints(),
-                // Steps computes the time of the next retry. It runs late so that it sees the writes that failed
-                // in this iteration.
+                // The Steps object computes the time of the next retry. It runs late so that it sees the
+                // writes that failed in this iteration.
                 placing.steps(),
                 // The last two parts retry failed reverts and send the history records of reverted files. The
                 // other parts see the results only in a later iteration, so the position of these two does not
@@ -522,8 +523,7 @@ public final class FolderReplica implements AutoCloseable {
     ///
     /// @param paths the paths that the change affects
     /// @param change a change that is based on revisions in the catalog
-    /// @param content the file content, if it is sent inside the proposal. A larger content needs a [#lease]
-    ///     first
+    /// @param content the file content, if it is sent inside the proposal. For a larger file, call [#lease] first
     /// @param person the user who requested the change, for the journal; empty if unknown
     /// @return completes with the outcome. The result is empty if the change was not made, for example because
     ///     one of the paths has an undecided local change, or because the lease has expired
@@ -555,7 +555,8 @@ public final class FolderReplica implements AutoCloseable {
         return barrier(RelativePath.ROOT, rescan);
     }
 
-    /// Like [#barrier(boolean)], but waits only for changes to a path, to its descendants and to its ancestors.
+    /// Waits until earlier local changes are committed, like [#barrier(boolean)]. Only changes to the path `top`,
+    /// to its descendants and to its ancestors are considered.
     public CompletableFuture<Void> barrier(RelativePath top, boolean rescan) {
         return ask(passed -> first.afterBegin(() -> addBarrier(new Subtree(top), rescan, passed)));
     }
@@ -583,14 +584,14 @@ public final class FolderReplica implements AutoCloseable {
         return ask(answer -> answer.complete(barriers.skipped(new Subtree(top))));
     }
 
-    /// Waits until the folder has all commits up to `logIndex` that affect a path, its descendants or its
-    /// ancestors. Unlike [#placed], this also waits for entries that this node currently cannot write to the
-    /// folder.
+    /// Waits until every commit up to `logIndex` that affects the path `top` is written to the folder. Commits to
+    /// descendants and ancestors of `top` count too. Unlike [#placed], this method also waits for entries that
+    /// this node currently cannot write.
     public CompletableFuture<Void> arrived(RelativePath top, long logIndex) {
         return ask(arrived -> barriers.addArrival(new Subtree(top), logIndex, arrived));
     }
 
-    /// Returns the entries that [#arrived] would currently wait for.
+    /// Returns the paths whose committed changes are not in the folder yet, and that [#arrived] would wait for.
     public CompletableFuture<AwaitedPaths> unplaced(RelativePath top, long logIndex) {
         return ask(answer -> answer.complete(barriers.unplaced(new Subtree(top), logIndex)));
     }
@@ -603,15 +604,16 @@ public final class FolderReplica implements AutoCloseable {
         return ask(placed -> barriers.addPlaced(logIndex, entries, placed));
     }
 
-    /// Returns whether [#placed] would complete immediately if it were called for all entries.
+    /// Returns whether the folder already has every commit up to `logIndex`, except for entries that this node
+    /// cannot write. This is the condition that [#placed] waits for.
     public CompletableFuture<Boolean> hasPlaced(long logIndex) {
         return ask(answer -> answer.complete(barriers.passableIndex() >= logIndex));
     }
 
     /// Requests a sync point, which is a checkpoint that allows the Raft log to be truncated.
     ///
-    /// @return completes once the contents of all commits up to `logIndex` are durable on this node outside the
-    ///     log
+    /// @return completes once the file contents of all commits up to `logIndex` are durable on this node outside
+    ///     the Raft log
     public CompletableFuture<Void> syncPoint(long logIndex) {
         return upkeep.syncPoints().request(logIndex);
     }

@@ -24,7 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Implements the waits of `verify.Barrier` (used by `lockstep sync`) that involve only this node.
+/// Implements the local waits of `lockstep sync`. `verify.Barrier` uses this class for the waits that involve no
+/// other node.
 ///
 /// A caller waits either until earlier changes in this folder are committed, or until this folder has the commits
 /// up to a log index. Both kinds of wait can be limited to a [Subtree]. Only the control loop uses this class.
@@ -51,11 +52,11 @@ final class LocalBarriers implements TurnTaker {
         private final Subtree subtree;
         private final long sequence;
         private final CompletableFuture<Void> passed;
-        /// The files whose changes are not committed yet. Null until the scan has compared every path that had an
-        /// event before this barrier was added.
+        /// The files whose changes are not committed yet. Null until the changes that were reported before
+        /// this wait began have all been scanned.
         private @Nullable Set<Inode> differing;
 
-        /// The value of [Steps#replacedDirectories] at the time when `differing` was collected.
+        /// The value of the counter [Steps#replacedDirectories] when the files in `differing` were collected.
         private long replacedDirectories;
 
         private Waiting(Subtree subtree, long sequence, CompletableFuture<Void> passed) {
@@ -69,8 +70,8 @@ final class LocalBarriers implements TurnTaker {
         private final Subtree subtree;
         private final long logIndex;
         private final CompletableFuture<Void> arrived;
-        /// The entries that still have to be written to the folder. Null until the commits up to `logIndex` are
-        /// all known.
+        /// The entries that still have to be written to the folder. Null until the control loop knows all
+        /// commits up to `logIndex`.
         private @Nullable Set<EntryId> left;
 
         private Arriving(Subtree subtree, long logIndex, CompletableFuture<Void> arrived) {
@@ -99,8 +100,8 @@ final class LocalBarriers implements TurnTaker {
 
     /// Starts waiting for the local changes in a subtree to be committed.
     ///
-    /// @param passed completes when every path that has had an event is scanned, and the cluster has accepted or
-    ///     rejected its change
+    /// @param passed completes when all reported changes are scanned, and the cluster has accepted or rejected
+    ///     each of them
     void add(Subtree subtree, CompletableFuture<Void> passed) {
         waiting.add(new Waiting(subtree, scans.lastSequence(), passed));
     }
@@ -170,7 +171,8 @@ final class LocalBarriers implements TurnTaker {
             return false;
         }
         if (one.left == null && backlog.deferred().placedIndex() < one.logIndex) {
-            // Some pending entries are stored on disk without their paths, so any of them may be in the subtree.
+            // Some pending entries did not fit into memory. Their paths are unknown here, so any of them may
+            // be in the subtree.
             return false;
         }
         if (one.left == null) {
@@ -204,8 +206,8 @@ final class LocalBarriers implements TurnTaker {
                 .toList();
     }
 
-    /// Returns whether a barrier can ignore the file, either because the file has no uncommitted change or
-    /// because its change is halted.
+    /// Returns whether `lockstep sync` does not have to wait for the file. That is the case if the file has no
+    /// uncommitted change, or if replication of the change is halted.
     private boolean needsNoWait(Inode file) {
         return isHalted(file)
                 || !(observation.isDiffering(file) || proposals.files().contains(file));

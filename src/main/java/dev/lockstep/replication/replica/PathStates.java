@@ -116,8 +116,8 @@ record PathStates(FolderTrees trees, Scans scans, ProposalGate gate, PlacingOrde
                         .filter(_ -> isLacking(id)));
     }
 
-    /// Returns whether the folder lacks the entry's current content or name. Being in the backlog does not prove
-    /// this, because an entry leaves the backlog only one reconciliation plan after it was written.
+    /// Returns whether the folder lacks the entry's current content or name. It is not enough to check the
+    /// backlog of out-of-sync entries, because a written entry stays there until reconciliation runs again.
     private boolean isLacking(EntryId id) {
         Entry entry = trees.catalog().<@Nullable Entry>read(view -> view.entry(id));
         IndexRecord record = trees.index().main(id);

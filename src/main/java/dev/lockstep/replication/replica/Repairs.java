@@ -111,8 +111,8 @@ public final class Repairs {
         });
     }
 
-    /// Reverts the cluster to the state of this folder, which was restored from an older backup. An administrator
-    /// requests this with `lockstep resume --rollback`.
+    /// Reverts the files on all nodes to match this folder, after the folder was restored from an older backup.
+    /// An administrator requests this with `lockstep resume --rollback`.
     public void rollBack() {
         loop.execute(older::accept);
         resumeDeletions();

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// @param unsupported paths that are never replicated
 /// @param ownersUnset a message about the users and groups that this node could not set; empty if there are none
 /// @param deletionsHalted the reason why deletions are not proposed; null if they are proposed
-/// @param missing the number of missing entries, if they are the reason for the halt; otherwise 0
-/// @param isOlder whether the reason for the halt is a disk that is older than the folder index, such as a
-///     restored backup. In that case no change at all is proposed
+/// @param missing the number of missing entries, if deletions are halted because of them; otherwise 0
+/// @param isOlder whether deletions are halted because a disk is older than the folder index, for example after a
+///     backup was restored. In that case no change at all is proposed
 /// @param isFirstScanDone whether the whole folder has been scanned since the node started
 public record ReplicaStatus(
         long handledIndex,

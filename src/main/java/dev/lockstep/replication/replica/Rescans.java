@@ -66,11 +66,12 @@ final class Rescans implements TurnTaker {
             findDifferences();
             scans.folder();
         } else {
-            // After a power loss, compare the index with the catalog before scanning. The comparison marks files
-            // as missing, and the scan needs those marks.
+            // After a power loss, compare the index with the catalog before scanning. The comparison also
+            // finds files that were replaced by other files, and marks them as missing. The scan needs those
+            // marks.
             continueComparison(new Differences(catalog, index, true), scans::folder);
-            // Recovery may give a directory a new index record. A scan cannot reach the children of the old index
-            // record, so compare with the catalog again to find them.
+            // Recovery may replace a directory's index record. A scan cannot find the files that are indexed
+            // under the old record, so compare the index with the catalog again to find them.
             recovery.whenDone(this::compareWithCatalog);
         }
     }
@@ -80,7 +81,7 @@ final class Rescans implements TurnTaker {
         findDifferences();
     }
 
-    /// Starts a comparison of the folder index with the catalog. The comparison must already have been announced,
+    /// Starts a comparison of the folder index with the catalog. The backlog must already expect this comparison,
     /// see [Backlog#expectComparison].
     void findDifferences() {
         continueComparison(new Differences(catalog, index, false), () -> {});

@@ -20,9 +20,9 @@ import dev.lockstep.replication.scan.observed.Subtree;
 /// proposed before the scan has ended. If that does not help either, this class raises its limit so that the scan
 /// continues.
 final class Scanning implements TurnTaker {
-    /// The paused scan is considered stalled after this many reconciliation plans without progress. One plan is
-    /// not enough, because a plan may only prepare the next plan. A limit is needed, because commits from other
-    /// nodes can trigger plans indefinitely.
+    /// The paused scan counts as stalled once reconciliation has run this many times without letting the scan
+    /// continue. One run is not enough, because a run may only prepare the next run. The number is limited
+    /// because commits from other nodes can trigger new runs indefinitely.
     private static final int PLANS_AWAITED_MAX = 4;
 
     private final Hints hints;
@@ -36,7 +36,7 @@ final class Scanning implements TurnTaker {
     private final int changesMax;
     /// The scan pauses while more than this number of detected changes are in memory.
     private int limit;
-    /// The value of [Backlog#plans] when the scan was last able to make progress.
+    /// The number of reconciliation plans that had been computed when the scan last made progress.
     private long plansBefore;
 
     Scanning(

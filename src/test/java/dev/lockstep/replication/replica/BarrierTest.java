@@ -42,7 +42,7 @@ final class BarrierTest {
     }
 
     @Test
-    void barrierCompletesOnlyAfterEarlierChangesAreCommitted() throws Exception {
+    void syncCompletesOnlyAfterEarlierChangesAreCommitted() throws Exception {
         CompletableFuture<Void> held = solo.holdProposals();
         int before = solo.proposals();
         Files.writeString(solo.folder.resolve("f"), "saved before the barrier");
@@ -100,7 +100,7 @@ final class BarrierTest {
                     .isEqualTo(before);
             assertThat(status.isSettled()).isFalse();
 
-            // A newer revision does not restart the wait for the open file.
+            // A newer revision of the open file must be reported too, without restarting the timeout.
             solo.peerEdits("open", "three");
             assertThat(placed(Set.of())).hasSize(1);
         }
@@ -109,8 +109,8 @@ final class BarrierTest {
         assertThat(solo.files()).containsEntry("open", "three");
     }
 
-    /// The parent directory cannot be created, so the node never even tries to write the file. The wait has to
-    /// end anyway.
+    /// The parent directory cannot be created, so the node never even tries to write the file. The sync has to
+    /// return anyway.
     @Test
     void syncReportsAnIncomingDirectoryThatCannotBeCreated() throws Exception {
         solo.stop();

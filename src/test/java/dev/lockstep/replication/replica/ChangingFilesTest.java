@@ -158,7 +158,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void syncOfADirectoryReportsOnlyChangingFilesInThatDirectory() throws IOException {
+    void syncOfADirectoryDoesNotReportFilesThatChangeElsewhere() throws IOException {
         start(LARGE);
         writeDuringReads();
         RelativePath directory = IMAGE.parent();
@@ -231,7 +231,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void remoteEditOfAChangingFileIsReportedAsNotWritten() throws IOException {
+    void remoteEditIsReportedAsBlockedWhileTheFileKeepsChanging() throws IOException {
         start(LARGE);
         writeDuringReads();
         awaitListed();
@@ -244,7 +244,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void changingFileDoesNotKeepARestartedNodeFromCatchingUp() throws Exception {
+    void restartedNodeCatchesUpEvenIfAFileKeepsChanging() throws Exception {
         start(LARGE);
         solo.stop();
         solo.launch();

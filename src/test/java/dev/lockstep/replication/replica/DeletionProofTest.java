@@ -227,8 +227,8 @@ class DeletionProofTest {
         awaitEntries(31);
     }
 
-    /// This simulates a scan that runs during a rename, and sees the directory under neither name. The node has
-    /// to scan again by itself, because the test requests no further scan.
+    /// This simulates a scan that runs while a directory is being renamed, and finds neither the old nor the new
+    /// name. The test requests no further scan, so the node has to scan again by itself.
     @Test
     void haltEndsAutomaticallyIfFilesWereMissingOnlyBriefly() throws Exception {
         makeFiles("d", 200);
@@ -384,7 +384,7 @@ class DeletionProofTest {
     @Test
     void deletionsDetectedDuringAnEventOverflowAreNotHalted() throws Exception {
         makeFiles("d", 200);
-        // The scan reaches this file after it has found more than 100 of the 150 deleted files missing.
+        // The scan reaches `d/f6` late. By then it has already noticed more than 100 of the 150 deletions.
         loseEventsOnceMissed("d/f6");
         solo.start();
         removeFiles("d", 150);

@@ -209,7 +209,7 @@ class DiskInFolderTest {
 
     /// The files are too large to be copied on the control loop, so a worker copies them.
     @Test
-    void largeFilesCanBeMovedToAndReplacedOnAMountedDisk() throws Exception {
+    void largeFilesOnAMountedDiskCanBeMovedAndReplaced() throws Exception {
         String first = "first ".repeat(400_000);
         String second = "second".repeat(400_000);
         Files.writeString(solo.folder.resolve("large"), first);
@@ -229,7 +229,7 @@ class DiskInFolderTest {
 
     /// This simulates a process that was killed after it had moved the old file to the disk's staging directory.
     @Test
-    void restartRecoversAnEditFromADisksStagingDirectory() throws Exception {
+    void editLeftInStagingOnAMountedDiskIsRecoveredAfterRestart() throws Exception {
         solo.stop();
         Path hidden = Files.createDirectories(media.resolve(".lockstep"));
         StagedName name = StagedName.gone(

@@ -57,8 +57,8 @@ final class FreshWritesTest {
         assertThat(solo.proposals() - before).isEqualTo(1);
     }
 
-    /// Here the node finds the empty file not only through the scan, but also when it tries to write the peer's
-    /// edit.
+    /// In this test the node sees the empty file twice: during the scan, and when it tries to write another
+    /// node's edit of the file.
     @Test
     void brieflyEmptyFileIsNotProposedDuringAConflict() throws Exception {
         solo.stop();

@@ -84,8 +84,8 @@ final class FullProposalsTest {
         assertThat(entries()).isEqualTo(3 * FILES + 4);
     }
 
-    /// Proposes a new directory on the condition that `expected` files do not exist. Each of these files has a
-    /// path of 600 directories, which makes the change large.
+    /// Proposes a new directory, with the precondition that certain files do not exist. `expected` is the number
+    /// of those files. Each of their paths is 600 directories deep, which makes the change large.
     private CompletableFuture<Optional<Outcome>> make(String name, int expected) {
         EntryPath.Ancestor step = new EntryPath.Ancestor(EntryId.ROOT, Name.of("x".repeat(Name.BYTES_MAX)));
         List<Change.Expected> absent = IntStream.range(0, expected)

@@ -118,7 +118,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void editAfterTheProgramHasClosedTheFileDoesNotConflict() throws Exception {
+    void localRewriteCausesNoConflictOnceTheFileWasClosed() throws Exception {
         try (FileChannel _ = open()) {
             peerAppends("ann\nbob\n");
         }
@@ -143,7 +143,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void syncedVersionIsMarkedUnfinishedUntilTheFileIsClosed() throws Exception {
+    void versionOfAnOpenFileIsMarkedUnfinishedUntilTheFileIsClosed() throws Exception {
         try (FileChannel program = open()) {
             write(program, 0, "dump");
             solo.replica().hint(new Hint.Dirty(LIST, Hint.Cause.MODIFIED));

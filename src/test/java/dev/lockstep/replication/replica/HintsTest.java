@@ -42,7 +42,7 @@ class HintsTest {
         }
     }
 
-    /// The scan of a new directory reads its files before their events arrive.
+    /// The scan of a new directory reads the files in it before the inotify events for those files arrive.
     @Test
     void filesScannedBeforeTheirEventsArriveAreProposedTogether() throws Exception {
         SoloFolder solo = new SoloFolder(home);

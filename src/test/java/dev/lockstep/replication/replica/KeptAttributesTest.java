@@ -32,7 +32,7 @@ final class KeptAttributesTest {
     private static final String TAG = "user.tag";
     private static final String LABEL = "security.selinux";
     private static final String WEB = "system_u:object_r:httpd_sys_content_t:s0";
-    /// A content that is too large to be sent inside a log entry.
+    /// A file content that is too large to be sent inside a Raft log entry.
     private static final String LARGE = "large".repeat(20_000);
 
     @TempDir

@@ -57,8 +57,8 @@ final class LargeChangesTest {
         assertThat(solo.conflictCopies()).isEmpty();
     }
 
-    /// The node rereads files whose contents are already committed. Those contents must not use up the memory
-    /// limit for proposals.
+    /// The files are rewritten with the same bytes, so the node reads them again but has nothing to propose.
+    /// These bytes must not count towards the memory limit for proposals.
     @Test
     void rereadingUnchangedFilesDoesNotBlockApiChanges() throws Exception {
         for (int i = 0; i < 300; i++) {

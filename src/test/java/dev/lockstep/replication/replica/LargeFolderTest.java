@@ -125,7 +125,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void symlinksWaitForTheirTargetsEvenInLargeNumbers() throws Exception {
+    void symlinksWaitForTheirTargetsEvenIfThereAreManySymlinks() throws Exception {
         solo.start();
         solo.isLogCut = true;
         IntStream.range(0, 3 * WINDOW).forEach(i -> peer.link("link" + i, "uploads"));
@@ -139,7 +139,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void unwritableFilesBlockNeitherOtherFilesNorSync() throws Exception {
+    void unwritableFilesDoNotBlockOtherFilesOrTheSyncCommand() throws Exception {
         solo.peerMakesDirectory("open");
         solo.start();
         faults.set("mkdir", Errno.NO_SPACE);
@@ -155,7 +155,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void doneMarkerWaitsForQueuedDownloadsInTheSameDirectory() throws Exception {
+    void markerFileWaitsForQueuedDownloadsInTheSameDirectory() throws Exception {
         solo.start();
         peer.withheld.add(paths.getFirst());
         paths.forEach(peer::commit);
@@ -184,7 +184,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void temporaryRecordsOfAKilledNodeAreRemovedAfterRestart() throws Exception {
+    void temporaryIndexRecordsAreRemovedAfterACrash() throws Exception {
         solo.start();
         peer.withheld.addAll(paths);
         peer.installSnapshot(paths);

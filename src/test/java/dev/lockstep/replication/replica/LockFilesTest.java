@@ -97,7 +97,7 @@ final class LockFilesTest {
     /// The cluster rejects this node's lock file while the node is down. After the restart, only the folder index
     /// shows that the proposal was sent.
     @Test
-    void losingLockFileIsReplacedEvenAfterARestart() throws Exception {
+    void rejectedLockFileIsReplacedEvenAfterARestart() throws Exception {
         CompletableFuture<Void> held = openButHold();
         solo.peerCreates(LOCK, "theirs");
         solo.stop();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class OutdatedRulesTest {
     @Test
-    void newIgnoreRuleAppliesEvenBeforeInotifyReportsTheEdit(@TempDir Path home) throws Exception {
+    void editedIgnoreRulesApplyEvenBeforeInotifyReportsTheEdit(@TempDir Path home) throws Exception {
         SoloFolder node = new SoloFolder(home);
         node.wallClock = InstantSource.offset(InstantSource.system(), Duration.ofHours(1));
         Path rules = Files.writeString(node.folder.resolve(".lockstepignore"), "old\n");

@@ -49,7 +49,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void numericOwnersSetgidAndStickyBitsAreReplicatedButNotSetuid() throws Exception {
+    void setgidAndStickyBitsOfDirectoriesAreReplicatedButSetuidIsNot() throws Exception {
         startByNumber();
         set(Files.createDirectory(at("team")), 33, 02775);
         set(Files.writeString(at("team/key"), "secret"), 0, 0600);
@@ -127,7 +127,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void setuidBitSurvivesTheSwitchToNumericOwnersButNotAChown() throws Exception {
+    void setuidBitIsClearedByChownButNotByEnablingNumericOwners() throws Exception {
         set(Files.writeString(at("tool"), "program"), 0, 04755);
         startByNumber();
         peerSets("tool", solo.entry("tool").attributes().ownedBy("+0", "+0"));
@@ -138,7 +138,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void userNameInAnOlderAclCanStillBeRemoved() throws Exception {
+    void namedAclUserCanBeRemovedAfterSwitchingToNumericOwners() throws Exception {
         Files.writeString(at("f"), "content");
         allow("f", "u::rw,u:1:r,u:33:r,g::-,m::r,o::-");
         solo.start();
@@ -171,7 +171,8 @@ final class OwnerNumbersTest {
             Files.writeString(at("tmp/key"), " and more", StandardOpenOption.APPEND);
             solo.awaitSettled();
             assertThat(agreed("tmp/key")).isEqualTo("600 +0:+0");
-            // Only the group root can be set, because the test thread is still a member of that group.
+            // The unprivileged test thread is still a member of the group `root`, so that group is the only
+            // owner that the node can set.
             assertQuiet("group 33 is not set here, user 33 is not set here, user root is not set here");
             return null;
         });

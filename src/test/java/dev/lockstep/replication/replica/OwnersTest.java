@@ -114,7 +114,7 @@ final class OwnersTest {
     }
 
     @Test
-    void remoteEditWithAnUnknownOwnerKeepsThePreviousOwner() throws Exception {
+    void fileKeepsItsOwnerIfARemoteEditNamesAnUnknownUser() throws Exception {
         assumeMayChown();
         solo.start();
         peerMakes("f", SoloFolder.file("one"), WEB, "one");
@@ -150,7 +150,7 @@ final class OwnersTest {
     }
 
     @Test
-    void statusWarnsIfRootsPrivateFileGetsAnotherOwner() throws Exception {
+    void statusWarnsIfAPrivateRootFileBecomesReadableByAnotherUser() throws Exception {
         assumeMayChown();
         give("", WEB);
         solo.start();
@@ -184,8 +184,8 @@ final class OwnersTest {
         assertThat(unset()).isEmpty();
     }
 
-    /// The id has no user name on the other node, but belongs to `www-data` on this node. The two are therefore
-    /// different users.
+    /// The owner's numeric id has no user name on the other node, but belongs to `www-data` on this node. The
+    /// same id therefore means different users on the two nodes.
     @Test
     void numericOwnerIsNotSetIfALocalUserHasThatId() throws Exception {
         assumeMayChown();

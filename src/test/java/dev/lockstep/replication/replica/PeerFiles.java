@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 /// path.
 
 final class PeerFiles implements PeerContents {
-    /// The contents that the simulated peer refuses to send.
+    /// The file contents that the simulated peer refuses to send.
     final Set<String> withheld = new HashSet<>();
 
     /// The number of spaces that follow the path in each file.
@@ -71,7 +71,7 @@ final class PeerFiles implements PeerContents {
                 solo.entryPath(path), Optional.empty(), Revision.NONE, content, new Attributes(0644, 1_000_000_000L));
     }
 
-    /// Returns the number of contents that were sent.
+    /// Returns the number of file contents that the simulated peer has sent.
     int sent() {
         return sent;
     }

@@ -68,7 +68,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void joinPreferringTheClusterRevertsLocalFilesAndKeepsCopies() throws Exception {
+    void localFilesAreBackedUpAndRevertedIfAJoinPrefersTheCluster() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.THEIRS);
 
         node.startWithLog();
@@ -83,7 +83,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void joinPreferringLocalFilesCommitsNewRevisions() throws Exception {
+    void localFilesBecomeNewRevisionsIfAJoinPrefersThem() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.OURS);
         EntryId page = node.entry("site/page").id();
 
@@ -97,7 +97,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void savingOverAFileWhoseContentIsLostCausesNoConflict() throws Exception {
+    void fileWithLostContentCanBeOverwrittenWithoutAConflict() throws Exception {
         SoloFolder node = new SoloFolder(home);
         node.start();
         Entry edited = node.peerCreates("edited", "first");
@@ -302,7 +302,8 @@ final class PrecedenceTest {
         node.contents().stage(SoloFolder.file(text).digest(), Bytes.utf8(text));
     }
 
-    /// Returns the contents of the undone versions that `lockstep log` would list for a path, newest first.
+    /// Returns the text of each reverted version of a file, newest first. `lockstep log` lists these versions as
+    /// undone.
     private static List<String> versions(SoloFolder node, String path) throws IOException {
         List<String> texts = new ArrayList<>();
         for (HistoryRecord line :
@@ -342,7 +343,7 @@ final class PrecedenceTest {
         return paths.get(random.nextInt(paths.size()));
     }
 
-    /// Returns the path and the content of each copy in the directory `undone`.
+    /// Returns the path and the content of each reverted file that the node has saved in its directory `undone`.
     private static List<String> undone(SoloFolder node) throws IOException {
         Path top = Files.createDirectories(node.state.resolve("undone"));
         List<String> kept = new ArrayList<>();

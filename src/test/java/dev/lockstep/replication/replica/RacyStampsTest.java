@@ -34,7 +34,7 @@ final class RacyStampsTest {
     private SoloFolder solo;
     private Path file;
     private final AtomicInteger reads = new AtomicInteger();
-    /// All changes after this time get the same ctime.
+    /// The time at which the simulated file system clock stops. All later changes get the same ctime.
     private volatile long clockStopsAtNanos = Long.MAX_VALUE;
 
     @BeforeEach
@@ -90,7 +90,7 @@ final class RacyStampsTest {
     }
 
     @Test
-    void scansSkipAFileOnceTheTimestampsAreReliable() throws Exception {
+    void unchangedFileIsNotRereadOnceItsTimestampsAreOldEnough() throws Exception {
         Files.writeString(file, "one");
         hint();
         solo.until(() -> holds("one"));

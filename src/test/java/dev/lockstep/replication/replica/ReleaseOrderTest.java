@@ -138,7 +138,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void directoryIsNotRenamedUntilTheReplacingSymlinkIsReady() throws Exception {
+    void directoryIsReplacedByASymlinkOnlyWhenTheTargetIsComplete() throws Exception {
         solo.start();
         lackLargeFile();
         solo.peerCommits(List.of(

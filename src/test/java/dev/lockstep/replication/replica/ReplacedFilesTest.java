@@ -138,7 +138,7 @@ final class ReplacedFilesTest {
     /// Without a lease, each check for writers has to list the open files of all processes, which delays the
     /// control loop.
     @Test
-    void nodeWithoutKernelLeasesRarelyChecksReplacedFilesForWriters() throws Exception {
+    void checksForWritersAreRateLimitedIfKernelLeasesAreUnavailable() throws Exception {
         solo.stop();
         List<Path> asked = new CopyOnWriteArrayList<>();
         solo.seen = root -> leasing(root, asked, false);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /// intact copies come from the history.
 class ScrubTest {
     private static final String GOOD = "good ".repeat(2000);
-    /// A content that is too large for a log entry, so the node cannot restore it from the log.
+    /// A file content that is too large for a Raft log entry, so the node cannot restore it from the log.
     private static final String LARGE = GOOD.repeat(10);
 
     private Path home;

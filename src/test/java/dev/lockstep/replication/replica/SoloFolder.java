@@ -95,7 +95,7 @@ public final class SoloFolder {
     public FolderIndex index = new FolderIndex(records);
     /// Wraps the replica's folder and state roots, so that a test can inject races and disk failures.
     public UnaryOperator<FolderRoot> seen = root -> root;
-    /// Wraps the transfer of contents, so that a test can simulate peers.
+    /// Wraps the service that transfers file contents between nodes, so that a test can simulate peers.
     UnaryOperator<PeerContents> peers = transfer -> transfer;
     /// Replaces the call that waits until all queued inotify events have been delivered.
     Supplier<CompletableFuture<Void>> drain = () -> CompletableFuture.completedFuture(null);
@@ -107,7 +107,8 @@ public final class SoloFolder {
     /// clock is the real time plus the simulated time that has passed in the current wait.
     InstantSource wallClock = () -> Instant.now().plusNanos(waitedNanos());
 
-    /// The precedence that the replica gets at its next start.
+    /// Decides whether local files or the cluster's files win. The value takes effect at the replica's next
+    /// start.
     Precedence precedence = Precedence.LOG;
 
     /// The thresholds that the replica gets at its next start.
@@ -120,7 +121,7 @@ public final class SoloFolder {
     /// The log index of the last checkpoint (sync point).
     public final AtomicLong syncedIndex = new AtomicLong();
 
-    /// The failed sync to disk that would make a real node exit; null if there was none.
+    /// The error from a failed sync to disk, if that error would make a real node exit; otherwise null.
     public final AtomicReference<@Nullable IOException> lostWrites = new AtomicReference<>();
 
     private final SteppedLoop loop = new SteppedLoop();
@@ -469,7 +470,7 @@ public final class SoloFolder {
         return proposals.get();
     }
 
-    /// Returns the contents of the undone versions in the history of a path.
+    /// Returns the content of each reverted version in the history of a path.
     public List<Content> undone(String path) {
         return catalog.read(view -> view.history(RelativePath.of(path), 99)).stream()
                 .filter(line -> line.what() == HistoryRecord.What.UNDONE)
@@ -525,7 +526,8 @@ public final class SoloFolder {
         held.forEach(this::tell);
     }
 
-    /// Ends [#isLogCut], and tells the replica that the commits it has missed arrived in a Raft snapshot.
+    /// Passes commits to the replica again after [#isLogCut] was set. The replica is told that the commits it has
+    /// missed arrived in a Raft snapshot.
     void installSnapshot() {
         isLogCut = false;
         replica().installed(logIndex());

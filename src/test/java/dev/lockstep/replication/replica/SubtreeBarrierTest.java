@@ -172,7 +172,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void syncWaitsForEditedFilesMovingIntoTheRequestedDirectory() throws Exception {
+    void syncOfADirectoryWaitsForEditedFilesThatAPeerMovedThere() throws Exception {
         solo.holdCommits();
         solo.peerMoves("other", "jobs/work/other");
         CompletableFuture<Void> held = solo.holdProposals();

@@ -31,8 +31,8 @@ public final class AgreedPaths {
     private final Map<RelativePath, Boolean> existing = new HashMap<>();
     private long logIndex = -1;
 
-    /// The committed version of `.lockstepordered`, if its content is in memory. That version takes effect even
-    /// before it is written to the folder.
+    /// The committed version of the file `.lockstepordered`, if its content is in memory. The committed list of
+    /// ordered directories applies even before that file is written to the folder.
     private Optional<OrderedDirectories.Listed> committed = Optional.empty();
 
     private Optional<Content> committedContent = Optional.empty();

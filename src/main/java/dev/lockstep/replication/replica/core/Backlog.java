@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
 /// The entries and files that may differ between the catalog, the folder index and the disk. They are the input
 /// of the next reconciliation plan. Only the control loop uses this class.
 ///
-/// The heap usage is bounded. Only a limited number of entries, called the window, is on the heap, and the rest
-/// are [DeferredEntries]. Missing files are stored in the `Workspace` until their deletions can be proposed.
+/// The heap usage is bounded. A limited number of entries is kept in memory, and is called the window. The other
+/// entries are stored on disk, see [DeferredEntries]. The list of missing files is also stored on disk until
+/// their deletions can be proposed.
 public final class Backlog {
     /// The maximum number of committed changes that may wait for the control loop. Beyond this number, applying
     /// the Raft log blocks.
@@ -52,17 +53,18 @@ public final class Backlog {
     private final DeferredEntries deferred;
     /// For each entry, the first commit that has not been written to the folder yet.
     private final Map<EntryId, Since> since = new HashMap<>();
-    /// The files that a scan has found missing. After the scan has ended, they are moved to `dirty` in batches.
+    /// The files that a scan has found missing. After the scan has ended, they are handed over to reconciliation
+    /// in batches.
     private final SpillingSet<Inode> missed;
-    /// New files that have to wait for earlier changes. They are kept out of `dirty`, so that reconciliation
-    /// skips them.
+    /// New files that have to wait for earlier changes. Reconciliation skips these files, because they are not
+    /// added to the set `dirty`.
     private Set<Inode> resting = Set.of();
 
     private final DeletedEntries deleted = new DeletedEntries();
     private final CommitPositions positions = new CommitPositions();
     private final List<Runnable> whenComplete = new ArrayList<>();
-    /// A cache of the entries that commits have changed since the last reconciliation plan, in their state at
-    /// [#handledIndex]. A deleted entry has an empty value.
+    /// Caches the catalog entries that commits have changed since the last reconciliation plan. Each value is the
+    /// entry as of the log index [#handledIndex], or empty if the entry was deleted.
     private Map<EntryId, Optional<Entry>> committed = new HashMap<>();
     /// The number of comparisons between folder index and catalog that are in progress or expected. One
     /// comparison is expected when the node starts.
@@ -76,7 +78,7 @@ public final class Backlog {
     private long plans;
     private volatile long handledIndex;
 
-    /// Describes the earliest commit of an entry that has not been written to the folder yet.
+    /// The earliest commit that has changed an entry and has not been written to the folder yet.
     ///
     /// @param node the node that proposed the commit
     public record Since(long logIndex, long nanos, Optional<NodeId> node) {}
@@ -166,8 +168,8 @@ public final class Backlog {
                 && record.attributes().equals(entry.attributes());
     }
 
-    /// Skips a file's entry in reconciliation while the deletion of the file is being proposed. The entry is not
-    /// skipped if a commit has changed it in the meantime.
+    /// Removes a file's catalog entry from reconciliation while this node is proposing the deletion of the file.
+    /// Does nothing if a commit has changed the entry and is not in the folder yet.
     public void deleting(IndexRecord file) {
         if (!since.containsKey(file.id())) {
             dirty.entries().remove(file.id());
@@ -217,8 +219,8 @@ public final class Backlog {
         return isDue;
     }
 
-    /// Announces a full comparison of the folder index with the catalog. The first comparison after the node
-    /// starts needs no announcement.
+    /// Tells the backlog that a full comparison of the folder index with the catalog is about to start. This call
+    /// is not needed for the first comparison after the node starts.
     public void expectComparison() {
         comparisons++;
     }
@@ -256,7 +258,8 @@ public final class Backlog {
 
     // --- the window ---
 
-    /// Loads a deferred entry into memory, so that the next reconciliation plan includes the entry.
+    /// Loads an entry from the on-disk part of the backlog into memory, so that the next reconciliation plan
+    /// includes the entry.
     ///
     /// @return false if the entry was not among the [DeferredEntries]
     public boolean hurry(EntryId id) {
@@ -267,14 +270,15 @@ public final class Backlog {
         return entry != null;
     }
 
-    /// Loads up to `limit` deferred entries into memory, so that the next reconciliation plan includes them.
+    /// Loads up to `limit` entries from the on-disk part of the backlog into memory, so that the next
+    /// reconciliation plan includes them.
     public void load(int limit) {
         deferred.take(limit).forEach(this::resume);
     }
 
-    /// Loads all deferred entries into memory, if the whole backlog fits within [#windowMax].
+    /// Loads the on-disk part of the backlog into memory, if the whole backlog has at most [#windowMax] entries.
     ///
-    /// @return whether no deferred entries remain
+    /// @return whether the whole backlog is in memory
     public boolean loadIfAllFit() {
         if (!deferred.isEmpty() && isComplete() && size() <= windowMax) {
             deferred.beginPass();
@@ -306,14 +310,14 @@ public final class Backlog {
                 id);
     }
 
-    /// Returns whether the entry has to be written to the folder in commit order. A full comparison with the
-    /// catalog may add more entries than fit into memory. Those entries are exempt, because otherwise every later
-    /// commit would have to wait for all of them.
+    /// Returns whether the entry has to be written to the folder in commit order. The only exception is an entry
+    /// that a full comparison with the catalog has found, if the backlog is too large for memory. Without this
+    /// exception, every later commit would have to wait for that whole backlog.
     public boolean isInOrder(EntryId id) {
         return since.containsKey(id) || !(hasOverflowed || size() > windowMax);
     }
 
-    /// Returns the number of entries, including deferred entries.
+    /// Returns the number of entries in the backlog, both in memory and on disk.
     public long size() {
         return dirty.entries().size() + deferred.size();
     }
@@ -376,8 +380,8 @@ public final class Backlog {
         return isPaused.test(id) || deleted.held().contains(id);
     }
 
-    /// Moves missing files from `dirty` to the queue `missed` while a scan is in progress, or if there are too
-    /// many files for one reconciliation plan.
+    /// Postpones the reconciliation of missing files by moving them to the queue `missed`. This happens while a
+    /// scan is in progress, or if there are too many files for one reconciliation plan.
     public void postponeMissing() {
         boolean isFull = dirty.files().size() > 2 * windowMax + observation.items();
         if (isFull || !observation.isComplete()) {
@@ -419,8 +423,8 @@ public final class Backlog {
         return plans;
     }
 
-    /// Keeps only the entries and files that still differ after a reconciliation plan, and the entries that the
-    /// plan skipped.
+    /// Updates the backlog after a reconciliation plan. The backlog keeps the entries and files that still differ
+    /// (`left`), and the entries that the plan has skipped.
     public void planned(DirtySet left, Predicate<EntryId> isPaused) {
         plans++;
         isPlanDue = false;
@@ -451,9 +455,9 @@ public final class Backlog {
         handledIndex = Math.max(handledIndex, logIndex);
     }
 
-    /// Advances [#handledIndex] to a commit, and caches the commit's entries so that reconciliation does not have
-    /// to read them again. Nothing is cached on a witness, because a witness's replica uses a separate, empty
-    /// catalog.
+    /// Records that the control loop has received a commit, see [#handledIndex]. Also caches the catalog entries
+    /// that the commit has changed, so that reconciliation does not have to read them again. Nothing is cached on
+    /// a witness node, because its replica uses a separate, empty catalog.
     public void handled(Applied commit) {
         boolean isNext = commit.logIndex() > handledIndex && commit.logIndex() <= catalog.appliedIndex();
         if (!isNext || committed.size() > ADMITTED_CHANGES_MAX) {
@@ -466,8 +470,8 @@ public final class Backlog {
         handledIndex = commit.logIndex();
     }
 
-    /// Returns and clears the cached catalog entries. The cache is valid only if [#handledIndex] has reached the
-    /// catalog's applied index.
+    /// Returns and clears the cached catalog entries. The cache is valid only if the control loop has received
+    /// every commit that the catalog has applied.
     public Map<EntryId, Optional<Entry>> takeCommitted() {
         Map<EntryId, Optional<Entry>> taken = committed;
         committed = new HashMap<>();
@@ -486,7 +490,7 @@ public final class Backlog {
     /// Returns the last log index at which the folder's copy of the entry was up to date; 0 if that is unknown.
     public long indexBefore(EntryId id) {
         Since first = since.get(id);
-        // The root id is a placeholder for files that have no entry.
+        // A file without a catalog entry uses the id of the root directory as a placeholder.
         return id.equals(EntryId.ROOT) ? Long.MAX_VALUE : first == null ? 0 : first.logIndex() - 1;
     }
 
@@ -503,7 +507,8 @@ public final class Backlog {
         return left;
     }
 
-    /// Returns the subset of `contents` that the entries in the in-memory backlog refer to.
+    /// Returns those of the given file contents that a backlog entry still needs. Only the backlog entries in
+    /// memory are checked.
     public Set<Digest> awaited(Set<Digest> contents) {
         Set<Digest> awaited = new HashSet<>();
         if (contents.isEmpty()) {

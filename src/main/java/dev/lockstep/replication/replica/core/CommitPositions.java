@@ -19,13 +19,14 @@ import org.jspecify.annotations.Nullable;
 /// that the [Backlog] has in memory are tracked. The catalog cannot provide these positions, because it has only
 /// the latest state of an entry and no state of a deleted entry. Only the control loop uses this class.
 public final class CommitPositions {
-    /// The maximum number of ranges in `skipped`. Beyond this number, the latest ranges are merged.
+    /// The maximum number of log ranges that are remembered for deleted entries. Beyond this number, the latest
+    /// ranges are merged.
     private static final int SKIPPED_MAX = 64;
 
     private final Map<EntryId, Range> ranges = new HashMap<>();
 
-    /// The log ranges of entries that were changed and then deleted before this node could write the change to
-    /// the folder. The ranges are sorted and do not overlap.
+    /// Each range is a part of the Raft log in which an entry was changed and then deleted, before this node
+    /// could write the change to the folder. The ranges are sorted and do not overlap.
     private final Deque<Range> skipped = new ArrayDeque<>();
 
     /// The range of log positions in which an entry has changes that are not in the folder yet.
@@ -40,8 +41,9 @@ public final class CommitPositions {
         return new Revision(logIndex, Integer.MAX_VALUE);
     }
 
-    /// Estimates the log position of an entry whose commits are unknown. A directory gets the position of its
-    /// revision rather than of its last change, so that the directory is sorted before its files.
+    /// Estimates the log position of an entry whose commits are unknown. A file gets the position of its last
+    /// change. A directory gets the position of its revision, which ignores later renames, so that the directory
+    /// is sorted before its files.
     static Revision estimate(Entry entry) {
         return entry.content().isDirectory() ? entry.revision() : entry.changed();
     }
@@ -106,15 +108,16 @@ public final class CommitPositions {
         skipped.addLast(new Range(first, range.last(), 0));
     }
 
-    /// Restores the log range of an entry when the entry is loaded from [DeferredEntries] back into memory.
+    /// Restores the log positions of an entry's pending changes when the entry is loaded from disk back into
+    /// memory, see [DeferredEntries].
     void resume(DeferredEntries.Deferred entry) {
         Revision first =
                 entry.since().map(since -> new Revision(since.logIndex(), 0)).orElse(Revision.NONE);
         ranges.putIfAbsent(entry.id(), new Range(first, entry.position().revision(), 0));
     }
 
-    /// Returns the log range of an entry's pending changes. The range is estimated if none of the entry's commits
-    /// is known.
+    /// Returns the range of Raft log positions in which an entry has pending changes. The range is estimated if
+    /// none of the entry's commits is known.
     ///
     /// @param entry supplies the catalog entry for the estimate; supplies null if the entry was deleted
     public Range of(EntryId id, Supplier<@Nullable Entry> entry, long handledIndex) {
@@ -124,8 +127,8 @@ public final class CommitPositions {
         });
     }
 
-    /// Returns the log ranges of entries that were deleted before this node could write them. Ranges that end
-    /// before `first` are dropped permanently.
+    /// Returns the parts of the Raft log in which entries were changed and then deleted before this node could
+    /// write them. Ranges that end before `first` are dropped permanently.
     ///
     /// @param first the position of the earliest change that is pending in an ordered directory
     public List<Range> skippedSince(Revision first) {

@@ -54,18 +54,19 @@ public final class DeferredEntries {
 
     private final SpillingMap<Position, Deferred> inOrder;
     private final SpillingMap<EntryId, Revision> revisions;
-    /// The directories that contain deferred files ahead of the cursor, grouped by the node that proposed the
-    /// files.
+    /// The directories that contain deferred files which have yet to be loaded back into memory. They are grouped
+    /// by the node that proposed the files.
     private final Map<Optional<NodeId>, DirectoriesAbove<RelativePath>> predecessors = new HashMap<>();
 
     /// The deferred entries that are in ordered directories.
     private final SpillingSet<InDirectory> ordered;
-    /// The position after which loading continues; null once the cursor has reached the end.
+    /// The position after which the next entries are loaded from disk; null once the last entry has been loaded.
     private @Nullable Position cursor;
     private final LowestIndex placeable = new LowestIndex();
     private final LowestIndex refused = new LowestIndex();
 
-    /// The log indexes of the deferred entries that deletions have to wait for.
+    /// The log indexes of the deferred entries that have to be written to the folder before later deletions may
+    /// run.
     private final LowestIndex arriving = new LowestIndex();
 
     private long awaited;
@@ -98,9 +99,10 @@ public final class DeferredEntries {
     /// The kinds of later changes that have to wait until an entry is written to the folder.
     public enum Followers {
         NONE,
-        /// Only deletions wait for the entry, because it is a symlink.
+        /// Only later deletions wait for the entry. This value is used if the entry is a symlink.
         DELETIONS,
-        /// Deletions and symlinks wait for the entry, see [Arrivals#isLacking].
+        /// Later deletions and symlinks wait until the entry is written to the folder, see
+        /// [Arrivals#isLacking].
         DELETIONS_AND_SYMLINKS;
 
         private static final List<Followers> ALL = List.of(values());
@@ -113,7 +115,7 @@ public final class DeferredEntries {
         }
     }
 
-    /// One deferred entry.
+    /// A backlog entry that is stored on disk because it does not fit into memory.
     ///
     /// @param since the entry's earliest commit that is not written to the folder. Empty if that commit is
     ///     unknown, because the difference was discovered by a full comparison with the catalog
@@ -281,8 +283,9 @@ public final class DeferredEntries {
         return cursor != null && position.compareTo(cursor) > 0;
     }
 
-    /// Returns the directories that contain deferred files from `node`. A file at `position` may have to wait for
-    /// those files. Returns empty if the cursor is already past `position`.
+    /// Returns the directories in which files from `node` are still deferred. A file at `position` may have to
+    /// wait until those files are written to the folder. Returns empty if the cursor has already passed
+    /// `position`.
     public Optional<DirectoriesAbove<RelativePath>> before(Position position, Optional<NodeId> node) {
         return isAhead(position) ? Optional.ofNullable(predecessors.get(node)) : Optional.empty();
     }
@@ -314,7 +317,7 @@ public final class DeferredEntries {
         return entry == null ? Optional.empty() : entry.refusal();
     }
 
-    /// Returns a log index that is below the pending commits of all deferred entries.
+    /// Returns a log index up to which none of the deferred entries has a commit that is missing from the folder.
     public long placedIndex() {
         return Math.min(placeable.before(), refused.before());
     }

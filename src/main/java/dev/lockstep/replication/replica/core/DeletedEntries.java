@@ -10,16 +10,16 @@ import java.util.function.UnaryOperator;
 /// stay in the folder until the directory itself is deleted, so that the whole directory can be removed at once.
 /// Only the control loop uses this class.
 public final class DeletedEntries {
-    /// How long the removal of the files is delayed after the latest commit of the series. The delay is limited
-    /// because the deletion of the directory may be rejected, or may never be proposed.
+    /// How long files stay in the folder after the latest commit that deletes files from their directory. The
+    /// delay is limited because the deletion of the directory itself may be rejected, or may never be proposed.
     private static final long PATIENCE_NANOS = 1_000_000_000;
 
     private final Set<EntryId> held = new HashSet<>();
     private final Set<EntryId> directories = new HashSet<>();
     private long untilNanos;
 
-    /// Starts or ends the delay according to the deletions in a commit. Call this for every commit from another
-    /// node.
+    /// Starts delaying the removal of files if the commit is part of deleting a directory. Ends the delay once
+    /// all such directories are deleted. Call this for every commit from another node.
     public void take(Applied commit, long nowNanos) {
         boolean isOver = directories.removeIf(
                 id -> commit.touched().contains(id) && !commit.entries().containsKey(id));
@@ -39,7 +39,8 @@ public final class DeletedEntries {
         return held;
     }
 
-    /// Returns the nanoseconds until the delay ends; [Long#MAX_VALUE] if no removal is being delayed.
+    /// Returns the nanoseconds until the delayed files may be removed; [Long#MAX_VALUE] if there are no such
+    /// files.
     public long restNanos(long nowNanos) {
         return held.isEmpty() ? Long.MAX_VALUE : isFull() ? 0 : Math.max(0, untilNanos - nowNanos);
     }

@@ -30,10 +30,11 @@ public final class Differences {
     private final Catalog catalog;
     private final FolderIndex index;
     private final boolean isAfterPowerLoss;
-    /// The applied index when the comparison began. Later commits are added to the backlog when they are applied.
+    /// The catalog's applied log index when the comparison began. Later commits need no comparison, because they
+    /// are added to the backlog when they are applied.
     private final long logIndex;
-    /// Whether the index may have records for which the catalog has no entry. This is ruled out if every catalog
-    /// entry has a matching index record and the two totals are equal.
+    /// Whether the folder index may have records without a catalog entry. There are no such records if every
+    /// catalog entry has a matching index record, and the index has as many entries as the catalog.
     private boolean mayHaveSurplus;
 
     private EntryId lastEntry = EntryId.ROOT;
@@ -46,8 +47,8 @@ public final class Differences {
     /// @param shadowed after a power loss, the index records of files whose name has been taken over by another
     ///     file
     public record Page(List<Deferred> entries, List<Inode> files, List<IndexRecord> shadowed, boolean isLast) {
-        /// Returns a copy of this page in which each entry has the key of its ordered directory. The keys are
-        /// added afterwards because only the control loop can look them up.
+        /// Returns a copy of this page in which each entry is tagged with the ordered directory that contains
+        /// it. This is a separate step because only the control loop can look up ordered directories.
         public Page in(Function<EntryId, OptionalInt> ordered) {
             return new Page(
                     entries.stream()

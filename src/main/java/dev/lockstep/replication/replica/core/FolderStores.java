@@ -23,8 +23,9 @@ public record FolderStores(
         UndoneFiles undone,
         Durability durability) {
 
-    /// Returns a copy with an empty catalog, for use on a witness. With an empty catalog, the replica writes no
-    /// files to the folder, and its checkpoints save file contents from the Raft log to the history.
+    /// Returns a copy with an empty catalog, for a witness (a node that votes but has no folder). The replica
+    /// then writes no files to a folder. Its checkpoints save the file contents from the Raft log to the history
+    /// instead.
     public FolderStores ofWitness() {
         return new FolderStores(new Catalog(new MemoryStore()), index, root, staged, contents, undone, durability);
     }

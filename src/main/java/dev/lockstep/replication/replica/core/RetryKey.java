@@ -8,14 +8,14 @@ import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Step;
 import java.util.stream.Stream;
 
-/// Identifies a reconciliation step even if it is planned again, so that [StepRetries] can count the step's
-/// failed attempts.
+/// Identifies a reconciliation step, such as writing one file. The key stays the same if a later plan repeats the
+/// step, so that [StepRetries] can count the failed attempts.
 public sealed interface RetryKey {
-    /// The key of a step that writes a revision of this catalog entry to the folder. A step that waits for other
-    /// steps is also tracked under the key of its entry.
+    /// The key of a reconciliation step that writes a revision of this catalog entry to the folder. This kind of
+    /// key is also used for any step that is waiting for other steps.
     record OfEntry(EntryId id) implements RetryKey {}
 
-    /// The key of a step that moves, changes or removes this existing file.
+    /// The key of a reconciliation step that moves, changes or removes this existing file.
     record OfFile(Inode inode) implements RetryKey {}
 
     static RetryKey of(EntryId id) {
@@ -26,7 +26,7 @@ public sealed interface RetryKey {
         return new OfFile(inode);
     }
 
-    /// Returns the key of a step that changes the folder.
+    /// Returns the key of a reconciliation step that changes the folder.
     ///
     /// @throws IllegalArgumentException if the step only updates the folder index or proposes a change
     static RetryKey of(Step step) {
@@ -40,7 +40,8 @@ public sealed interface RetryKey {
         };
     }
 
-    /// Returns the key of an entry, followed by the keys of the files that the folder index has for that entry.
+    /// Returns all retry keys that belong to a catalog entry: first the key of the entry itself, and then the key
+    /// of each local file that represents the entry.
     static Stream<RetryKey> all(EntryId id, FolderIndex index) {
         return Stream.concat(Stream.of(of(id)), index.of(id).stream().map(record -> of(record.inode())));
     }

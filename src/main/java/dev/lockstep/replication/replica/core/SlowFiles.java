@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 
 /// Finds the files that take longer than [OrderRules#PATIENCE_NANOS] to transfer, even on an idle link.
 ///
-/// The speed of the link is known only as a range. If a file would be slow only at the low end of that range, its
-/// transfer time so far decides. The elapsed time is divided among concurrent transfers in proportion to their
-/// sizes. Only the control loop uses this class.
+/// Only a lower and an upper estimate of the link's speed are known. If a file is slow at the lower estimate
+/// only, it counts as slow once its transfer has really taken that long. The elapsed time is divided among
+/// concurrent transfers in proportion to their sizes. Only the control loop uses this class.
 public final class SlowFiles<K> {
     private static final long SECONDS = OrderRules.PATIENCE_NANOS / 1_000_000_000L;
 
@@ -31,8 +31,8 @@ public final class SlowFiles<K> {
         return sizeBytes > Limits.INLINE_BYTES_MAX && sizeBytes > SECONDS * speed.mostBytesPerSecond();
     }
 
-    /// Returns the slow files among those that are being transferred. A small file is also slow once its share of
-    /// the transfer time exceeds a minute.
+    /// Returns the slow files among those that are being transferred. Even a small file counts as slow once more
+    /// than a minute of transfer time has been spent on it.
     ///
     /// @param sizes the sizes of all files that are being transferred now
     public Set<K> among(Map<K, Long> sizes, long nowNanos) {

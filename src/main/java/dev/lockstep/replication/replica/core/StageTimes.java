@@ -75,14 +75,15 @@ public final class StageTimes {
         return Arrays.asList(read.times(), queued.times(), agreed.times(), placed.times());
     }
 
-    /// Ends the stage `queued` for a file whose change is being proposed, and remembers the time.
+    /// Records that a file's change has stopped waiting and is being proposed. This ends the stage `queued`, and
+    /// starts the timer for the next stage.
     public void proposed(Inode file, RelativePath path, long queuedNanos) {
         queued.ended(() -> path, queuedNanos);
         proposedNanos.put(file, clock.getAsLong());
     }
 
-    /// Returns and forgets the time at which a file's change was queued as a proposal. That can be long before
-    /// the proposal was sent. Returns `sentNanos` if the time is unknown.
+    /// Returns and forgets the time at which [#proposed] was called for the file. The proposal may have been sent
+    /// much later than that. Returns `sentNanos` if the time is unknown.
     public long takeProposed(Inode file, long sentNanos) {
         return Objects.requireNonNullElse(proposedNanos.remove(file), sentNanos);
     }

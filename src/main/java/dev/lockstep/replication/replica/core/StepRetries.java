@@ -33,8 +33,8 @@ public final class StepRetries {
     private final Map<RetryKey, Long> explainedNanos = new HashMap<>();
     /// For each reconciliation step, the time at which downloading its file content first failed.
     private final Map<RetryKey, Long> unfetchedNanos = new HashMap<>();
-    /// The steps of the current reconciliation plan that are waiting for other steps. `wereHeld` also includes
-    /// the waiting steps of the previous plan.
+    /// The steps of the current reconciliation plan that are waiting for other steps. The next field, `wereHeld`,
+    /// contains the waiting steps of both the current and the previous plan.
     private final Set<RetryKey> held = new HashSet<>();
 
     private final Set<RetryKey> wereHeld = new HashSet<>();
@@ -168,7 +168,8 @@ public final class StepRetries {
                 key, (_, attempt) -> new Attempt(attempt.count(), clock.getAsLong(), attempt.problem()));
     }
 
-    /// Resets the backoff, so that the next attempt is made immediately. A new commit may have changed the step.
+    /// Resets the backoff of a failed reconciliation step, so that the step is retried immediately. This is
+    /// needed after a new commit, which may have changed what the step has to do.
     public void renew(RetryKey key) {
         paused.remove(key);
         failed.remove(key);

@@ -19,8 +19,8 @@ public final class UndoneCodec {
 
     private UndoneCodec() {}
 
-    /// Encodes the history record of a reverted file. The record is stored as a log command, because every later
-    /// release can read that format.
+    /// Encodes the history record of a reverted file. The record is encoded like a command in the Raft log,
+    /// because every later release can read that format.
     ///
     /// `lockstep erase` uses the path in this record to find the saved copy of the file. The record therefore
     /// keeps that path, even if a directory is renamed before the record is committed.

@@ -42,13 +42,13 @@ import org.jspecify.annotations.Nullable;
 /// Only the control loop uses this class.
 
 public final class BacklogWindow implements TurnTaker {
-    /// How often the entries in memory are checked for progress. An entry that has been idle for this long is
-    /// treated as blocked, even while other entries are being written.
+    /// How often the backlog entries in memory are checked for progress. An entry that has made no progress for
+    /// this long is treated as blocked, even while other entries are being written.
     private static final long CHECK_EVERY_NANOS = 1_000_000_000L;
     /// If no file is written or downloaded for this long, all backlog entries in memory are treated as blocked.
     private static final long STALLED_NANOS = 30_000_000_000L;
-    /// The pause after a sweep over the deferred entries that made no progress, as a multiple of the duration of
-    /// that sweep.
+    /// The pause before the backlog entries on disk are tried again, if the last attempt made no progress. The
+    /// value is a multiple of the duration of that attempt.
     private static final int PAUSE = 10;
 
     private static final long PAUSE_NANOS_MAX = 300_000_000_000L;
@@ -75,14 +75,14 @@ public final class BacklogWindow implements TurnTaker {
     private long stepsDone;
     private Pass pass = new Pass(Long.MAX_VALUE, 0, OptionalLong.empty());
 
-    /// One sweep over all deferred entries.
+    /// One sweep over all backlog entries that are stored on disk.
     ///
     /// @param entries the size of the backlog when the sweep began
     /// @param endedNanos the time at which the sweep ended; empty while the sweep is in progress
     private record Pass(long entries, long begunNanos, OptionalLong endedNanos) {}
 
-    /// @param isFirstScanDone tells whether the first scan has ended. The window does not advance earlier,
-    ///     because the scan may find that the folder already has the files
+    /// @param isFirstScanDone tells whether the first scan has ended. No further entries are loaded into memory
+    ///     until then, because the scan may find that the folder already has the files
     public BacklogWindow(FolderTrees trees, Steps steps, PlacementProblems problems, BooleanSupplier isFirstScanDone) {
         this.catalog = trees.catalog();
         this.index = trees.index();
@@ -183,7 +183,7 @@ public final class BacklogWindow implements TurnTaker {
         return new DeferredEntries.Deferred(position, since, followers, ordered, refusal);
     }
 
-    /// Loads the next deferred entries from disk if too few of the entries in memory are making progress.
+    /// Loads the next backlog entries from disk if too few of the entries in memory are making progress.
     private void advance(long nowNanos) {
         if (steps.done() != stepsDone || steps.isFetching()) {
             stepsDone = steps.done();
@@ -211,9 +211,9 @@ public final class BacklogWindow implements TurnTaker {
         progressNanos = nowNanos;
     }
 
-    /// Returns the entries that are making no progress. If another reconciliation plan is due, an entry is
-    /// returned only if it was also idle at the previous check. The next plan may unblock the entry, for example
-    /// because the entry's directory was just created.
+    /// Returns the backlog entries that are making no progress. If reconciliation is about to run again, an entry
+    /// is returned only if it also made no progress at the previous check. The next run may unblock the entry,
+    /// for example because the entry's directory was just created.
     private Set<Position> blocked(List<Position> entries, long nowNanos) {
         boolean isReviewDue = nowNanos - reviewedNanos >= CHECK_EVERY_NANOS;
         if (backlog.isPlanDue() && !isReviewDue) {

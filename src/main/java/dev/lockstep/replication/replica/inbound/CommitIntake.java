@@ -30,9 +30,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Passes applied commits to the control loop, with backpressure. The catalog must not get so far ahead of the
-/// folder that the contents of the commits fill the memory. Other threads call [#applied] and [#close], and only
-/// the control loop calls the remaining methods.
+/// Passes applied commits to the control loop, with backpressure. The catalog must not get too far ahead of the
+/// folder, because the file contents of the pending commits are held in memory. Other threads call [#applied] and
+/// [#close], and only the control loop calls the remaining methods.
 public final class CommitIntake {
     /// The estimated memory that one committed change occupies until it is written to the folder, excluding the
     /// file content.
@@ -126,9 +126,9 @@ public final class CommitIntake {
         backlog.settle(decided, applied, proposals.files());
     }
 
-    /// Rescues files that another node has deleted while a user was moving their directory on this node. Each
-    /// such file is proposed again as a new file. Call this before the outcome of the move arrives, because the
-    /// order of the move and the deletion is unknown afterwards.
+    /// Keeps files that another node has deleted while a user was moving their directory on this node. Each such
+    /// file is proposed again as a new file. Call this before the cluster's answer to the move is processed.
+    /// After that, the node can no longer tell whether the move or the deletion came first.
     private void keepMovedAlong(Applied applied) {
         List<EntryId> deleted = applied.touched().stream()
                 .filter(id -> !applied.entries().containsKey(id))
@@ -167,7 +167,8 @@ public final class CommitIntake {
                     contents.keepHistory(digest, bytes);
                 }
             } catch (IOException failure) {
-                // The content is not lost: it stays in the Raft log until a checkpoint has saved it to disk.
+                // The file content is not lost: it stays in the Raft log until a checkpoint has saved it to
+                // disk.
                 log.atWarn()
                         .addKeyValue("cause", failure.toString())
                         .log("could not save a superseded version to the history yet");
@@ -175,9 +176,8 @@ public final class CommitIntake {
         }
     }
 
-    /// Evicts the contents of small files from memory until the cache is within its limit. The cache holds
-    /// contents from the Raft log and from downloads. An evicted content that is not on disk yet is written to
-    /// the history.
+    /// Shrinks the in-memory cache of small files to its size limit. The cache holds file contents from the Raft
+    /// log and from downloads. If an evicted file content is not on disk yet, it is written to the history.
     static void spill(ContentStore contents) {
         try {
             for (var one = contents.inline().takeSurplus();

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Obtains the file contents that have to be written to the folder. A content is either downloaded from another
-/// node, or copied from another local disk. Small files are downloaded in batches and kept in memory. Only the
-/// control loop uses this class.
+/// Obtains the file contents that have to be written to the folder. Each file content is either downloaded from
+/// another node, or copied from another local disk. Small files are downloaded in batches and kept in memory.
+/// Only the control loop uses this class.
 final class Fetches {
     private static final int ALONE_MAX = 64;
     private static final int WAITING_MAX = 8192;
@@ -188,11 +188,13 @@ final class Fetches {
             requestedBytes -= content.sizeBytes();
             Bytes bytes = found.get(content.digest());
             if (bytes == null) {
-                // The batch did not include this content. A separate fetch may find it on another peer.
+                // The batch download did not deliver this file content. A separate download may find it on
+                // another peer.
                 alone.add(content);
             } else {
-                // A checkpoint that is already running will not save this content. Use a higher log index, so
-                // that the end of that checkpoint does not evict the content from memory.
+                // A checkpoint that is already running will not save this file content to disk. Register the
+                // content under the next log index, so that it is not evicted from memory when that
+                // checkpoint ends.
                 contents.inline().add(content.digest(), bytes, handledIndex + 1);
                 arrivedBytes += content.sizeBytes();
                 ended(content, true);

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 /// indefinitely long, so a caller that waits for incoming changes must skip these entries. Only the control loop
 /// uses this class.
 public record LocalEdits(Catalog catalog, FolderIndex index, Observation observation, ChangingFiles changing) {
-    /// Returns whether a caller that waits for incoming changes may skip the entry.
+    /// Returns whether a caller that waits for incoming changes may skip the entry because of a local edit.
     boolean isPassable(EntryId id) {
         return isOnlyEditedHere(id)
                 || changing.all().stream().flatMap(this::entries).anyMatch(id::equals);
     }
 
-    /// Returns the files that change faster than they can be read, if they prevent one of the `waiting` entries
-    /// from being written to the folder.
+    /// Returns the local files that keep the `waiting` entries from being written to the folder. Only files that
+    /// change faster than they can be read are returned.
     public List<Problem> obstacles(Set<EntryId> waiting) {
         return changing.all().stream()
                 .filter(file -> entries(file).anyMatch(id -> waiting.contains(id) && !isOnlyEditedHere(id)))

@@ -90,8 +90,8 @@ public final class NeededContents {
         }
     }
 
-    /// Returns whether the download of this content was already requested. That is the case if the previous
-    /// reconciliation plan held back the same content.
+    /// Returns whether the download of the entry's file content was already requested. That is the case if the
+    /// previous reconciliation plan held back this entry, and the content has not changed since.
     boolean wasRequested(Entry entry) {
         return order.held(entry.id())
                 .map(one -> one.change().subject())
@@ -101,11 +101,11 @@ public final class NeededContents {
                 .isPresent();
     }
 
-    /// Downloads a small new file without first searching for an identical local file, if the backlog is large. A
-    /// node that is far behind rarely has the content, and the search costs more than the download. If the
-    /// download fails, the next attempt does search.
+    /// Starts downloading a small new file immediately if this node is far behind. Normally the node first
+    /// searches for an identical local file. A node that is far behind rarely has such a file, and the search
+    /// costs more than the download. If the download fails, the next attempt includes the search.
     ///
-    /// @return whether the download was requested, in which case the step has to wait
+    /// @return whether the download was requested, in which case the reconciliation step has to wait
     boolean fetchAtOnce(Step step, Entry entry) {
         if (!(step instanceof Step.Create create)
                 || !(entry.content() instanceof Content.File file)

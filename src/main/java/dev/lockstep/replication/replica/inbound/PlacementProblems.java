@@ -64,8 +64,9 @@ public final class PlacementProblems {
         return retries.isHopeless(RetryKey.of(id));
     }
 
-    /// Like [Backlog#placedIndex], but ignores unwritable entries and the entries that [LocalEdits] skips. The
-    /// ignored entries are missing from the folder, so never use the result to decide what is durable.
+    /// Returns the log index up to which the folder has every commit, with two exceptions: entries that cannot be
+    /// written, and entries that [LocalEdits] skips. Unlike [Backlog#placedIndex], the result must never be used
+    /// to decide what is durable, because those entries are missing from the folder.
     public long passableIndex(long handledIndex, Set<EntryId> waiting) {
         long lowest = handledIndex;
         for (EntryId id : waiting) {

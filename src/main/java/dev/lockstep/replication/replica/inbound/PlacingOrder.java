@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// evaluation is called a pass, and its verdicts are kept until the next evaluation. Only the control loop uses
 /// this class.
 public final class PlacingOrder implements RemoteChanges.Conditions {
-    /// The extra pause before a timer re-evaluates the ordering rules, as a multiple of the duration of the
-    /// previous evaluation.
+    /// The extra pause before a timer evaluates the ordering rules again. The value is a multiple of the time
+    /// that the previous evaluation took.
     private static final int PAUSE = 10;
 
     private final FolderTrees trees;
@@ -131,8 +131,8 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
                 .filter(cause -> !cause.equals(id));
     }
 
-    /// Returns whether the entry is held back by a lasting problem, or by deferred entries that are not in
-    /// memory.
+    /// Returns whether the entry is held back by a lasting problem, or is waiting for backlog entries that did
+    /// not fit into memory.
     boolean isBlocked(EntryId id) {
         return held(id).map(one -> one.hold().cause().reason())
                 .filter(cause -> !cause.isTemporary() || cause == HoldReason.BACKLOG)
@@ -210,8 +210,9 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
         /// @param lacksContent checks whether a file in an ordered directory still has to be downloaded. If
         ///     so, the other changes in the same [OrderPass.Batch] wait too
         List<OrderPass.Turn<Lacking>> sort(Function<PendingChange<Lacking>, Optional<HoldReason>> lacksContent) {
-            // A file in a directory that is being deleted can only delay changes in ordered directories. Add such
-            // files only if one of those changes is pending.
+            // The delayed removals of files in a deleted directory matter only to changes in ordered
+            // directories. Add those removals to the pending changes only if a change in an ordered directory
+            // is pending.
             Set<EntryId> deleting = backlog.deleted().held();
             backlog.dirty().entries().stream()
                     .filter(id -> !deleting.contains(id))
@@ -305,7 +306,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
                             || !record.content().equals(lacking.entry().content()));
         }
 
-        /// Ends the evaluation, and stores which changes are held back.
+        /// Ends the evaluation of the ordering rules, and stores which changes are held back.
         ///
         /// @param isQuiet true if the steps that ran have created no directory and freed no name
         /// @return whether another reconciliation plan may be able to run more steps

@@ -59,14 +59,15 @@ final class RemoteChanges {
 
     /// Provides the facts about an entry that the reconciliation plan does not contain.
     interface Conditions {
-        /// Returns the reason to report for a pending entry that has neither a reconciliation step nor a
-        /// conflicting local change.
+        /// Returns the reason to report if the reconciliation plan has no step for a pending entry, and no
+        /// local change of the file explains the delay.
         HoldReason withoutStep(EntryId id);
 
         /// Returns whether writing the entry may fail indefinitely. Later files do not wait for such an entry.
         boolean isHopeless(EntryId id);
 
-        /// Returns the time at which an entry began to wait. Used for entries whose commit is unknown.
+        /// Returns the time at which an entry began to wait. This is used if the commit that changed the
+        /// entry is unknown.
         long sinceNanos(EntryId id);
 
         /// Returns whether a comparison of the folder index with the catalog is running and began less than 2 s
@@ -102,8 +103,8 @@ final class RemoteChanges {
                 .orElse(null);
     }
 
-    /// Returns the unwritable deferred entries that are blocking an ordered directory. The key is the path at
-    /// which the write failed.
+    /// Returns the entries that block an ordered directory because they cannot be written. Only entries from the
+    /// on-disk part of the backlog are included. The key is the path at which the write failed.
     Map<RelativePath, EntryId> deferredHeads() {
         return deferredHeads;
     }
@@ -211,9 +212,9 @@ final class RemoteChanges {
         return trees.catalog().read(view -> view.child(parent, gone.diskName().name()) != null);
     }
 
-    /// Returns the paths that a change affects, including the old and the new target of a symlink. The reconciler
-    /// already makes a symlink wait for the files below the new target. The new target is included here only so
-    /// that the status can explain that wait.
+    /// Returns the paths that a change affects. For a symlink, these include the old target and, if the plan has
+    /// no step for the symlink, the new target. The new target is needed only so that the status can explain the
+    /// delay. The reconciler itself makes a symlink wait for the files below its new target.
     private Place place(Lacking lacking, RelativePath path, Optional<RelativePath> ordered) {
         Entry entry = lacking.entry();
         IndexRecord record = lacking.record();
@@ -233,8 +234,8 @@ final class RemoteChanges {
         Entry entry = lacking.entry();
         Backlog.Since since = backlog.since(id);
         CommitPositions.Range range = backlog.positions().of(id, lacking::entry, backlog.handledIndex());
-        // A directory has to be created before the files in it. Ignore later renames, which would sort the
-        // directory behind those files.
+        // A new directory has to be created before the files in it. Ignore later renames of the directory,
+        // because their log position would sort the directory after its files.
         Revision last = entry != null && kind == ChangeKind.NEW_DIRECTORY ? entry.revision() : range.last();
         Optional<NodeId> origin = since == null ? Optional.empty() : since.node();
         return new Span(
@@ -264,8 +265,8 @@ final class RemoteChanges {
                                 plan.awaitingLater().contains(id)
                                         ? HoldReason.LATER_FILES
                                         : conditions.withoutStep(id)))
-                        // A stuck symlink still points to its old target. Change the reason, so that deletions
-                        // keep waiting for the symlink.
+                        // The symlink could not be updated, so it still points to its old target. Replace the
+                        // reason STUCK, because deletions do not wait for a stuck change.
                         .map(own -> own.reason() == HoldReason.STUCK && change.kind() == ChangeKind.SYMLINK
                                 ? new Obstacle(own.path(), HoldReason.LATER_FILES)
                                 : own));
@@ -332,9 +333,9 @@ final class RemoteChanges {
 
     // --- skipped versions ---
 
-    /// Returns placeholders for versions that were superseded before they reached this folder. In an ordered
-    /// directory, the changes that were committed during the lifetime of such a version have to be written
-    /// together. The placeholder joins them into one batch.
+    /// Returns placeholder changes for file versions that were superseded before they reached this folder. Other
+    /// changes in an ordered directory may have been committed while such a version existed. Those changes have
+    /// to be written together, and the placeholder joins them into one batch.
     ///
     /// A placeholder covers the log range in which an entry had an earlier name, or in which a deleted entry
     /// still existed. The paths of deleted entries are unknown, so their placeholders apply to every ordered

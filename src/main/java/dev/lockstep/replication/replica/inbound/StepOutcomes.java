@@ -168,8 +168,8 @@ public final class StepOutcomes {
         };
     }
 
-    /// Informs the scan if this node wrote a new revision by appending to the existing file. An append is
-    /// recognized by the old inode still having an index record.
+    /// Informs the scan if this node has updated a file by appending to it rather than by replacing it. The
+    /// file's old inode still has an index record in that case.
     private void noteAppend(Inode file) {
         IndexRecord record = index.record(file);
         RelativePath path = record == null ? null : index.path(record);
@@ -178,8 +178,8 @@ public final class StepOutcomes {
         }
     }
 
-    /// Scans the other hard links of a file that was replaced or removed. This is needed because the [Inode] key
-    /// of a file changes when its link count drops to one.
+    /// Scans the other hard links of a file that was replaced or removed. The [Inode] object that identifies a
+    /// file in the index changes when only one link remains, so that link has to be indexed again.
     private void compareOtherNames(Inode inode) {
         if (inode.name() != 0) {
             for (IndexRecord other : index.names(inode)) {

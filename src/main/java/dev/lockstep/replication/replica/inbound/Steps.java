@@ -199,8 +199,8 @@ public final class Steps implements TurnTaker {
             };
         }
 
-        /// Returns `reason`, or empty if the step removes a directory, because no change waits for such a
-        /// removal.
+        /// Returns `reason` unless the reconciliation step removes a directory. For such a step the result is
+        /// empty, because no other change waits for the removal of a directory.
         private static Optional<HoldReason> pendingFor(Step step, HoldReason reason) {
             return step instanceof Step.Remove(Item item) && item.content().isDirectory()
                     ? Optional.empty()
@@ -307,8 +307,8 @@ public final class Steps implements TurnTaker {
         } else if (instead.equals(record.inode())) {
             index.put(record);
         } else {
-            // The new directory inherits the index records of the old directory's children. Mark the children
-            // that are not on disk as missing.
+            // A new directory has replaced the old directory, and inherits the index records of the old
+            // children. Mark those children as missing if they are not on disk.
             if (record.content().isDirectory()) {
                 missBelow(instead);
                 replacedDirectories++;
@@ -368,8 +368,9 @@ public final class Steps implements TurnTaker {
         observation.dropCommittedSurvivors();
     }
 
-    /// Returns how often a new directory has taken over the index record of a deleted directory. Each such event
-    /// can reveal more missing files, so barriers watch this counter.
+    /// Returns how many times a deleted directory was replaced by a new directory that took over its index
+    /// record. Each replacement can reveal more missing files. `lockstep sync` therefore checks this counter
+    /// while it waits.
     public long replacedDirectories() {
         return replacedDirectories;
     }
@@ -386,7 +387,8 @@ public final class Steps implements TurnTaker {
         return order;
     }
 
-    /// Forgets the retry state of an entry that is being moved from the in-memory backlog to disk.
+    /// Forgets the failed attempts to write an entry to the folder. Call this when the entry is moved to the
+    /// on-disk part of the backlog.
     void forget(EntryId id) {
         RetryKey.all(id, index).forEach(retries::forget);
     }

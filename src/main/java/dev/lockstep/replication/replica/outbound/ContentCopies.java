@@ -37,20 +37,21 @@ public final class ContentCopies {
     /// would delay responses so much that peers would seem unresponsive.
     static final int COPIES_IN_FLIGHT_MAX = 256;
 
-    /// How long the copies on the voters are kept if no proposal uses them. An unused copy usually means that the
-    /// file has changed again.
+    /// How long the voters keep the copy of a large file if no proposal uses the copy. That usually happens
+    /// because the file has changed again.
     private static final long UNUSED_NANOS = Duration.ofSeconds(20).toNanos();
 
-    /// How long a copy is reported as refused for lack of disk space. If the file still exists, the copy is
-    /// retried within this time.
+    /// How long the node remembers that the voters refused a file for lack of disk space. If the file still
+    /// exists, the node tries to copy it again within this time.
     private static final long RETRIED_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /// How long the voters keep an unused content from outside the folder, such as an API upload. This is longer
-    /// than [#UNUSED_NANOS] because a client may upload many files before it proposes the first change.
+    /// How long the voters keep an API upload, or other file content from outside the folder, that no change has
+    /// used yet. This is longer than [#UNUSED_NANOS] because a client may upload many files before it proposes
+    /// the first change.
     private static final long REQUESTED_UNUSED_NANOS = Duration.ofMinutes(2).toNanos();
 
-    /// How long the voters keep an uploaded content after a change with that content was accepted. Other changes
-    /// can reuse the content during this time.
+    /// How long the voters keep an uploaded file after a change that uses the upload was accepted. Other changes
+    /// can reuse the upload during this time.
     private static final long SPENT_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final PeerContents peers;
@@ -60,16 +61,18 @@ public final class ContentCopies {
     private final Ended ended;
 
     private final Map<Digest, Copy> copying = new HashMap<>();
-    /// The contents that a majority of the voters has stored, each with the time of the copy, oldest first.
+    /// The file contents that a majority of the voters has stored, oldest first. The value is the time at which
+    /// the content was copied.
     private final Map<Digest, Long> copied = new LinkedHashMap<>();
-    /// The contents that a majority of the voters could not store on disk.
+    /// The file contents that could not be stored on a majority of the voters, because writing to disk failed.
     private final Map<Digest, Refusal> refused = new HashMap<>();
 
     private final SequencedMap<Digest, Copy> waiting = new LinkedHashMap<>();
-    /// The contents that the voters keep for changes from outside the folder, such as API uploads. The value is
-    /// the start time of the lease. The oldest lease comes first.
+    /// The file contents that the voters keep for changes from outside the folder, such as API uploads. The value
+    /// is the time since which the voters keep the content (the start of its lease). The oldest comes first.
     private final Map<Digest, Long> leased = new LinkedHashMap<>();
-    /// The uploaded contents that an accepted change has already used, each with the time of the acceptance.
+    /// The uploaded file contents that a change has already used. The value is the time at which the cluster
+    /// accepted that change.
     private final Map<Digest, Long> spent = new LinkedHashMap<>();
 
     private final List<Awaited> whenOpen = new ArrayList<>();
@@ -88,7 +91,8 @@ public final class ContentCopies {
 
     @FunctionalInterface
     public interface Ended {
-        /// @param failure the reason why the copy failed; null if a majority has the content
+        /// @param failure the reason why the copy failed; null if a majority of the voters has the file
+        ///     content
         void accept(IndexRecord file, RelativePath path, @Nullable Throwable failure);
     }
 
@@ -101,7 +105,7 @@ public final class ContentCopies {
         this.ended = ended;
     }
 
-    /// Returns the number of contents that are being copied or are waiting to be copied.
+    /// Returns the number of file contents that are being copied to the voters, or are waiting to be copied.
     int size() {
         return copying.size();
     }
@@ -118,8 +122,8 @@ public final class ContentCopies {
         return copying.containsKey(content.digest());
     }
 
-    /// Returns the reason why a change with this content cannot be proposed yet. The result is empty if the
-    /// content is copied, and also if no copy has been requested.
+    /// Returns why a change with this file content cannot be proposed yet: the content is still being copied to
+    /// the voters, or they have no space for it. Returns empty if copying has finished or was never requested.
     Optional<HoldReason> obstacle(Content.File content) {
         if (refused.containsKey(content.digest())) {
             return Optional.of(HoldReason.NO_SPACE);
@@ -127,7 +131,8 @@ public final class ContentCopies {
         return isCopying(content) && !isCopied(content) ? Optional.of(HoldReason.COPYING) : Optional.empty();
     }
 
-    /// Moves a copy that has not started yet to the head of the queue.
+    /// Moves a file content to the head of the queue for copying to the voters. Does nothing if copying has
+    /// already started.
     void hurry(Content.File content) {
         Copy copy = waiting.get(content.digest());
         if (copy != null) {
@@ -135,7 +140,8 @@ public final class ContentCopies {
         }
     }
 
-    /// Extends the lease on a copied content, because the file's change is still waiting for earlier changes.
+    /// Makes the voters keep their copies of a file content for longer, because the file's change is still
+    /// waiting for earlier changes.
     void keep(Content.File content) {
         if (copied.remove(content.digest()) != null) {
             copied.put(content.digest(), clock.getAsLong());
@@ -145,8 +151,8 @@ public final class ContentCopies {
     /// Queues a file content to be copied to the voters. If the content is already being copied, only the source
     /// path is updated, because the file may have been renamed.
     ///
-    /// The exception is an application's log file that was just rotated. Its copy starts again, because the
-    /// running copy may have failed to find the renamed file and would be retried only a second later.
+    /// The exception is an application's log file that was just rotated. Copying then starts again. The running
+    /// attempt may have failed because the file was renamed, and its retry would take another second.
     void add(Content.File content, IndexRecord file, RelativePath path, Optional<RelativePath> grownAt) {
         contents.inFolder().propose(content.digest(), path, file.stamp(), grownAt);
         Copy before = copying.get(content.digest());
@@ -198,7 +204,8 @@ public final class ContentCopies {
 
     // --- changes that were not made in the folder ---
 
-    /// Asks the voters to keep a content for an upcoming change, or renews that lease.
+    /// Asks the voters to keep a file content for an upcoming change. This is called a lease. If the lease
+    /// already exists, it is renewed.
     ///
     /// @param copy makes the content durable on a majority; must not block
     /// @param done completes once a change with the content may be proposed
@@ -237,8 +244,9 @@ public final class ContentCopies {
         return leased.containsKey(content.digest()) || spent.containsKey(content.digest());
     }
 
-    /// Shortens the lease on a content to 10 s, because a change with that content was accepted. A long lease
-    /// would delay `lockstep erase`, which has to wait until the lease has ended.
+    /// Makes the voters keep an uploaded file content for only 10 more seconds, because the change that uses it
+    /// was accepted. `lockstep erase` has to wait as long as the voters keep the upload, so this time should be
+    /// short.
     void spend(Content.File content) {
         if (leased.remove(content.digest()) != null) {
             spent.put(content.digest(), clock.getAsLong());
@@ -270,9 +278,9 @@ public final class ContentCopies {
         spent.clear();
     }
 
-    /// Releases the copies that no proposal has used in time, so that the other nodes can delete them.
+    /// Tells the voters that they may delete the copied file contents that no proposal has used in time.
     ///
-    /// @param proposed supplies the contents of all changes that are queued or in flight
+    /// @param proposed supplies the file contents of all changes that are queued or in flight
     void expire(Supplier<Set<Digest>> proposed) {
         long nowNanos = clock.getAsLong();
         refused.entrySet().removeIf(one -> !isRecent(one.getKey(), one.getValue(), nowNanos));
@@ -303,14 +311,16 @@ public final class ContentCopies {
         return copying.containsKey(content) || nowNanos - one.atNanos() < RETRIED_NANOS;
     }
 
-    /// Returns up to `limit` files for which a majority does not have enough free space, sorted by path.
+    /// Returns the files that could not be copied to a majority of the voters for lack of disk space. The result
+    /// is sorted by path, and has at most `limit` elements.
     public List<Problem> lackingFreeSpace(int limit) {
         Map<RelativePath, Problem> files = new TreeMap<>();
         refused.values().forEach(one -> files.put(one.path(), new Problem(one.path(), one.reason())));
         return files.values().stream().limit(limit).toList();
     }
 
-    /// Stops tracking the copy of a content, because the outcome of the file's change has arrived.
+    /// Forgets that a file content was copied to the voters. Call this once the cluster has accepted or rejected
+    /// the file's change.
     void forget(Content.File content) {
         copied.remove(content.digest());
         contents.inFolder().withdraw(content.digest());

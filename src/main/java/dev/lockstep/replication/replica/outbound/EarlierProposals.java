@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 
 /// The proposals from previous runs of this node that have no outcome yet. Only the control loop uses this class.
 ///
-/// Such a proposal may still reach the leader, so it counts as pending. If this node missed the commit, the next
-/// edit of the same file would cause a conflict. Once the current run has opened its Raft client session, no
-/// earlier proposal can be committed any more.
+/// Such a proposal may still reach the leader, so it counts as pending. If this node overlooked the commit of
+/// such a proposal, the next edit of the same file would cause a conflict. Once the current run has opened its
+/// Raft client session, no earlier proposal can be committed any more.
 final class EarlierProposals {
     private final NodeId node;
     private final Catalog catalog;
@@ -104,8 +104,8 @@ final class EarlierProposals {
             ProposalRecord.RecordedChange part = late.changes().get(i);
             files.remove(part.agreed());
             Optional<Outcome> outcome = i < outcomes.size() ? Optional.of(outcomes.get(i)) : records.committed(part);
-            // Collect the deleted files now, but mark them as missing later. Marking needs an index record, which
-            // is written only with the outcome below.
+            // Find the deleted files now, but mark them as missing only after the outcome has been recorded.
+            // Recording the outcome writes the index records that the marking needs.
             List<Inode> gone = part.agreed().stream()
                     .map(IndexRecord::inode)
                     .filter(one -> observation.item(one) == null)

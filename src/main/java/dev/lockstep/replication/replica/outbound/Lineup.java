@@ -33,8 +33,8 @@ final class Lineup {
     private final FolderIndex index;
     private final Map<Inode, Integer> groupOf = new HashMap<>();
 
-    /// For each name, the number of the group of changes that frees the name by a move or a deletion. Similarly,
-    /// `emptiedBy` maps each directory to the groups that remove entries from it.
+    /// Maps each file name to the group of changes that frees the name by a move or a deletion. Groups are
+    /// identified by number. The next field maps each directory to the groups that remove entries from it.
     private final Map<DiskName, Integer> freedBy = new HashMap<>();
 
     private final Map<Inode, List<Integer>> emptiedBy = new HashMap<>();
@@ -114,14 +114,15 @@ final class Lineup {
         return new Arranged(arranging.units, arranging.blocked);
     }
 
-    /// The state of one call to [#arrange]. The groups of the result are called units here.
+    /// The working state of one call to [#arrange]. This class calls each resulting group of changes a "unit".
     private final class Arranging {
         private final Map<Inode, PendingChange<Inode>> allowed = new HashMap<>();
         private final Map<OrderPass.Batch, Integer> remaining = new HashMap<>();
         private final Set<OrderPass.Batch> open = new HashSet<>();
         private final List<List<Step.ProposedChange>> units = new ArrayList<>();
 
-        /// Maps the number of each input group to the index in `units` at which its first changes were added.
+        /// Maps each input group of changes, by number, to the output group that received its first changes.
+        /// The value is an index into `units`.
         private final Map<Integer, Integer> unitOf = new HashMap<>();
 
         private final Set<Inode> taken = new HashSet<>();
@@ -164,9 +165,9 @@ final class Lineup {
                             && append(group, changes));
         }
 
-        /// Adds the creation of a directory on its own, without the files that were moved into the directory.
-        /// This avoids a deadlock: the moves may be waiting for an earlier new file, which in turn waits until
-        /// the directory is committed.
+        /// Adds the change that creates a directory to the result, but not the moves of files into that
+        /// directory. This avoids a deadlock: the moves may be waiting for an earlier new file, and that file
+        /// waits until the directory is committed.
         private boolean takeAhead(Inode directory, int group) {
             return planned.get(group).stream()
                     .filter(change -> mayGoAhead(change) && inode(change).equals(directory))
@@ -194,8 +195,9 @@ final class Lineup {
                             .isPresent();
         }
 
-        /// Adds a new file together with its new parent directories. Other new directories of the same group are
-        /// added too, unless they are inside an ordered directory.
+        /// Adds the creation of a file to the result, together with the creation of its new parent
+        /// directories. Other new directories from the same group of changes are added too, unless they are
+        /// inside an ordered directory.
         private boolean takeNew(Inode file, int group) {
             List<Step.ProposedChange> members = planned.get(group);
             if (isUnorderedDirectory(file)
@@ -229,8 +231,8 @@ final class Lineup {
             return allowed.containsKey(file) && !isUnorderedDirectory(file);
         }
 
-        /// Adds the groups that have to be committed before `changes`. Such a group frees a name that `changes`
-        /// reuses, or empties a directory that `changes` deletes.
+        /// Adds the groups of changes that have to be committed before `changes`. Such a group either frees a
+        /// name that one of the changes reuses, or empties a directory that one of the changes deletes.
         private boolean takeNeeded(int group, List<Step.ProposedChange> changes) {
             for (Step.ProposedChange change : freedBy.isEmpty() ? List.<Step.ProposedChange>of() : changes) {
                 for (IndexRecord agreed : change.agreed()) {

@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reverts local changes, or lets them overwrite the cluster's files, depending on the [Precedence]. A special
-/// precedence applies while a node joins with `--ours` or `--theirs`, and always on a reader. Only the control
-/// loop uses this class.
+/// Reverts local changes, or lets them overwrite the cluster's files, depending on the [Precedence]. This happens
+/// while a node joins with `--ours` or `--theirs`, and at all times on a reader. Only the control loop uses this
+/// class.
 ///
 /// A reader is a Raft learner that writes every commit to its folder and never votes. A cluster has at most 25
 /// readers. The files of a reader stay writable, but local changes are reverted unless the reader joined with
@@ -113,7 +113,8 @@ public final class LocalChangePolicy implements TurnTaker {
 
     /// Rewrites a change so that it overwrites the catalog's version instead of causing a conflict. This happens
     /// in two cases. With [Precedence#OURS], a new file becomes an edit of the entry with the same name. With any
-    /// other precedence, a saved file overwrites an entry whose content is lost on all servers.
+    /// other precedence, a locally saved file overwrites a catalog entry if no server has that entry's content
+    /// any more.
     Step.ProposedChange overTheirs(Step.ProposedChange proposed) {
         Entry theirs = precedence == Precedence.OURS ? namesake(proposed) : lostAt(proposed);
         return theirs != null && proposed.change().first() instanceof Change.Put put
@@ -159,22 +160,24 @@ public final class LocalChangePolicy implements TurnTaker {
         List<UndoneFiles.Written> written =
                 group.stream().flatMap(proposed -> version(proposed).stream()).toList();
         if (written.isEmpty()) {
-            // Nothing has to be copied, so skip the worker. These changes may free names, and have to be reverted
-            // before later changes that reuse the names.
+            // No file has to be saved before reverting, so do not wait for a worker. Reverting these changes
+            // may free names, so it has to happen before later changes that reuse the names are reverted.
             background.loop().execute(() -> decide(group, Keeping.DONE, then));
         } else {
             background.run(() -> keep(written), keeping -> decide(group, keeping, then));
         }
     }
 
-    /// Like [#undo], but makes no copies. Use it for files whose content the cluster already had.
+    /// Reverts a group of changes like [#undo], but without saving copies of the changed files. Use this for
+    /// files whose content the cluster already had.
     void drop(List<Step.ProposedChange> group, Undone then) {
         background
                 .loop()
                 .execute(() -> group.forEach(proposed -> then.decided(proposed, Optional.of(outcome(proposed)))));
     }
 
-    /// Describes the file or symlink that a change has written, or returns empty for any other change.
+    /// Returns the version of a file or symlink that a change has written. Returns empty for any other kind of
+    /// change.
     private Optional<UndoneFiles.Written> version(Step.ProposedChange proposed) {
         if (!(proposed.change().first() instanceof Change.Put put)
                 || put.content().isDirectory()) {

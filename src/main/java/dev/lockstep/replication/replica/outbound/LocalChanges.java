@@ -64,8 +64,8 @@ public final class LocalChanges {
     /// The changes that the last call of [#survey] found without an inotify close event.
     private Map<Inode, Noticed> noticed = new HashMap<>();
 
-    /// The sequence number of the latest event when [#survey] last ran on a completely scanned folder. Any change
-    /// that that call did not find was made after that event.
+    /// The sequence number of the latest inotify event at the last time that [#survey] ran on a fully scanned
+    /// folder. Every change that was not found then was made after this event.
     private long completeSequence;
 
     /// A change that was detected without an inotify close event. Its position among the other changes is certain
@@ -128,7 +128,8 @@ public final class LocalChanges {
             completeSequence = observation.isComplete() ? scans.lastSequence() : completeSequence;
         }
 
-        /// Returns the changes of files, followed by the placeholders for versions that were skipped.
+        /// Returns the pending changes of files. They are followed by placeholders for file versions that
+        /// were deleted or renamed before this node could read them.
         List<PendingChange<Inode>> changes() {
             List<PendingChange<Inode>> all = new ArrayList<>(changes.values());
             all.addAll(events.skipped());
@@ -351,8 +352,8 @@ public final class LocalChanges {
                             timeNanos, place.path().depth(), item.stamp().inode()));
         }
 
-        /// Returns the position of a change that had no inotify close event, and remembers the position for the
-        /// next snapshot.
+        /// Returns where a change belongs in the order of local changes, if the change had no inotify close
+        /// event. This position is remembered for the next [Survey].
         ///
         /// @param isInOrder false if the change never waits for other changes. Such a change gets the earliest
         ///     possible position
@@ -445,8 +446,8 @@ public final class LocalChanges {
         }
     }
 
-    /// Returns whether a file looks like a rotated log file. Such a file was renamed to the next name in the
-    /// rotation, and is either unchanged or was only appended to.
+    /// Returns whether a file looks like a rotated log file. Such a file was renamed, for example from `app.log`
+    /// to `app.log.1`, and its content is unchanged or has only been appended to.
     static boolean isRotated(Item item, IndexRecord record) {
         return Rotation.is(record.diskName().name(), item.diskName().name())
                 && (item.hasContentOf(record)
@@ -459,9 +460,9 @@ public final class LocalChanges {
     ///
     /// @param horizon see [ClosedFile#horizon]
     private record Timing(Completion first, Completion last, long sinceNanos, OptionalLong horizon) {
-        /// Returns the timing of a file's inotify events. The [#horizon] is set just before the last event.
-        /// Otherwise a new directory would wait for the scan of its own contents, which has the same sequence
-        /// number as that event.
+        /// Computes the position of a change from the file's inotify events. The [#horizon], which limits the
+        /// scans that the change waits for, ends just before the last event. That event also triggers the
+        /// scan of a new directory's files, and the directory must not wait for its own files.
         private static Timing of(OrderedEvents.Seen seen) {
             return new Timing(
                     seen.first(),

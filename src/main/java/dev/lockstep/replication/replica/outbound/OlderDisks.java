@@ -36,8 +36,8 @@ public final class OlderDisks implements TurnTaker {
     /// The device numbers of the outdated disks, such as restored backups, for which a scan has been started.
     private Set<Long> known = Set.of();
     private boolean isRestoreOrdered;
-    /// Tells outdated files from real edits while an outdated disk is being brought up to date; null at all other
-    /// times.
+    /// Distinguishes outdated files from real edits while an outdated disk is being brought up to date. Null at
+    /// all other times.
     private @Nullable OutdatedFiles outdated;
     private boolean isJournalRead;
 

@@ -248,8 +248,8 @@ public final class OpenProposals implements TurnTaker {
         return List.of();
     }
 
-    /// Withdraws all queued changes after the Raft client session was lost. The voters may now delete the copied
-    /// file contents, so the files have to be reconciled and copied again.
+    /// Withdraws all queued changes after the Raft client session was lost. The voters may now delete the large
+    /// files that were copied to them, so those files have to be reconciled and copied again.
     private void sessionLost() {
         copies.sessionLost();
         queued.withdrawAll();

@@ -29,9 +29,9 @@ import java.util.stream.Stream;
 
 /// A snapshot of the inotify events in ordered directories, matched with the files that they refer to.
 ///
-/// Each event is also represented by a placeholder change of the kind `SKIPPED`. The placeholder keeps the
-/// changes that overlap the event in one batch, and holds back later changes until the event's path has been
-/// scanned.
+/// Each event is also represented by a placeholder change of the kind `SKIPPED`. Changes that overlap the
+/// placeholder in time are committed in one batch. The placeholder also holds back later changes until the
+/// event's path has been scanned.
 final class OrderedEvents {
     /// The maximum number of inotify events per directory in one snapshot. Further events wait for the next
     /// snapshot.
@@ -46,7 +46,8 @@ final class OrderedEvents {
     private final Map<Inode, Seen> files = new LinkedHashMap<>();
     private final List<PendingChange<Inode>> skipped = new ArrayList<>();
 
-    /// The inotify events whose paths are scanned and have no pending proposal, grouped by ordered directory.
+    /// The fully processed inotify events, grouped by ordered directory. The path of such an event has been
+    /// scanned, and has no pending proposal.
     private final Map<RelativePath, List<Event>> finished = new HashMap<>();
 
     /// A summary of the events that refer to one file.

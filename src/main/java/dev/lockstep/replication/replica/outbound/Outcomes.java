@@ -20,8 +20,9 @@ import java.util.Optional;
 
 /// Writes the outcomes of this node's proposals to the folder index. Only the control loop uses this class.
 record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Backlog backlog) {
-    /// Reconstructs the outcome of a saved file when the real outcome is unknown. If the catalog now has the
-    /// file's content, the change counts as accepted, and that revision becomes the base of the next edit.
+    /// Works out whether a saved file was committed, if the outcome of its proposal is unknown. The change counts
+    /// as accepted if the catalog now has the file's content. The catalog's revision then becomes the base of the
+    /// next edit.
     Optional<Outcome> committed(ProposalRecord.RecordedChange part) {
         if (part.kind() != ProposalRecord.Effect.PUT || part.agreed().isEmpty()) {
             return Optional.empty();
@@ -33,8 +34,8 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
         Entry entry = catalog.read(view -> !agreed.id().equals(EntryId.ROOT)
                 ? view.entry(agreed.id())
                 : isReachable ? view.child(parent, agreed.diskName().name()) : null);
-        // The entry with this name may belong to another file that was renamed in the same proposal. Look up that
-        // file to rule this out.
+        // The catalog entry with this name may belong to another local file that was renamed in the same
+        // proposal. To rule that out, look up which local file the entry belongs to.
         IndexRecord held = entry == null || !agreed.id().equals(EntryId.ROOT) ? null : index.main(entry.id());
         return entry != null
                         && entry.content().equals(agreed.content())
@@ -74,8 +75,8 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
         if (part.agreed().size() > 1) {
             // Free all names first, because one file of the change may have taken the name of another.
             for (IndexRecord agreed : part.agreed()) {
-                // If the file is back at its old name, only its index record shows that the file exists. Remember
-                // the file separately before the record is removed.
+                // If the file was renamed back to its old name, the index record is the only sign that the
+                // file exists. Look up the file before removing the record, and register it again afterwards.
                 Item now = observation.item(agreed.inode());
                 index.remove(agreed.inode());
                 if (now != null) {
@@ -89,8 +90,8 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
             boolean isEntry = part.kind() == ProposalRecord.Effect.ATTRIBUTES
                     || (part.kind() == ProposalRecord.Effect.MOVE
                             && catalog.read(view -> view.entry(agreed.id())) != null);
-            // The root id means that the change created no catalog entry, for example because a lock file was
-            // refused.
+            // The id of the root directory is a placeholder here. It means that the change created no catalog
+            // entry, for example because a lock file was refused.
             if (part.kind() == ProposalRecord.Effect.PUT && !entry.equals(EntryId.ROOT)) {
                 put(agreed.being(entry, revision, isSpare));
                 recordDirectories(agreed.diskName(), entry);
@@ -102,10 +103,10 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
         }
     }
 
-    /// Updates the index records of a new file's parent directories if the catalog has recreated those
-    /// directories. The catalog does that when they were deleted before the file was committed. If the
-    /// directories are also gone from the local disk, their index records get the new entry ids. Reconciliation
-    /// then deletes the recreated directories too.
+    /// Updates the folder index if the parent directories of a new file were deleted before the file was
+    /// committed. The catalog recreates such directories with new entry ids. If the directories are also gone
+    /// from the local disk, this method writes the new ids to their index records. Reconciliation then proposes
+    /// to delete the recreated directories.
     private void recordDirectories(DiskName diskName, EntryId file) {
         IndexRecord directory = index.record(diskName.directory());
         if (directory == null || observation.item(directory.inode()) != null) {

@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Examines a disk that was restored to an older state, and tells the outdated files on it from real edits. Only
+/// Examines a disk that was restored to an older state, and distinguishes outdated files from real edits. Only
 /// the control loop uses this class.
 ///
 /// A file is outdated if the journal shows that the cluster once had the same file, and has since changed it or
@@ -48,13 +48,16 @@ final class OutdatedFiles {
     /// Checksums of the file and directory versions that the cluster has superseded since the disks were last up
     /// to date.
     private final SpillingSet<Long> superseded;
-    /// Checksums of the files inside directories that the cluster has moved since the disks were last up to date.
+    /// Checksums of the files whose directories the cluster has moved since the outdated disks were last up to
+    /// date.
     private final SpillingSet<Long> carried;
-    /// The directories whose files still have to be added to [#carried].
+    /// The moved directories that have not been listed yet. The checksums of their files still have to be added
+    /// to [#carried].
     private final SpillingSet<EntryId> unlisted;
 
     private @Nullable ListedUpTo listing;
-    /// The entries whose outdated content was already discarded. Their next local change is an ordinary edit.
+    /// The entries for which an outdated local file was already discarded. The next local change of such an entry
+    /// is an ordinary edit.
     private final SpillingSet<EntryId> discarded;
     private long readIndex;
 
@@ -155,7 +158,8 @@ final class OutdatedFiles {
         return false;
     }
 
-    /// Returns the outdated changes in a group, together with the new directories that contain them.
+    /// Returns the changes in a group that would only bring back outdated files. The result also includes the
+    /// creation of the new directories that contain those files.
     ///
     /// The new directories have to be discarded too. Otherwise they would have no index record, and an outdated
     /// file inside them would look as if a user had moved it there. The file would then be proposed again. If
@@ -177,8 +181,8 @@ final class OutdatedFiles {
         return outdated.reversed();
     }
 
-    /// Returns whether the change would merely revert a commit that the outdated disk lacks. Every deletion is
-    /// treated as outdated, because a file that a user deleted looks the same as a file that was not in the
+    /// Returns whether a local change is only a result of the disk being outdated, and would revert a commit.
+    /// This is assumed for every deletion, because a deleted file looks the same as a file that was not in the
     /// backup.
     private boolean isOutdated(Step.ProposedChange proposed) {
         if (proposed.change().first() instanceof Change.Put put) {
@@ -208,8 +212,9 @@ final class OutdatedFiles {
         return entry == null ? Revision.NONE : entry.changed();
     }
 
-    /// Returns whether the folder index gives an edit a newer base revision than the outdated disk really had.
-    /// This is also true if a parent directory was moved away, so that the path now belongs to a different entry.
+    /// Returns whether the base revision of an edit, according to the folder index, is newer than the version on
+    /// the outdated disk. Also returns true if the cluster has moved a parent directory, because the path then
+    /// belongs to a different catalog entry.
     private boolean hasNewerBase(Step.ProposedChange proposed, Change.Put put) {
         IndexRecord record = proposed.agreed().getFirst();
         return isNewer(record, put.base())
@@ -240,8 +245,9 @@ final class OutdatedFiles {
                 : proposed;
     }
 
-    /// Remembers that a file's outdated content was discarded, so that its next change is treated as a real edit.
-    /// Discarding an outdated name is not enough, because the file's content may turn out to be outdated too.
+    /// Remembers that a file's outdated content was discarded, so that the file's next change is treated as a
+    /// real edit. Does nothing if only an outdated name was discarded, because the content may turn out to be
+    /// outdated too.
     void dropped(Step.ProposedChange proposed) {
         if (proposed.change().first() instanceof Change.Put put) {
             put.entry().ifPresent(discarded::add);

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Adds the results of reconciliation to the pending local changes: whether the plan proposes each change, and
-/// what is blocking the change.
+/// Combines the pending local changes with a reconciliation plan. For each change, this record knows whether the
+/// plan proposes the change, and what is blocking it.
 ///
 /// @param obstacles the reasons to hold back changes that [ProposalChecks] has found
 /// @param uncopied the files whose content a majority of the voters does not have yet

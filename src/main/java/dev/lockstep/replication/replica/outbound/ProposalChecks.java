@@ -176,9 +176,9 @@ public final class ProposalChecks {
         return false;
     }
 
-    /// Returns whether the rename of a directory has to wait in case another directory takes over the old name.
-    /// Renames normally wait for the end of the scan anyway. This check matters only if the scan found so many
-    /// changes that renames are proposed early.
+    /// Returns whether the rename of a directory has to wait, because another directory may be about to take over
+    /// the old name. This matters only if renames are proposed before the scan has ended, which happens when the
+    /// scan finds very many changes.
     private boolean isReplacementAwaited(List<Step.ProposedChange> group) {
         return !observation.isComplete()
                 && Lineup.hasMove(group)

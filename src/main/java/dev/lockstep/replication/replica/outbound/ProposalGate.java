@@ -48,12 +48,12 @@ public final class ProposalGate implements TurnTaker {
     /// The scan stops reading queued files while this many recently read files are held back.
     private static final int CROWD = 1024;
 
-    /// The maximum interval between two checks of the files that are held back. Each check renews the leases on
-    /// the file contents that were copied to other servers.
+    /// The maximum interval between two checks of the files that are held back. Each check also makes the other
+    /// servers keep their copies of those files for longer.
     private static final long PASS_NANOS_MAX = 5_000_000_000L;
 
-    /// The extra pause before a timer re-evaluates the ordering rules, as a multiple of the duration of the
-    /// previous evaluation.
+    /// The extra pause before a timer evaluates the ordering rules again. The value is a multiple of the time
+    /// that the previous evaluation took.
     private static final int PAUSE = 10;
 
     private final FolderTrees trees;
@@ -82,10 +82,12 @@ public final class ProposalGate implements TurnTaker {
         /// The new files that are held back. Reconciliation skips them entirely.
         private final Set<Inode> resting = new HashSet<>();
 
-        /// The files that are held back and are not in `resting`, see [Reconciler.Scope].
+        /// The other files that are held back, besides the new files in `resting`. Reconciliation postpones
+        /// their renames and deletions, see [Reconciler.Scope].
         private final Set<Inode> held = new HashSet<>();
 
-        /// The first deletion at or below each directory, see [PlannedChanges].
+        /// For each directory, the sequence number of the first deletion in or below it. See
+        /// [PlannedChanges].
         private final DirectoriesAbove<Long> deletions = new DirectoriesAbove<>();
 
         private long tookNanos;
@@ -196,11 +198,10 @@ public final class ProposalGate implements TurnTaker {
         }
     }
 
-    /// Renews the lease on the content of a file that is held back. Large files are copied to the voters in
-    /// advance, while their changes are still waiting.
+    /// Makes the voters keep their copies of a large file whose change is held back. Large files are copied to
+    /// the voters in advance, while their changes are still waiting.
     ///
-    /// @return whether the copy has not started yet, in which case the file must not be excluded from
-    ///     reconciliation
+    /// @return true if copying has not started yet. The file must then stay in the reconciliation plan
     private boolean keepCopying(ClosedFile file) {
         Item item = file.item();
         if (!item.isRead() || !(item.content() instanceof Content.File content) || content.inlineBytes() > 0) {

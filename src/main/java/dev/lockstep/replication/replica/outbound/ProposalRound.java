@@ -39,9 +39,10 @@ public record ProposalRound(
         return new OrderPass<>(changes, reason -> reason != HoldReason.STUCK, nowNanos);
     }
 
-    /// Evaluates the ordering rules repeatedly, until every allowed change can really be proposed. The rules may
-    /// allow a change that depends on a held-back change, or allow only a part of an [OrderPass.Batch]. Such
-    /// changes are then held back too. The loop terminates because each iteration holds back more changes.
+    /// Evaluates the ordering rules repeatedly, until every change that they allow can be proposed. An allowed
+    /// change cannot be proposed if it depends on a held-back change, or if the rest of its [OrderPass.Batch] is
+    /// held back. Such a change is held back too in the next iteration. The loop terminates because each
+    /// iteration holds back more changes.
     ///
     /// @param unplanned returns the reason to report for a change that depends on a held-back change
     static ProposalRound decide(
@@ -82,9 +83,8 @@ public record ProposalRound(
 
     /// Evaluates the ordering rules once, and adds each change to `sent` or to `held`.
     ///
-    /// @return the files that would split an [OrderPass.Batch], each with the reason why it waits. Earlier
-    ///     changes of the batch were allowed, but these files are waiting for a file outside the ordered
-    ///     directory
+    /// @return the files that are held back although earlier changes of their [OrderPass.Batch] were allowed,
+    ///     each with the cause. These files are waiting for a file outside their ordered directory
     private static Map<Inode, Obstacle> decide(
             OrderPass<Inode> pass, List<OrderPass.Turn<Inode>> sent, List<HeldChange> held) {
         Set<OrderPass.Batch> begun = new HashSet<>();

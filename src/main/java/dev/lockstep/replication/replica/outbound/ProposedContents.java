@@ -84,7 +84,8 @@ public final class ProposedContents {
         return path == null ? null : small.take(path, file).map(List::of).orElse(null);
     }
 
-    /// Releases the temporary copies of a file's content, because the outcome of the file's change has arrived.
+    /// Releases the temporary copies of a file's content, because the cluster has accepted or rejected the file's
+    /// change.
     void decided(Step.ProposedChange proposed) {
         Content.File file = changedFile(proposed);
         if (file != null) {
@@ -96,8 +97,8 @@ public final class ProposedContents {
         }
     }
 
-    /// Shortens the lease on an uploaded content after the cluster has accepted the change, see
-    /// [ContentCopies#spend].
+    /// Shortens the time for which the voters keep an uploaded file, after the cluster has accepted the change
+    /// that uses the upload. See [ContentCopies#spend].
     void spendLease(Step.ProposedChange proposed) {
         Optional.ofNullable(putFile(proposed.change())).ifPresent(copies::spend);
     }

@@ -8,8 +8,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The queue of changes that may be proposed, but are waiting for the `Proposer` to have capacity. The changes of
-/// one group are sent in the same proposal if they fit. Only the control loop uses this class.
+/// The queue of changes that are ready to be proposed, and wait until the `Proposer` can send another proposal.
+/// The changes of one group are sent in the same proposal if they fit. Only the control loop uses this class.
 final class QueuedChanges {
     /// The approximate maximum number of files in one proposal.
     private static final int RECORDS_MAX = 256;
@@ -34,7 +34,7 @@ final class QueuedChanges {
         ready.addLast(group);
     }
 
-    /// Puts the remainder of a batch that was too large back at the head of the queue.
+    /// Puts changes back at the head of the queue, because they did not fit into the proposal.
     void putBack(List<Step.ProposedChange> rest) {
         ready.addFirst(rest);
     }

@@ -101,7 +101,7 @@ final class SentProposals {
                 sentContents,
                 queued.person(batch));
         if (command.size() > Limits.COMMAND_BYTES_MAX) {
-            // The log would never accept a command of this size.
+            // The Raft log would never accept a command of this size, so send fewer changes.
             sendLess(batch);
             return;
         }

@@ -20,9 +20,9 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks each of this node's changes from the moment it is released for proposing until it has an outcome or is
-/// withdrawn. During that time the change is queued, in flight, or being reverted, and reconciliation leaves its
-/// files alone. Only the control loop uses this class.
+/// Tracks this node's changes that are waiting for an outcome. Tracking starts when a change is allowed to be
+/// proposed, and ends when the change has an outcome or is withdrawn. In between, the change is queued, in
+/// flight, or being reverted, and reconciliation skips its files. Only the control loop uses this class.
 final class UndecidedChanges {
     private final FolderIndex index;
     private final Locations locations;

@@ -128,9 +128,9 @@ public final class UndoneSender implements TurnTaker {
         var _ = areDecided.thenAccept(isDone -> background.run(() -> isDone && remove(loaded.batch()), this::ended));
     }
 
-    /// Returns whether a change needs no retry. The outcome `Overruled` needs a retry, because it means that an
-    /// empty change was sent instead, or that the real outcome is no longer stored. The outcome `Refused` is
-    /// final, because the change would never fit into a log entry.
+    /// Returns whether the outcome of a proposed history record is final, so that no retry is needed. `Refused`
+    /// is final, because the record would never fit into a log entry. `Overruled` is not final. It means that an
+    /// empty change was sent in place of the record, or that the real outcome is no longer stored.
     private static boolean isFinal(Optional<Outcome> outcome) {
         return outcome.isPresent() && !(outcome.get() instanceof Outcome.Overruled);
     }

@@ -96,8 +96,8 @@ public final class AfterPowerLoss {
     private final WaitingChanges waiting;
     private final UndoneFiles undone;
     private final Set<Inode> read = new HashSet<>();
-    /// The diagnosis of each file that a worker has examined. If a file changes again, it gets a new [Item] as
-    /// its key, so the old diagnosis no longer applies.
+    /// The diagnosis of each file that a worker has examined. The key is the scanned state of the file, so a
+    /// diagnosis no longer applies once the file has changed again.
     private final Map<Item, Diagnosis> diagnoses = new HashMap<>();
 
     private final Set<Item> settled = new HashSet<>();
@@ -123,9 +123,9 @@ public final class AfterPowerLoss {
     private enum Fate {
         /// A program wrote the content. The file stays in the folder and is proposed as an edit.
         EDIT,
-        /// The content may be replaced, because it is part of a revision, is empty, or has been copied to the
-        /// history. This value is also used for an entirely unknown file, although such a file is never
-        /// replaced.
+        /// The file may be overwritten, because its content is empty, matches all or part of a revision, or
+        /// has been copied to the history. This value is also used for a new file that matches no catalog
+        /// entry, although nothing overwrites such a file.
         REPLACED,
         /// The content is unknown and could not be copied to the history. It is kept as a conflict copy
         /// instead.
@@ -220,9 +220,9 @@ public final class AfterPowerLoss {
         return new Diagnosis(base, revision, isUnknown && !keep(file) ? Fate.CONFLICT_COPY : Fate.REPLACED, isNamed);
     }
 
-    /// Returns whether a commit after the last checkpoint moved the file away from the path where the file is
-    /// now. This node had then renamed the file to follow the commit, and the power loss has undone that rename.
-    /// The current name must not be proposed, because that would revert the committed move on every node.
+    /// Returns whether the power loss has undone a rename that this node made to follow a commit. The file is
+    /// then back at a path from which a commit after the last checkpoint had moved it. This old name must not be
+    /// proposed, because that would revert the committed move on every node.
     private boolean isMovedAway(IndexRecord base, Doubtful file) {
         return !base.diskName().equals(file.item().diskName())
                 && base.id().equals(recent().byOldPath().get(file.path()));
@@ -414,7 +414,8 @@ public final class AfterPowerLoss {
                 && record.content() instanceof Content.File
                 && (next.stamp().ctimeNanos() > loss.beforeNanos() || isEdit(next))) {
             // A program has replaced the file, either after the power loss or in an edit that WaitingChanges
-            // knows. Keep the index record, so that the new file is proposed as an edit and causes no conflict.
+            // has noted. Keep the index record, so that the new file is proposed as an edit without a
+            // conflict.
             return;
         }
         if (isChangedSince(record) || isTouched(record.stamp()) || isDirectoryTouched(record)) {
@@ -475,7 +476,8 @@ public final class AfterPowerLoss {
             observation.refresh(item.inode());
         } else if (diagnosis.fate() == Fate.REPLACED
                 && (base != null || diagnosis.revision().isPresent())) {
-            // The revision identifies the entry more reliably than the name does, because names are reused.
+            // Prefer the catalog entry of the revision that matches the file's content. The file name is less
+            // reliable, because names are reused.
             EntryId id = diagnosis
                     .revision()
                     .map(HistoryRecord::entry)
@@ -657,15 +659,15 @@ public final class AfterPowerLoss {
         if (placed != null && !revisions.contains(placed)) {
             revisions.addFirst(placed);
         }
-        // A discarded or reverted version was never the content of an entry, so this node never wrote it to the
-        // folder.
+        // Ignore versions that were discarded or reverted. They never became current in the catalog, so this
+        // node never wrote them to the folder.
         revisions.removeIf(revision -> revision.what().isLoser());
         return revisions;
     }
 
-    /// Returns whether the file is a partly written copy of the content `whole`. If this node has that content,
-    /// the bytes are compared, because two different files can have the same mtime. Otherwise only the size and
-    /// the mtime are compared.
+    /// Returns whether the file is a partly written copy of `whole`. If this node has the bytes of `whole`, they
+    /// are compared with the file, because two different files can have the same mtime. Otherwise only the size
+    /// and the mtime are compared.
     private boolean isPart(FolderRoot root, RelativePath path, Stamp stamp, Content.File whole, Attributes agreed) {
         boolean isSameTime = stamp.sizeBytes() <= whole.sizeBytes() && stamp.mtimeNanos() == agreed.mtimeNanos();
         try (FileHandle file = root.openRead(path);

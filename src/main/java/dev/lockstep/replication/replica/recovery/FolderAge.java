@@ -104,8 +104,9 @@ public final class FolderAge {
         if (generation.isEmpty()) {
             note.ifPresent(one -> older.put(device, new Older(top, one.logIndex(), false)));
         } else if ((isFirst || own.isPresent()) && own.map(Note::generation).orElse(0L) < generation.getAsLong()) {
-            // The disk is outdated. A missing generation number, or one from another node, proves this only at
-            // the first check, because `rsync -X` may overwrite the attribute later.
+            // The disk is outdated. At the first check, a disk also counts as outdated if its generation
+            // number is missing or belongs to another node. Later checks ignore those two cases, because
+            // `rsync -X` may have overwritten the extended attribute.
             older.put(device, new Older(top, note.map(Note::logIndex).orElse(0L), true));
         }
     }
@@ -174,8 +175,8 @@ public final class FolderAge {
         return written;
     }
 
-    /// Updates the log index that is stored on each disk next to the generation number. Call this after the
-    /// generation numbers are durable and [SyncNotes#setGenerations] has stored them in the index.
+    /// Writes `durableIndex` to the extended attribute on each disk that also holds the generation number. Call
+    /// this after the generation numbers are durable and [SyncNotes#setGenerations] has stored them in the index.
     ///
     /// @param durableIndex the log index up to which all commits are now durable in the folder
     void synced(Map<Long, Long> written, long durableIndex) {

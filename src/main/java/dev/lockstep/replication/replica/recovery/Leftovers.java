@@ -138,8 +138,9 @@ public final class Leftovers {
         }
     }
 
-    /// Restores a directory to the folder that the previous run had moved away in order to delete it.
-    /// Reconciliation removes the directory again, unless a program has written to it.
+    /// Moves a directory from the staging directory back into the folder. The previous run had moved the
+    /// directory out in order to delete it. Reconciliation removes the directory again, unless a program has
+    /// written to it.
     private void returnTree(Location tree, Stamp stamp) throws IOException {
         IndexRecord record = index.record(
                 Inode.of(stamp, new DiskName(Inode.ASIDE, tree.path().name())));
@@ -151,8 +152,8 @@ public final class Leftovers {
         file.root().unlink(file.path());
     }
 
-    /// Recovers a file that the previous run was moving into or out of the folder. The file's name encodes two
-    /// contents: the new revision, and the old revision that was being replaced.
+    /// Recovers a file that the previous run was moving into or out of the folder. The file's name identifies two
+    /// revisions: the new one, and the old one that was being replaced.
     ///
     /// If the file has the new revision, it never reached the folder. It is kept in the staging directory, unless
     /// it is only a copy. If the file has the old revision, it was already replaced, and is moved to the history.
@@ -188,8 +189,8 @@ public final class Leftovers {
                 remove(file);
             }
         } else if (name.use() == StagedName.Use.PLACE && name.expected().equals(StagedName.NOTHING)) {
-            // The file was going to be created under a free name, so it cannot be a replaced file. It can only be
-            // an incomplete copy of the new content.
+            // This file was staged for a name that was still free, so it cannot be an old file that was
+            // replaced. It can only be an incomplete copy of the new content.
             remove(file);
         } else {
             if (name.expected().startsWith("f")) {
@@ -238,9 +239,9 @@ public final class Leftovers {
         remove(note);
     }
 
-    /// Points a catalog entry back to its old file after the replacement of that file was interrupted. The whole
-    /// index has to be searched, because the old file is now indexed only by inode, and a user may have renamed
-    /// it.
+    /// Links a catalog entry to its old file again in the folder index, after the replacement of that file was
+    /// interrupted. This method searches the whole index, because the old file can no longer be looked up by its
+    /// entry, and a user may have renamed it.
     private void restoreDisplaced(EntryId entry) {
         List<IndexRecord> displaced = new ArrayList<>();
         if (index.main(entry) == null) {
@@ -262,9 +263,9 @@ public final class Leftovers {
         }
     }
 
-    /// Returns a file or directory from the staging directory to the folder. Older releases parked files in the
-    /// staging directory until their new names became free. Only those releases did so, and the path in the index
-    /// record therefore does not matter.
+    /// Moves a file or directory that an older release left in the staging directory back into the folder. Those
+    /// releases parked a file there until its new name became free. The path in the file's index record is
+    /// ignored.
     private void returnToFolder(Name name, Location file, Stamp stamp) throws IOException {
         IndexRecord record = index.record(Inode.of(stamp, new DiskName(Inode.ASIDE, name)));
         if (record == null) {

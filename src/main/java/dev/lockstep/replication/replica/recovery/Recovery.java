@@ -139,7 +139,7 @@ public final class Recovery implements TurnTaker {
         if (scans.size() == 0 || nowNanos - endsNanos > 0) {
             loss.restoreBeginnings();
             damaged.addAll(dirty.entries());
-            // The root id is a placeholder for files that have no entry.
+            // A file without a catalog entry uses the id of the root directory as a placeholder.
             damaged.remove(EntryId.ROOT);
             endsNanos = nowNanos + NANOS_MAX;
             afterPowerLoss = null;

@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
 /// Makes checkpoints of the folder, called sync points. A sync point is a log index up to which this node no
 /// longer needs the log, and the log is truncated only up to a sync point.
 ///
-/// First, every content that arrived in a commit up to that index is stored in the folder, in the staging
-/// directory or in the history. Then one syncfs of each file system makes these contents, the folder index and
-/// the catalog durable. Each sync point also stores the recovery information of [FolderAge] and [WaitingChanges].
+/// First, the file contents of all commits up to that index are stored in the folder, in the staging directory or
+/// in the history. Then one syncfs of each file system makes these contents, the folder index and the catalog
+/// durable. Each sync point also stores the recovery information of [FolderAge] and [WaitingChanges].
 ///
 /// Only the control loop uses this class. A worker does the writing and syncing.
 public final class SyncPoints implements TurnTaker {
@@ -131,8 +131,8 @@ public final class SyncPoints implements TurnTaker {
         isStalled = stalled;
     }
 
-    /// Allows the staged copy of a large file to be released, because the outcome of the file's proposal has
-    /// arrived. The copy is kept until the next checkpoint has made the file in the folder durable.
+    /// Marks the staged copy of a large file for deletion, because the cluster has accepted or rejected the
+    /// file's change. The copy is kept until the next checkpoint has made the file in the folder durable.
     public void release(Digest digest) {
         released.add(digest);
     }
@@ -285,8 +285,8 @@ public final class SyncPoints implements TurnTaker {
     private void dropPlaced(Point point) {
         Set<Digest> waiting = backlog.awaited(point.toStage().keySet());
         for (Digest digest : point.toStage().keySet()) {
-            // An entry leaves the backlog only one reconciliation plan after it was written, so `waiting` may
-            // include contents that are already in the folder.
+            // A written entry stays in the backlog until reconciliation runs again, so `waiting` may include
+            // file contents that are already in the folder.
             try {
                 if (contents.inline().placedIn(digest) != null
                         || (!waiting.contains(digest) && backlog.deferred().isEmpty())) {

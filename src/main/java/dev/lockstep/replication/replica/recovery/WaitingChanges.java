@@ -81,8 +81,9 @@ public final class WaitingChanges {
             notes.add(missing(file));
             return;
         }
-        // For a new file, store the name, the attributes and the content. If its proposal is committed, the file
-        // has an index record after the restart, and any of the three may differ from that record.
+        // A new file has no index record, so note its name, its attributes and its content. If the file gets
+        // committed, it has an index record after the restart, and any of the three may differ from that
+        // record.
         IndexRecord record = index.record(file);
         if (record == null || !item.diskName().equals(record.diskName())) {
             notes.add(name(item));
@@ -113,8 +114,8 @@ public final class WaitingChanges {
         return noted.contains(content(item));
     }
 
-    /// Returns whether a program had edited the revision `base` under this file name, and that edit was synced to
-    /// disk before the power loss.
+    /// Returns whether a program's edit of this file was synced to disk before the power loss. The edit must have
+    /// been made under the same file name, and on top of the revision in `base`.
     boolean hasRewritten(Item item, IndexRecord base) {
         return noted.contains(rewritten(item, base));
     }

@@ -82,7 +82,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void folderRestoredFromBackupHaltsProposalsAcrossRestarts() throws Exception {
+    void proposalsStayHaltedAcrossRestartsAfterABackupIsRestored() throws Exception {
         restoreWhileStopped();
         solo.launch();
         assertHalts();
@@ -94,14 +94,14 @@ final class OlderDisksTest {
     }
 
     @Test
-    void folderRestoredWhileTheNodeRunsHaltsAllProposals() throws Exception {
+    void proposalsHaltIfABackupIsRestoredWhileTheNodeIsRunning() throws Exception {
         copy(home.resolve("backup"), solo.folder);
 
         assertHalts();
     }
 
     @Test
-    void resumeWithRestoreUpdatesTheFolderWithoutCommitting() throws Exception {
+    void restoreOptionOfResumeUpdatesTheFolderAndCommitsNothing() throws Exception {
         restoreWhileStopped();
         long logIndex = solo.logIndex();
         solo.launch();
@@ -119,7 +119,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void resumeWithRestoreKeepsLocalEdits() throws Exception {
+    void restoreOptionOfResumeKeepsLocalEdits() throws Exception {
         restoreWhileStopped();
         Files.writeString(solo.folder.resolve("kept"), "edited here");
         Files.writeString(solo.folder.resolve("edited"), "edited on the old version");
@@ -207,7 +207,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void resumeWithRestoreKeepsANewFileBesideAnOutdatedFile() throws Exception {
+    void restoreOptionOfResumeKeepsANewFileBesideAnOutdatedFile() throws Exception {
         restoreWhileStopped();
         Files.move(solo.folder.resolve("deleted"), solo.folder.resolve("renamed here"));
         Files.writeString(solo.folder.resolve("renamed here/own"), "made here");
@@ -221,7 +221,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void resumeWithRollbackReplicatesTheOlderFiles() throws Exception {
+    void rollbackOptionOfResumeReplicatesTheOlderFiles() throws Exception {
         restoreWhileStopped();
         solo.launch();
         assertHalts();
@@ -234,7 +234,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void olderFolderWithoutAnIndexIsUpdatedAutomatically() throws Exception {
+    void restoredBackupIsUpdatedAutomaticallyIfTheFolderIndexIsLost() throws Exception {
         restoreWhileStopped();
         solo.records.clear(new byte[0]);
 

@@ -140,7 +140,7 @@ final class AfterPowerLossTest {
     /// would cause a conflict with its own earlier writes.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void repairWaitsForDamagedFilesUntilATimeout(boolean isComing) throws Exception {
+    void repairEndsWhenDamagedFilesAreRestoredOrAfterATimeout(boolean isComing) throws Exception {
         String whole = "line\n".repeat(10_000);
         Bytes bytes = Bytes.utf8(whole);
         Path file = Files.writeString(solo.folder.resolve("log"), whole);
@@ -164,7 +164,7 @@ final class AfterPowerLossTest {
 
     @ParameterizedTest
     @CsvSource({"false, false, a/b/c", "true, false, z/b/c", "false, true, ''", "true, true, ''"})
-    void remoteMovesAndDeletionsApplyToUnindexedDirectories(boolean isMoved, boolean isDeleted, String deepest)
+    void directoriesMissingFromTheIndexAreStillMovedAndDeleted(boolean isMoved, boolean isDeleted, String deepest)
             throws Exception {
         solo.start();
         List<String> paths = List.of("a", "a/b", "a/b/c");

@@ -164,7 +164,7 @@ final class SyncPointsTest {
     /// The kernel reports lost writes only once. A later syncfs succeeds although the data is gone, so the node
     /// must not trust it.
     @Test
-    void failedSyncfsPreventsAllLaterSyncPoints() throws Exception {
+    void failedSyncfsPreventsAllLaterCheckpoints() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         faults.set("syncfs", Errno.DEVICE_FAILED);
@@ -178,10 +178,10 @@ final class SyncPointsTest {
         assertThat(solo.syncedIndex).hasValueLessThan(logIndex);
     }
 
-    /// The failed sync requires a restart. The node exits only after syncs have succeeded for ten minutes,
-    /// because a restart on a full disk would not help.
+    /// After a failed sync to disk, the node has to exit and restart. A restart does not help while the disk is
+    /// full, so the node exits only after syncs have succeeded again for ten minutes.
     @Test
-    void fullDiskMakesTheNodeExitOnlyAfterSpaceIsFreed() throws Exception {
+    void nodeWithAFailedSyncfsExitsOnlyOnceTheDiskHasSpaceAgain() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         faults.set("syncfs", Errno.NO_SPACE);
@@ -199,7 +199,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void failedFileWriteDoesNotPreventLaterSyncPoints() throws Exception {
+    void failedFileWriteDoesNotPreventLaterCheckpoints() throws Exception {
         solo.start();
         new ProcessBuilder("mkfifo", solo.folder.resolve("f").toString())
                 .start()
@@ -215,7 +215,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void syncPointIsMadeAutomaticallyAfterACommit() throws Exception {
+    void checkpointIsMadeAutomaticallyAfterACommit() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         solo.until(() -> solo.syncedIndex.get() == solo.catalog.appliedIndex());
