@@ -43,9 +43,9 @@ import org.jspecify.annotations.Nullable;
 record Appends(FolderIndex index, Observation observation, ContentStore contents, Set<Owner> leased) {
     record Owner(long device, int user) {}
 
-    /// The maximum number of bytes to append to an empty file. An empty file may be a placeholder, in which
-    /// programs must not see a partial content. The limit is one memory page, because only that much becomes
-    /// visible atomically.
+    /// The maximum number of bytes to append to an empty file. An empty file may be only a placeholder for a file
+    /// that programs must never see half written. The limit is one memory page, because a larger write does not
+    /// become visible atomically.
     private static final int FIRST_BYTES_MAX = 4096;
 
     /// Appends the next part of a revision to the file.
@@ -90,9 +90,9 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
                 && at(item.attributes(), by.attributes().mtimeNanos()).equals(by.attributes());
     }
 
-    /// Returns false if appending is unsafe, because the kernel grants no leases or a local program is in the
-    /// middle of writing. A program counts as writing if it has the file open and made the last write. Equal
-    /// mtime and ctime show that the last write was made by a program rather than by this node.
+    /// Returns whether it is safe to append to the file. It is unsafe if the kernel grants no file leases,
+    /// because other writers cannot be detected then. It is also unsafe if a local program has the file open and
+    /// made the last write. The last write is attributed to a program if mtime and ctime are equal.
     private boolean areWritersKnown(IndexRecord record, Location at) throws IOException {
         Owner owner = new Owner(record.stamp().device(), record.stamp().owner());
         boolean isWrittenHere = record.stamp().mtimeNanos() == record.stamp().ctimeNanos();
@@ -107,8 +107,8 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         }
     }
 
-    /// Returns the bytes that `to` adds to `from`, or null if they are not available. Also copies the shorter
-    /// content to the history.
+    /// Returns the bytes that were appended between the versions `from` and `to`, or null if they are not
+    /// available. Also saves the version `from` in the history.
     private GrowingCopies.@Nullable Tail smallTail(Content.File from, Content.File to) throws IOException {
         try (OpenContent open = contents.open(to.digest(), ContentCheck.STORED_FILES)) {
             Bytes bytes = open == null || !open.beginsWith(from) ? null : open.first(to.sizeBytes());

@@ -29,8 +29,8 @@ public record DisplacedFiles(FolderRoot folder, Location beside, ContentStore co
     /// Moves a user's file back to its path in the folder. If that fails, the file gets a name that starts with
     /// `recovered-`.
     public void giveBack(Location file, RelativePath path) throws IOException {
-        // Files on another file system are staged near the top directory of that file system, and can be renamed
-        // only within it.
+        // A file cannot be renamed across file systems. If the file is on another disk inside the folder, use
+        // the top directory of that disk as the fallback location.
         RelativePath top = file.directory().equals(beside)
                 ? RelativePath.ROOT
                 : file.path().parent().parent();
@@ -47,8 +47,8 @@ public record DisplacedFiles(FolderRoot folder, Location beside, ContentStore co
         throw new IOException("cannot move " + path + " back into the folder: no unused file name was found");
     }
 
-    /// Moves an old revision to the history. If the file is a reverted local change and this node has already
-    /// saved a copy of it, deletes the file instead.
+    /// Moves an old revision of a file to the history. The file is deleted instead if it is a local change that
+    /// this node has reverted and has already saved a copy of.
     void keep(Content content, Location file, Stamp stamp) throws IOException {
         Content.File old =
                 content instanceof Content.File whole ? contents.undone().toKeep(whole) : null;
@@ -63,8 +63,8 @@ public record DisplacedFiles(FolderRoot folder, Location beside, ContentStore co
         }
     }
 
-    /// Like [#keep], but always finishes before it returns. Used for files that the previous run of the node left
-    /// behind.
+    /// Moves an old revision to the history like [#keep], but never copies it in the background. Used for files
+    /// that the previous run of the node left behind.
     void keepNow(Content.File old, Location file, Stamp stamp) throws IOException {
         if (file.directory().equals(beside) && old.equals(contents.undone().toKeep(old))) {
             contents.files().keepDisplaced(old.digest(), file.path(), stamp);
@@ -83,8 +83,8 @@ public record DisplacedFiles(FolderRoot folder, Location beside, ContentStore co
                 && contents.files().linkUnverified(old.digest(), file.path(), stamp);
     }
 
-    /// Like [#keep], but deletes the file if this node has the same content elsewhere, usually in another file
-    /// for the same catalog entry.
+    /// Disposes of a redundant file. Deletes the file if this node has the same content in another file, and
+    /// otherwise moves it to the history like [#keep].
     void keepSpare(Content content, Location file, Stamp stamp) throws IOException {
         if (content instanceof Content.File old && contents.isOnDisk(old.digest())) {
             file.root().unlink(file.path());
@@ -100,8 +100,8 @@ public record DisplacedFiles(FolderRoot folder, Location beside, ContentStore co
         file.root().unlink(file.path());
     }
 
-    /// Copies the content to the history. Skips the bytes that are already stored in the saved copy of a reverted
-    /// local change. Thread-safe.
+    /// Copies a file's content to the history. If the node has saved part of that content when it reverted a
+    /// local change, that part is not copied again. Thread-safe.
     void copyToHistory(Content.File old, Location file) throws IOException {
         Content.File lacking = contents.undone().toKeep(old);
         if (lacking != null) {

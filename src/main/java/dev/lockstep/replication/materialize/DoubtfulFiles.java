@@ -104,8 +104,9 @@ public final class DoubtfulFiles {
         readNext();
     }
 
-    /// Adds a file to the history that the previous run of the node left in the staging directory. If a program
-    /// may still write to the file, the file is watched too. The caller has verified the file's content.
+    /// Adds a leftover file to the history. A leftover file is one that the previous run of the node left in the
+    /// staging directory. If a program may still write to the file, the file is also watched for changes. The
+    /// caller has verified the file's content.
     public void addLeftover(Displaced displaced, Stamp stamp) throws IOException {
         boolean isClosed;
         try (ReadLease lease = new ReadLease(displaced.file(), displaced.content())) {
@@ -200,13 +201,13 @@ public final class DoubtfulFiles {
         }
     }
 
-    /// Checks one file for late writes. If the file is unchanged and no more writes are expected, removes the
-    /// file from the staging directory.
+    /// Checks whether a program has written to a file since the file was moved out of the folder. If the file is
+    /// unchanged and no more writes are expected, removes the file from the staging directory.
     private void compare(Watched one, boolean isLast) {
         Displaced displaced = one.displaced();
         boolean isOver = isLast || clock.getAsLong() - one.untilNanos() >= 0;
-        // If leases are refused, the fallback inspects the open files of all processes. That is too slow for
-        // every check, so it is done only at the end.
+        // If the kernel refuses file leases, finding a writer means inspecting the open files of all
+        // processes. That is slow, so it is done only in the last check of the file.
         boolean asks = isOver || !one.isLeaseRefused();
         try (ReadLease lease = asks ? new ReadLease(displaced.file(), displaced.content()) : null) {
             if (!isUnchanged(displaced, one.stamp())) {

@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// this class.
 public final class Materializer {
     private static final int UNDONE_FILES_MAX = 1000;
-    /// After the replacement of a file has been reverted this many times, further attempts check for writing
-    /// programs before the files are exchanged, not only afterwards.
+    /// If a program has a file open for writing, the node notices that after replacing the file, and reverts the
+    /// replacement. After this many reverts, the node also checks for such a program before replacing the file.
     private static final int UNDONE_EXCHANGES_MAX = 3;
 
     private final FolderIndex index;
@@ -216,9 +216,9 @@ public final class Materializer {
 
     /// Reverts the exchange of the old and the new file, because the old file was edited or is open for writing.
     ///
-    /// The reverse exchange may move a third file out of the folder, if a program has replaced the new file in
-    /// the meantime. The files are then exchanged once more, so that the program's file keeps the name. The old
-    /// file is moved back into the folder under a new name.
+    /// A program may have saved a third file over the new file in the meantime. Reverting the exchange then moves
+    /// the program's file out of the folder. In that case the files are exchanged once more, so that the
+    /// program's file keeps the name. The old file returns to the folder under a new name.
     private void undo(IndexRecord before, IndexRecord placed, Staging.Staged staged, Location at) throws IOException {
         Location from = staged.at();
         boolean isUndone = false;
@@ -241,7 +241,8 @@ public final class Materializer {
                 ? ReadLease.stateOf(from, placed.content())
                 : ReadLease.State.CHANGED;
         switch (state) {
-            // Keep the staged content, because it may be one of the copies that form the write quorum.
+            // Keep the new revision in the staging directory. The write quorum may have counted this copy as
+            // one of the durable copies.
             case AS_EXPECTED, UNREAD -> staging.giveBack(placed.content(), staged);
             case DOUBTFUL -> from.root().unlink(from.path());
             case OPEN, CHANGED -> takenOut.giveBack(from, at.path());

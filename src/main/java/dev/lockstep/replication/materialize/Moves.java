@@ -106,8 +106,9 @@ record Moves(
         return result;
     }
 
-    /// Resolves the case in which two directories seem to have the same path. One of the two exists only as a
-    /// stale index record, left behind by a power loss. This method marks that directory as missing.
+    /// Cancels a move whose source and target turn out to have the same path. One of the two parent directories
+    /// then exists only in the folder index, where a power loss has left a stale record. This method marks that
+    /// directory as missing.
     private StepResult missDirectory(DiskName one, DiskName other, Location at) {
         missIfGone(one.directory());
         missIfGone(other.directory());
@@ -164,8 +165,8 @@ record Moves(
             throw refused;
         }
         FailPoint.PLACING_MOVED.pass();
-        // The last inotify event for the target name is MOVED_FROM, although a file exists under that name. Cause
-        // another event, so that programs that watch the folder notice the file.
+        // After an exchange, the last inotify event for the target name is MOVED_FROM, so other programs that
+        // watch the folder would think that the file is gone. Trigger one more event for the name.
         target.root().announce(target.path());
         moved(one, other.diskName());
         moved(two, item.diskName());

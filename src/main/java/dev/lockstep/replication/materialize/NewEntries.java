@@ -98,8 +98,9 @@ public final class NewEntries {
         batch.forEach(one -> ended.accept(one.step(), Locations.act(one.at(), _ -> reveal(one))));
     }
 
-    /// Stages one file. The final rename fails anyway if the name is in use. The name is therefore checked in
-    /// advance only if staging the content is expensive.
+    /// Writes one new file to the staging directory. For a large file, this method first checks that the target
+    /// name is free, to avoid wasted work. A small file needs no such check, because the final rename fails if
+    /// the name is in use.
     private StepResult stage(Step.Create step, Location at) throws IOException {
         Entry entry = step.entry();
         if (entry.content().inlineBytes() == 0 && at.root().stat(at.path()) != null) {

@@ -93,9 +93,9 @@ final class ReadLease implements AutoCloseable {
         }
     }
 
-    /// Ensures that later writes through a memory mapping change the stat data. For a large file, waiting for the
-    /// necessary writeback would take too long. The writeback is then only started, and some pages may need
-    /// another attempt.
+    /// Writes back the file's dirty pages, so that a later write through a memory mapping changes the stat data.
+    /// For a large file, this method only starts the writeback, because waiting would take too long. Some pages
+    /// of a large file may therefore need another call.
     private static void exposeMappedWrites(FileHandle file) throws FolderException {
         long sizeBytes = file.stamp().sizeBytes();
         if (sizeBytes > Staging.PROMPT_BYTES_MAX) {

@@ -22,9 +22,9 @@ import java.util.Set;
 /// first. In any other cycle, one file is set aside under a temporary name.
 ///
 /// If the target name is in use, the two names are exchanged atomically, so that programs never find a name
-/// missing. Rotated log files (see `Rotation`) are an exception, because a program such as `tail -F` would read
-/// every file that passes through the name of the log. Log files are renamed in the same order as on the node
-/// that rotated them: first `log.1` to `log.2`, and then `log` to `log.1`.
+/// missing. Rotated log files (see `Rotation`) are an exception, because `tail -F` would print every file that
+/// briefly has the log's name. Log files are instead renamed in their original order: first `log.1` to `log.2`,
+/// and then `log` to `log.1`.
 final class Arrangement {
     private final Trees trees;
     private final List<Step> steps = new ArrayList<>();
@@ -48,9 +48,9 @@ final class Arrangement {
     /// Plans to create a catalog entry in the folder, provided that the parent directory exists and the name is
     /// free.
     ///
-    /// A name with a pending proposal does not count as free, even if no file has that name. The entry may be a
-    /// file that this node proposed and a user has deleted since. Only the outcome of the proposal shows whether
-    /// that is the case.
+    /// A name that a pending proposal refers to does not count as free, even if no file has that name. A user may
+    /// have deleted the proposed file in the meantime, and `entry` may be that very file. Only the outcome of the
+    /// proposal shows whether that is the case.
     ///
     /// If the name is occupied by an unchanged file that belongs to another existing entry, that file gets a
     /// temporary name, and the next reconciliation plan creates the entry. A file with local changes is left
@@ -64,8 +64,8 @@ final class Arrangement {
         }
 
         if (occupant != null && trees.isUntouched(occupant) && trees.isAlive(occupant) && !trees.isRotated(occupant)) {
-            // The occupant gets a temporary name first. Its final path may be inside the new directory, and that
-            // directory cannot be created until the occupant has freed the name.
+            // Rename the file that occupies the name to a temporary name first. That file's final path may be
+            // inside the new directory, which cannot be created until the name is free.
             setAside(occupant, occupant);
         }
     }
@@ -107,9 +107,9 @@ final class Arrangement {
         }
     }
 
-    /// Plans the renames of rotated log files. Each chain of renames (such as `log` to `log.1` to `log.2`) starts
-    /// with the file whose target name is free. If the last target name belongs to a rotated file that has not
-    /// received its last lines yet, the whole chain waits.
+    /// Plans the renames of rotated log files. In a chain of renames, such as `log` to `log.1` and `log.1` to
+    /// `log.2`, the file with a free target name is renamed first. If an older log file still occupies the name
+    /// at the end of the chain and is waiting for its last lines, the whole chain waits.
     private void rotate() {
         Map<DiskName, DiskName> targets = new HashMap<>();
         rotated.forEach((target, item) -> targets.put(item.diskName(), target));
@@ -128,8 +128,9 @@ final class Arrangement {
         cycles.forEach((target, item) -> rename(item, target));
     }
 
-    /// Plans to rename the last file in a chain of rotated logs. If a deleted file still has the target name, the
-    /// last file only gets a temporary name. A later reconciliation plan then exchanges the two files.
+    /// Plans to rename the oldest file in a chain of rotated logs. Its target name may still belong to a file
+    /// that is deleted in the catalog. In that case the log file gets a temporary name, and a later
+    /// reconciliation plan exchanges the two files.
     ///
     /// @return whether the current name of `last` is free after the planned steps have run
     private boolean leave(Item last, DiskName end) {
@@ -146,9 +147,9 @@ final class Arrangement {
         return false;
     }
 
-    /// Returns whether the occupant may get the item's current name in an exchange. That is forbidden if the
-    /// occupant is a deleted directory and the item has a temporary name. If a program then saved a file in the
-    /// directory, the directory would be replicated again under the temporary name.
+    /// Returns whether the names of `item` and `occupant` may be exchanged. The exchange is forbidden if
+    /// `occupant` is a deleted directory and would get a temporary name. If a program then saved a file in that
+    /// directory, the temporary name would be replicated.
     private boolean mayTakeNameOf(Item item, Item occupant) {
         return !(occupant.content().isDirectory() && isAside(item));
     }
@@ -186,8 +187,8 @@ final class Arrangement {
     ///
     /// @param isGrown see [Step.Replace]
     void change(Item item, Entry to, boolean isGrown) {
-        // If a user has renamed the file, the rename has to be committed first. Otherwise the replacement would
-        // get the old name.
+        // If a user has renamed the file here, wait until the rename is committed. Otherwise the new revision
+        // would be written under the old name.
         if (!trees.isNameAgreed(item) || !used.add(item.inode())) {
             return;
         }
@@ -235,10 +236,10 @@ final class Arrangement {
         return steps;
     }
 
-    /// Returns whether removing the item has to wait, because an ancestor directory is about to be exchanged with
-    /// another directory. Deleted files are kept until the exchange, so that programs never see the directory
-    /// half empty. Files that are in the way of a new entry are removed earlier, because the exchange cannot
-    /// happen until that entry exists.
+    /// Returns whether removing a deleted file has to wait, because a directory above the file is about to be
+    /// exchanged with another directory. Waiting ensures that programs never see the old directory half empty.
+    ///
+    /// A file that is in the way of a new entry does not wait, because the exchange needs that entry to exist.
     private boolean isInClaimed(Item item) {
         return trees.entryAt(item.diskName()) == null
                 && claimedDirectories.computeIfAbsent(item.diskName().directory(), _ -> {
@@ -261,7 +262,7 @@ final class Arrangement {
 
     /// Plans to rename the item to a temporary name in the directory that contains `beside`.
     ///
-    /// @param beside the file that currently has the name that two entries need
+    /// @param beside the file that occupies the name that another entry needs
     /// @return whether a step was added
     private boolean setAside(Item item, Item beside) {
         IndexRecord record = trees.index().record(item.inode());

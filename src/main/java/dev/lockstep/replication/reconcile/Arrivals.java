@@ -25,12 +25,13 @@ public final class Arrivals {
     private final Predicate<EntryId> open;
     private final Reconciler.Scope scope;
     private final LinkTargets targets;
-    /// For each directory, the log index of the oldest revision that has not yet been written below that
-    /// directory. A file that is missing entirely counts as log index 0, so that every symlink to the directory
-    /// waits for the file. The map is filled on first use.
+    /// For each directory, the log index of the oldest revision below it that has not been written to disk yet. A
+    /// symlink to the directory waits if the symlink was committed at or after that index. A file that does not
+    /// exist on disk at all counts as index 0, so every symlink waits for it. The map is filled on first use.
     private final Map<EntryId, Long> first = new HashMap<>();
 
-    /// Like [#first], but a missing file counts with the log index of its revision instead of 0.
+    /// For each directory, the log index of the oldest revision below it that has not been written to disk yet.
+    /// Unlike in [#first], a file that does not exist on disk counts with its real log index instead of 0.
     private final Map<EntryId, Long> firstCommitted = new HashMap<>();
 
     /// For each directory, the log index of the oldest committed move that has not been applied to the folder
@@ -57,7 +58,8 @@ public final class Arrivals {
     }
 
     /// Returns whether the entry is a symlink that must not be written yet. A symlink waits while a file at or
-    /// below its target is missing, or lacks a revision that was committed before the symlink.
+    /// below its target is missing. It also waits until such a file has every revision that was committed before
+    /// the symlink.
     boolean isAwaited(Entry link) {
         RelativePath path =
                 link.content() instanceof Content.Symlink ? trees.catalog().path(link.id()) : null;
@@ -79,8 +81,9 @@ public final class Arrivals {
         return isAwaited;
     }
 
-    /// Returns the symlinks that are waiting only for files that were committed after the symlink, or for files
-    /// that this reconciliation does not know about. See [Reconciler.Plan].
+    /// Returns the postponed symlinks that are not known to wait for an earlier commit. The files that they wait
+    /// for were committed after the symlink, or are outside the scope of this reconciliation. See
+    /// [Reconciler.Plan].
     Set<EntryId> awaitingLater() {
         return awaitingLater;
     }
@@ -126,9 +129,9 @@ public final class Arrivals {
         enter(firstCommitted, entry, entry.revision().logIndex());
     }
 
-    /// Returns whether the entry still has to be moved in the folder. Returns false if the catalog has a symlink
-    /// under the entry's old name. The move waits for that symlink, so the symlink must not wait for the move in
-    /// turn.
+    /// Returns whether the entry has a committed move that is not applied to the folder yet, and that symlinks
+    /// have to wait for. Returns false if a symlink will take the entry's old name. The move waits for that
+    /// symlink, so the two would otherwise wait for each other.
     private boolean isToMove(Entry entry, IndexRecord record) {
         if (record.diskName().equals(trees.target(entry))) {
             return false;

@@ -21,7 +21,7 @@ public interface Disk {
     @Nullable
     RelativePath path(DiskName diskName);
 
-    /// Returns whether every directory has been scanned since its last inotify event.
+    /// Returns whether the scan has caught up, so that no directory has changed since it was last scanned.
     ///
     /// If not, a file that seems to be missing may only have been moved, and two directories may seem to contain
     /// each other. The reconciler then processes only contents, attributes and new files, but no renames or

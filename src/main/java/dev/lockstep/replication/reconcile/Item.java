@@ -20,8 +20,7 @@ import java.util.Set;
 /// @param isSettled whether unchanged stat data proves that the content is unchanged; see [IndexRecord]
 /// @param isRead false while a program is writing the file, or while a large file is still being read
 /// @param isOpen whether a program is known to have had the file open for writing when it was read
-/// @param prefixes those earlier versions of the file (indexed or proposed) that are a prefix of its current
-///     content
+/// @param prefixes the earlier versions of the file (indexed or proposed) that the current content starts with
 public record Item(
         Inode inode,
         DiskName diskName,

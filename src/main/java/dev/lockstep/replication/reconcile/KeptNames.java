@@ -8,7 +8,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /// Tracks the names that remain in use in the catalog because a rename or a deletion is postponed. A change that
-/// needs such a name has to be postponed too. Otherwise the catalog would give the file a conflict name.
+/// needs such a name has to be postponed too. Otherwise the catalog would find the name in use, and would give
+/// the file the name of a conflict copy.
 final class KeptNames {
     private final Trees trees;
     private final boolean isPartial;
@@ -18,7 +19,8 @@ final class KeptNames {
     /// The files whose rename or deletion is part of the current reconciliation plan.
     private final Set<Inode> freed = new HashSet<>();
 
-    /// The directories that cannot be deleted yet, because the catalog still has a file from [#kept] in them.
+    /// The directories whose deletion has to be postponed, because they contain a file whose rename or deletion
+    /// is postponed (see [#kept]).
     private final Set<Inode> inhabited = new HashSet<>();
 
     /// @param held the files whose rename or deletion has to wait
@@ -50,8 +52,8 @@ final class KeptNames {
     /// Returns whether a move has to be postponed. If so, marks the old name of the file as still in use.
     ///
     /// A move is postponed if the caller holds it back, or if the target name is still in use. The move of a
-    /// directory is also postponed if the move of a directory above the target is postponed, because that could
-    /// create a cycle in the catalog.
+    /// directory also waits for a postponed move of any directory above its target. Otherwise the catalog's tree
+    /// could get a cycle.
     boolean keepsMoved(IndexRecord to, DiskName from) {
         boolean isKept = kept.contains(to.inode())
                 || isTaken(to.diskName())

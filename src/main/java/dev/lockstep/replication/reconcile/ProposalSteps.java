@@ -30,9 +30,8 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Collects the changes that users have made in the folder, and orders them so that the catalog accepts them
-/// without conflict names. A name is freed before it is used again, and a directory is created before the files
-/// in it.
+/// Collects the changes that users have made in the folder, and orders them so that they cause no name conflicts
+/// in the catalog. A name is freed before it is used again, and a directory is created before the files in it.
 ///
 /// These steps never change the folder. A change that is left out of one reconciliation plan remains visible on
 /// disk, and a later plan finds it again.
@@ -43,7 +42,7 @@ final class ProposalSteps {
     private final Map<EntryId, IndexRecord> moved = new LinkedHashMap<>();
     private final Map<EntryId, DiskName> movedFrom = new HashMap<>();
 
-    /// The directories that contained a moved file before its move, directly or in a subdirectory.
+    /// The directories out of which a file has been moved, including all their ancestor directories.
     private final Set<Inode> left = new HashSet<>();
     private final SequencedSet<Item> created = new LinkedHashSet<>();
     private final List<Step> edited = new ArrayList<>();
@@ -115,8 +114,9 @@ final class ProposalSteps {
     /// changes of the plan. If the plan contains a rename or deletion, all changes of the plan therefore wait
     /// until no earlier proposal is pending and all missing files are known.
     ///
-    /// There are two exceptions. A rename or deletion that no other change depends on does not wait. And during a
-    /// deletion that is too large for one plan, new and edited files do not wait unless files were also renamed.
+    /// There are two exceptions. First, a rename or deletion does not wait if no other change depends on it.
+    /// Second, new and edited files do not wait for a deletion that is too large for one plan, provided that no
+    /// file was renamed.
     ///
     /// @param isPartial whether more files are missing than the plan has compared
     /// @param held the files whose rename or deletion has to wait; see [Reconciler.Scope]
@@ -165,8 +165,8 @@ final class ProposalSteps {
         return Objects.requireNonNull(movedFrom.get(id));
     }
 
-    /// Removes the renames and deletions of the `held` files from the reconciliation plan, together with all
-    /// changes that depend on them.
+    /// Removes the postponed renames and deletions from the reconciliation plan, together with all changes that
+    /// depend on them. `held` contains the files whose rename or deletion is postponed.
     private void leaveOut(Set<Inode> held, boolean isPartial) {
         if (held.isEmpty() && !isPartial) {
             return;
@@ -220,9 +220,9 @@ final class ProposalSteps {
         return item == null ? directory.equals(Inode.ROOT) : trees.isNameAgreed(item);
     }
 
-    /// Returns whether the file was deleted from a directory that was renamed, and whose old name now belongs to
-    /// another directory. That replacement has to be committed before the deletion, because until then other
-    /// nodes still show the file under the old path.
+    /// Returns whether the file was deleted from a directory that has been replaced: the directory was renamed,
+    /// and another directory took its old name. The deletion has to wait until the replacement is committed.
+    /// Until then, programs on other nodes still use the old directory, and need the file.
     private boolean isInReplacedDirectory(IndexRecord gone) {
         return !moved.isEmpty()
                 && areNamesFree(gone)
@@ -233,8 +233,8 @@ final class ProposalSteps {
                                 && trees.disk().at(one.diskName()) != null);
     }
 
-    /// Returns whether the file's name in the folder index is unused on disk. The names of its deleted ancestor
-    /// directories must be unused too.
+    /// Returns whether nothing exists on disk under the file's indexed name, or under the name of any deleted
+    /// directory above the file.
     private boolean areNamesFree(IndexRecord record) {
         return Stream.concat(Stream.of(record), goneAbove(record))
                 .allMatch(one -> trees.disk().at(one.diskName()) == null);
@@ -278,10 +278,10 @@ final class ProposalSteps {
 
     /// Turns the replacement of a directory into an exchange of two names.
     ///
-    /// Suppose that a user has deleted directory A and renamed B to A. This method then proposes to rename the
-    /// deleted directory to B in the same change. A later reconciliation plan deletes B, together with any
-    /// deleted ancestors of B. Other nodes therefore see either the old tree or the new tree under the name A,
-    /// but never a mixture.
+    /// Suppose that a user has deleted directory A and renamed directory B to A. This method then proposes to
+    /// swap the two names in one change, so that the deleted directory is called B. A later reconciliation plan
+    /// deletes B, together with any deleted ancestors of B. Other nodes therefore see either the old tree or the
+    /// new tree under the name A, but never a mixture.
     private void exchangeNames() {
         Set<Inode> exchanged = new HashSet<>();
         for (IndexRecord gone : deleted) {
@@ -302,10 +302,10 @@ final class ProposalSteps {
 
     /// Proposes the remaining moves, and then the deletions of the directories that files were moved out of.
     ///
-    /// An entry that gets the name of a deleted directory is moved twice within one log entry. The first move
-    /// gives the entry a conflict name. The second move, after the directory is deleted, gives the entry its real
-    /// name. If a cycle of renames is too long for a single change, one of its entries is moved twice in the same
-    /// way.
+    /// An entry that gets the name of a deleted directory is moved twice within one log entry. At the first move
+    /// the name is still in use, so the entry gets the name of a conflict copy. The second move, after the
+    /// directory is deleted, gives the entry its real name. If a cycle of renames is too long for a single
+    /// change, one of its entries is moved twice in the same way.
     ///
     /// @param overwritten the deletions of the files that the moves overwrite
     /// @return false if not all moves fit into one proposal. Later changes then have to wait, because they may
@@ -320,8 +320,9 @@ final class ProposalSteps {
             deleted.clear();
             changes.addAll(relocation(order()));
         }
-        // A move creates missing directories in the catalog implicitly. The directories are also proposed
-        // explicitly, because this node learns their entry ids only from the results of those changes.
+        // A move into a new directory creates that directory in the catalog automatically. Propose the new
+        // directories anyway, because this node learns a directory's entry id only from the result of
+        // creating it.
         List<Item> made = order.stream()
                 .flatMap(one -> trees.above(one.diskName()).stream())
                 .distinct()
@@ -362,9 +363,9 @@ final class ProposalSteps {
         return order.subList(0, Math.min(order.size(), Limits.CHANGE_NAMES_MAX / deepest));
     }
 
-    /// Groups the moves into changes. The moves of one change are applied simultaneously, so a change can contain
-    /// cycles. If the target name of a move is freed only by a later change, the move stays in `moved` and is
-    /// proposed again.
+    /// Groups the moves into catalog changes of limited size. The moves of one change are applied simultaneously,
+    /// so they may form a cycle. A move whose target name is freed only by a later change stays in `moved`, and
+    /// is proposed a second time.
     private List<Step.ProposedChange> relocation(List<IndexRecord> order) {
         List<Step.ProposedChange> changes = new ArrayList<>();
         for (int from = 0; from < order.size(); from += CommandCodec.RELOCATIONS_MAX) {
@@ -387,8 +388,9 @@ final class ProposalSteps {
                 || deleted.stream().anyMatch(gone -> gone.id().equals(entry));
     }
 
-    /// Returns the entry that has this name in the catalog, or [EntryId#ROOT] if the name is free. For a name
-    /// below new directories, the name of the outermost new directory is looked up instead.
+    /// Returns the entry that has this name in the catalog, or [EntryId#ROOT] if the name is free. If the name is
+    /// inside a directory that is not in the catalog yet, this method looks up the topmost such directory
+    /// instead.
     private EntryId resident(DiskName diskName) {
         Item above = trees.disk().item(diskName.directory());
         if (above != null && trees.index().record(above.inode()) == null) {

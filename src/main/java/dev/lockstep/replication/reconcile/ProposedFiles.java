@@ -21,7 +21,7 @@ public final class ProposedFiles {
 
     /// Registers a pending change.
     ///
-    /// @param agreed the index records that apply once the outcome of the change has arrived
+    /// @param agreed the records to write to the folder index once the outcome of the change has arrived
     public void add(List<IndexRecord> agreed) {
         count(agreed, 1);
         agreed.forEach(one -> last.put(one.inode(), one));

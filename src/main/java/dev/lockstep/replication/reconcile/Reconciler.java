@@ -51,7 +51,8 @@ import org.jspecify.annotations.Nullable;
 /// [Arrangement] orders the steps that change the folder, and [ProposalSteps] orders the changes to propose.
 public final class Reconciler {
     private static final int DEPTH_MAX = 4096;
-    /// The maximum number of files below missing directories that one reconciliation plan compares.
+    /// When directories have disappeared from disk, one reconciliation plan compares at most this many of the
+    /// files that they contained.
     private static final int BELOW_MAX = 2048;
 
     private final Trees trees;
@@ -64,10 +65,11 @@ public final class Reconciler {
     /// The catalog entries that have been matched with a file on disk, and therefore must not be created a second
     /// time.
     private final Set<EntryId> found = new HashSet<>();
-    /// The log indexes of the commits in which a move has to wait. All other moves of such a commit wait too.
+    /// The log indexes of the commits that contain a postponed move. All other moves of the same commit are
+    /// postponed too.
     private final Set<Long> awaitedCommits = new HashSet<>();
 
-    /// The number of files below missing directories that have been added to `dirty` so far.
+    /// How many files have been added to `dirty` so far because their directory has disappeared from disk.
     private int below;
 
     private Reconciler(Trees trees, Arrivals arrivals, Predicate<EntryId> open) {
@@ -176,17 +178,18 @@ public final class Reconciler {
 
     /// Runs the phases of the merge.
     ///
-    /// Files that were saved over other files ([SavedOver]) get a separate reconciliation plan. That plan only
-    /// attaches index records to the new inodes, so that the next plan sees an edit instead of a deletion and a
-    /// new file.
+    /// If a program has replaced files by renaming new files over them (see [SavedOver]), the plan does only one
+    /// thing: it attaches the old index records to the new inodes. The next plan then sees an edit instead of a
+    /// deletion and a new file.
     ///
     /// Otherwise, the files with an index record are compared first, and the files without a record second.
     /// Entries that still have no file after these two phases are created in the folder.
     private List<Step> plan(boolean isPartial, Set<Inode> held) {
         List<Step> replaced = new SavedOver(trees).steps(dirty.files());
         if (!replaced.isEmpty()) {
-            // Pending proposals, and the index records below a replaced directory, refer to the old inodes. The
-            // replacements therefore wait until no proposal is pending, unless all of them are new files.
+            // These steps move index records to new inodes, but pending proposals and the records below a
+            // replaced directory still refer to the old inodes. The steps therefore wait until no proposal is
+            // pending. They need not wait if every replacement is a file that has no index record yet.
             return trees.undecided().isEmpty() || replaced.stream().allMatch(this::isOfNewFile) ? replaced : List.of();
         }
         dirty.files().forEach(this::noteAwaitedExchange);
@@ -197,8 +200,8 @@ public final class Reconciler {
                 .filter(entry -> entry != null && isLacking(entry) && !arrivals.isAwaited(entry))
                 .filter(entry -> !mayGetDeletedFile(entry))
                 .forEach(arrangement::place);
-        // The index updates have to run first, because the steps that change the folder write newer index
-        // records.
+        // Put the steps that only update the folder index first. Otherwise they would overwrite the newer
+        // index records that are written when files are changed.
         List<Step> steps = new ArrayList<>(records);
         steps.addAll(arrangement.steps());
         steps.addAll(proposals.steps(isPartial, held));
@@ -392,9 +395,9 @@ public final class Reconciler {
         } else if (entry != null
                 && !written.isSpare()
                 && isGeneratedByRename(Trees.resumed(written, item), item, entry)) {
-            // Do not propose a move, because the file would get a conflict name if another node generated the
-            // same file first. Delete the old entry instead. The file stays on disk, and is later proposed as a
-            // new generated file.
+            // Do not propose the rename. If another node generated the same file first, the rename would
+            // create a conflict copy. Propose to delete the entry of the temporary file instead. The file
+            // stays on disk, and is later proposed as a new generated file.
             proposals.delete(written);
         } else if (entry != null && !written.isSpare()) {
             // This is the normal case: the file exists in the catalog, in the folder index and on disk. The path
@@ -406,16 +409,16 @@ public final class Reconciler {
                 rebase(agreed);
             }
         } else if (item.isRead() && entry != null && isWrittenLate(written, item)) {
-            // The index record of such a file has no base revision, so the catalog keeps the edit as a conflict
-            // copy.
+            // A program wrote to this file after the node had replaced it. The file's index record has no
+            // base revision, so the catalog keeps the edit as a conflict copy.
             proposals.edit(written, item);
         } else if (item.isRead()) {
             compareSurplus(written, item);
         }
     }
 
-    /// Returns whether a renamed file can be compared before the scan ends, which is necessary if the waiting
-    /// changes no longer fit into memory. This is safe if the rename involves no other file: the new name was
+    /// Returns whether a rename may be processed although the scan is not complete. This is allowed only when the
+    /// waiting changes no longer fit into memory. The rename must also involve no other file: the new name was
     /// free, the old name is free, and no directory above the new name has moved.
     private boolean isIndependentMove(IndexRecord written, Item item) {
         return trees.disk().isOverfull()
@@ -427,15 +430,15 @@ public final class Reconciler {
                 });
     }
 
-    /// Returns whether the item is an old revision that received a late write: a program wrote to the file after
-    /// this node had replaced the file. `DoubtfulFiles` moves such a file back into the folder under a temporary
-    /// name.
+    /// Returns whether the item is an old revision that a program wrote to after this node had replaced it.
+    /// `DoubtfulFiles` moves such a file back into the folder under a temporary name.
     private static boolean isWrittenLate(IndexRecord record, Item item) {
         return item.diskName().isAside(record.id()) && !item.content().equals(record.content());
     }
 
-    /// Returns whether a program has just created a generated file by renaming a temporary file in the same
-    /// directory, and the temporary file was already replicated.
+    /// Returns whether the item is an already replicated temporary file that a program has just renamed, within
+    /// its directory, to the name of a generated file. A generated file, such as a thumbnail, is one that several
+    /// nodes create independently.
     private boolean isGeneratedByRename(IndexRecord base, Item item, Entry entry) {
         return !base.diskName().equals(item.diskName())
                 && base.diskName().directory().equals(item.diskName().directory())
@@ -501,8 +504,8 @@ public final class Reconciler {
         boolean isChanged = !item.diskName().equals(base.diskName())
                 || !item.content().equals(base.content())
                 || (!isDamaged && isMovedAlong(trees.index(), trees.disk(), item));
-        // A lock file that lost a conflict is proposed again once the winning lock file is deleted, because the
-        // locked document is still open on this node.
+        // This node's lock file may have lost a conflict against the lock file of another node. Once the
+        // other lock file is deleted, propose this one again, because the document is still open here.
         boolean isLostLock = isDamaged
                 && trees.entry(written.id()) == null
                 && LockFiles.isOne(item.diskName().name(), item.content());
@@ -560,9 +563,9 @@ public final class Reconciler {
                 || awaitedCommits.contains(entry.changed().logIndex());
     }
 
-    /// Checks whether a commit replaces one directory by renaming another. If so, delays all moves of that commit
-    /// until both directories contain all files that were committed earlier. Programs therefore never see an
-    /// incomplete directory under the name.
+    /// Postpones all moves of a commit that replaces one directory by renaming another directory. The moves wait
+    /// until all earlier committed files of both directories have been written to disk. Programs therefore never
+    /// see an incomplete directory under the name.
     private void noteAwaitedExchange(Inode file) {
         IndexRecord record = trees.index().record(file);
         Entry entry = record == null || !record.content().isDirectory() ? null : trees.entry(record.id());

@@ -40,9 +40,10 @@ record SavedOver(Trees trees) {
         return replaced;
     }
 
-    /// Returns whether the item may inherit the catalog entry of `before`. That is the case if the item has no
-    /// index record. It is also the case if a user renamed the item over `before`, and the item's old name is
-    /// still free. A log rotation does not count as saving a file.
+    /// Returns whether the item is a new version of the file `before`, and therefore takes over that file's
+    /// catalog entry. That is the case if the item has no index record. It is also the case if a user renamed the
+    /// item over `before`, and the item's old name is still free. A log rotation does not count as saving a new
+    /// version.
     private boolean isNewOrSavedOver(IndexRecord before, Item item) {
         IndexRecord own = trees.index().record(item.inode());
         Entry agreed = trees.entryAt(item.diskName());
@@ -56,9 +57,9 @@ record SavedOver(Trees trees) {
                         && agreed.id().equals(before.id()));
     }
 
-    /// Returns whether the indexed file no longer represents its catalog entry. Either the file is missing, or an
-    /// editor has renamed it to a new backup name. In the second case, the entry passes to the edited file, and
-    /// the backup becomes a new file.
+    /// Returns whether the indexed file has made way for a new version. Either the file is missing, or an editor
+    /// has renamed it to a backup name. In the second case, the new version takes over the catalog entry, and the
+    /// backup is replicated as a new file.
     private boolean isFileGone(IndexRecord record) {
         Item item = trees.disk().item(record.inode());
         return item == null

@@ -34,9 +34,10 @@ public sealed interface Step {
 
     /// A change, together with its effect on the folder index.
     ///
-    /// @param agreed the index records that apply once the outcome of the change has arrived. For a [Change.Put],
-    ///     the outcome supplies their entry id and revision. For a [Change.Delete], the records are removed. The
-    ///     records are stored before the change is sent, so that the outcome can still be recorded after a crash.
+    /// @param agreed the records to write to the folder index once the outcome of the change has arrived. For a
+    ///     [Change.Put], the outcome supplies their entry id and revision. For a [Change.Delete], they are the
+    ///     records to remove. This list is saved before the change is sent, so that the index can still be
+    ///     updated after a crash.
     record ProposedChange(Change change, List<IndexRecord> agreed) {}
 
     // --- steps that change the folder ---
@@ -55,7 +56,8 @@ public sealed interface Step {
     ///     revision
     record Replace(Item item, Entry by, boolean isGrown) implements OnItem {}
 
-    /// Records how many bytes this node had appended to a file before the append was interrupted.
+    /// Updates the folder index after this node was interrupted while appending to a file. The index then
+    /// includes the bytes that were already appended.
     ///
     /// @param current the entry in the catalog; empty if the entry was deleted
     record Resume(Item item, Optional<Entry> current) implements OnItem {}

@@ -39,8 +39,8 @@ record Trees(
                 .orElse(null);
     }
 
-    /// Returns the name that the entry should have on this disk, or null if the folder lacks the entry's
-    /// directory.
+    /// Returns the parent directory and the name that the entry should have on disk according to the catalog.
+    /// Returns null if the parent directory does not exist in the folder yet.
     @Nullable
     DiskName target(Entry entry) {
         if (entry.parent().equals(EntryId.ROOT)) {
@@ -60,8 +60,9 @@ record Trees(
         return directory == null ? null : catalog.child(directory.id(), diskName.name());
     }
 
-    /// Returns whether the item is a generated file. If two nodes write such a file at the same time, the first
-    /// version in the log wins, and no conflict copy is created.
+    /// Returns whether the item is a generated file: a file, such as a thumbnail, that several nodes create
+    /// independently. If two nodes write such a file at the same time, the first version in the log wins, and no
+    /// conflict copy is created.
     boolean isGenerated(Item item, EntryPath path) {
         return generated.contains(
                 path.path(),

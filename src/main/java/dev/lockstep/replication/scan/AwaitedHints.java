@@ -6,8 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/// Tracks which change hints a `sync` barrier (such as `lockstep sync`) is waiting for. A file with such a hint
-/// is read even if a program is still writing the file. Only the control loop uses this class.
+/// Tracks which change hints (reports from the file watcher) a `sync` barrier is waiting for. A barrier is a
+/// request, such as `lockstep sync`, that waits for all earlier changes. A file with an awaited hint is read even
+/// if a program is still writing the file. Only the control loop uses this class.
 final class AwaitedHints {
     /// For each subtree, the sequence number of the last change hint that a `sync` barrier is waiting for.
     private final Map<Subtree, Long> last = new HashMap<>();

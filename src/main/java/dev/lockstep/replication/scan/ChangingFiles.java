@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// that version is proposed, that is, while the file is being read or copied to the other nodes.
 ///
 /// A file with several lost attempts in a row is *listed* as a problem. A listed file is read again only in three
-/// cases: a pause has ended, the file has stopped changing, or a new `sync` barrier asks for the file. A barrier
-/// stops waiting for the file when an attempt that began after the barrier is lost. The file stays listed until a
+/// cases: its backoff has ended, the file has stopped changing, or a new `sync` barrier asks for the file.
+///
+/// A barrier waits only until one attempt that began after the barrier is lost. The file stays listed until a
 /// newer version is committed, so that the caller of the barrier can report the file.
 public final class ChangingFiles {
     public static final String REASON = "changes faster than it can be read";
@@ -41,8 +42,8 @@ public final class ChangingFiles {
 
     private static final long LOSING_NANOS_MIN = 5 * SECOND_NANOS;
 
-    /// If a file stayed unchanged for this long and was still not proposed, the file does not change too fast.
-    /// The delay has another cause, such as a missing quorum.
+    /// A file that stays unchanged for this long after being read does not count as changing too fast. If the
+    /// file was not proposed in that time, the delay has another cause, such as a missing quorum.
     private static final long VALID_NANOS = 10 * SECOND_NANOS;
 
     /// The pause after a failed read attempt, as a multiple of the duration of that attempt.
@@ -77,8 +78,8 @@ public final class ChangingFiles {
         /// The latest attempt to read the file, or null if that attempt is known to have failed.
         private @Nullable Attempt current;
 
-        /// The sequence number of the last failed read attempt. It is set only once the file is reported as a
-        /// problem.
+        /// The sequence number of the last failed read attempt, which is compared with the numbers of `sync`
+        /// barriers. The field is set only after the file has been reported as changing too fast.
         private long lostSequence;
 
         private long pauseEndNanos;

@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// behind the events of other files. The position of a version is therefore certain only after the kernel's queue
 /// has been flushed (*drained*) once more. Only the control loop uses this class.
 public final class CloseOrder {
-    /// While the length of the scan queue is between these two limits, new directories are listed before the
-    /// queued files are scanned.
+    /// While the length of the scan queue is between this value and `LISTED_AHEAD_MAX`, the node first lists new
+    /// directories, and only then scans the queued files.
     private static final int LISTED_AHEAD_MIN = 64;
 
     private static final int LISTED_AHEAD_MAX = 4096;
@@ -60,31 +60,31 @@ public final class CloseOrder {
     private final Set<ClosedFile> uncertain = new LinkedHashSet<>();
     private final Set<RelativePath> hurried = new LinkedHashSet<>();
 
-    /// The timestamp that the next inotify event gets in the change order. It is the latest ctime that was seen
-    /// for any event. See [Completion#timeNanos].
+    /// The timestamp by which the next inotify event is sorted among the other changes. The value is the latest
+    /// file ctime that was seen for any event so far. See [Completion#timeNanos].
     private long eventTimeNanos = Long.MIN_VALUE;
 
     private long listedTimeNanos = Long.MIN_VALUE;
 
-    /// How far the scan queue has been processed: the latest [Completion] of any file that was scanned in queue
-    /// order.
+    /// How far the scan has advanced through the queue of closed files: the latest closing position of any
+    /// scanned file. Files that were scanned out of turn do not count.
     private Completion reached = Completion.EARLIEST;
 
     private final ScanProgress progress = new ScanProgress();
     private final NameEvents names;
 
-    /// For each replicated file that was renamed, the position of the rename in the change order. The key is the
-    /// new path, and is removed when that path is scanned.
+    /// For each replicated file that was renamed, the position of the rename in the order of local changes. The
+    /// key is the new path. An element is removed when its path is scanned.
     private final Map<RelativePath, Renamed> renamed = new HashMap<>();
 
-    /// The number of the last inotify queue flush that [#drainSoon] has promised, or 0 if that flush has
-    /// finished.
+    /// Flushes of the kernel's inotify queue are numbered. This is the number that [#drainSoon] returned last, or
+    /// 0 if that flush has finished.
     private long promisedDrain;
 
-    /// The position of a rename in the change order.
+    /// The position of a rename in the order of all local changes.
     ///
-    /// @param first the position of an earlier, unproposed version at the new path; equal to `last` if there is
-    ///     none
+    /// @param first if the rename overwrote a file version that was not proposed yet, the position of that
+    ///     version; otherwise equal to `last`
     private record Renamed(Completion first, Completion last) {}
 
     public CloseOrder(ObservedFolder folder, LongSupplier clock, EventDrains drains) {
@@ -124,7 +124,8 @@ public final class CloseOrder {
     /// renamed to this path.
     void closed(RelativePath path, long sequence, Cause cause) {
         if (queue.size() == 0 && closed.isEmpty() && names.isEmpty() && !walk.isUnderWay()) {
-            // Nothing is pending, so reset the times, in case the system clock has been set back.
+            // No change is waiting to be ordered, so the timestamps can be reset. This keeps the order
+            // correct if the system clock has been set back.
             eventTimeNanos = Long.MIN_VALUE;
             listedTimeNanos = Long.MIN_VALUE;
             reached = Completion.EARLIEST;
@@ -155,9 +156,10 @@ public final class CloseOrder {
                                 before.cause()));
     }
 
-    /// Returns the earlier of two positions that one path has in the change order. If `before` comes from a
-    /// directory listing, returns `event` instead, because the listing may have found the very version that the
-    /// event reports.
+    /// Returns the earlier of two positions that the same path has in the order of local changes.
+    ///
+    /// There is one exception: if `before` comes from a directory listing, `event` is returned. The listing and
+    /// the inotify event may describe the same write, and the event is more exact.
     private static Completion earliest(Completion before, Completion event) {
         return before.isListed() ? event : before.min(event);
     }
@@ -167,9 +169,9 @@ public final class CloseOrder {
         return Completion.ofEvent(eventTimeNanos, sequence);
     }
 
-    /// Advances `eventTimeNanos` to the ctime of the path, but only if [#isListing] returns true. Files that a
-    /// directory listing finds have no event, so the ctime is the only way to order an event relative to those
-    /// files.
+    /// Advances `eventTimeNanos` to the ctime of the file, but only if [#isListing] returns true. A file that is
+    /// found by listing a directory has no inotify event. Such a file can be sorted among the events only by
+    /// comparing ctimes.
     private void advanceTime(RelativePath path) {
         Stamp stamp = isListing() ? stat(path) : null;
         eventTimeNanos = stamp == null || stamp.kind() == Kind.DIRECTORY
@@ -177,8 +179,9 @@ public final class CloseOrder {
                 : Math.max(eventTimeNanos, stamp.ctimeNanos());
     }
 
-    /// Returns whether a directory listing may find, or has already found, files that are newer than the last
-    /// event.
+    /// Returns whether ctimes are needed to sort the next inotify event among the files that directory listings
+    /// find. That is the case while a directory walk is running, or if a walk has found a file that is newer than
+    /// the last event.
     private boolean isListing() {
         return walk.isUnderWay() || eventTimeNanos < listedTimeNanos;
     }
@@ -248,8 +251,8 @@ public final class CloseOrder {
         }
     }
 
-    /// Records that a program wrote to the path. If the file was read a moment ago, that read may already include
-    /// the written bytes. The version that was read is therefore ordered just before this write event.
+    /// Records an inotify event for a write to the path. If the file was read a moment ago, the read may already
+    /// include the written bytes. The version that was read is therefore sorted just before this event.
     void written(RelativePath path, long sequence) {
         ClosedFile file = closed.get(path);
         if (file != null && uncertain.contains(file)) {
@@ -270,13 +273,14 @@ public final class CloseOrder {
         }
     }
 
-    /// Records that more changed files are likely to be found, so that newer changes keep waiting. Call this when
-    /// a scan begins after a period without inotify events, and whenever that scan finds a changed file.
+    /// Records that the scan will probably find more changed files, which newer changes must not overtake. This
+    /// applies to the scan that follows a period in which the folder was not watched. Call this when that scan
+    /// begins, and whenever it finds a changed file.
     void expectFiles() {
         progress.expectFiles(clock.getAsLong());
     }
 
-    /// Records the start of a scan that may find deletions for which there was no event.
+    /// Records the start of a full scan. The scan may find deletions that no inotify event has reported.
     void scanBegins(long sequence) {
         names.scanBegins(Completion.ofEvent(eventTimeNanos, sequence));
     }
@@ -288,8 +292,8 @@ public final class CloseOrder {
         }
     }
 
-    /// Returns whether the path is already in the scan queue. If so, merges `sequence` and `cause` into the
-    /// existing element of the queue.
+    /// Returns whether the path is already in the scan queue. If so, the queued element gets the lower of the two
+    /// sequence numbers, and is marked as written if `cause` is a write.
     boolean covers(RelativePath path, long sequence, Cause cause) {
         Queued file = queue.get(path);
         if (file != null && (sequence < file.sequence() || (cause == Cause.WRITTEN && file.cause() != cause))) {
@@ -298,8 +302,8 @@ public final class CloseOrder {
         return file != null;
     }
 
-    /// Handles an event that reports that the file at this path was deleted, renamed or replaced by a directory.
-    /// A queued file at the path is then scanned immediately instead of in queue order.
+    /// Records that the file at this path was deleted, renamed or replaced by a directory. If the path is waiting
+    /// in the scan queue, the path is scanned immediately instead of waiting for its turn.
     void left(RelativePath path, long sequence) {
         Completion position = Completion.ofEvent(eventTimeNanos, sequence);
         names.named(path, firstUnproposed(path, position), position);
@@ -314,18 +318,19 @@ public final class CloseOrder {
         renamed.remove(path);
     }
 
-    /// Like [#left], but for a rename within the folder. The old and the new path get the same position in the
-    /// change order.
+    /// Records that a file was renamed within the folder, and calls [#left] for the old path. The old and the new
+    /// path get the same position in the order of local changes.
     void movedTo(RelativePath from, RelativePath to, long sequence) {
         advanceTime(to);
         left(from, sequence);
     }
 
-    /// Like [#left], but for a file that was renamed to an unknown path.
+    /// Records that a file was renamed to an unknown path, and calls [#left] for the old path.
     ///
-    /// The file may now be in a new directory that is not watched yet. A directory listing would order the file
-    /// by its ctime, which is the time of the rename. The rename has set the same ctime on the old directory, so
-    /// this method records that the rename may have happened as late as that ctime.
+    /// The file may be in a new directory that is not watched yet. A listing of that directory would sort the
+    /// file by its ctime, which is the time of the rename. The rename has set the same ctime on the old parent
+    /// directory. This method therefore records the ctime of the old parent as the latest possible time of the
+    /// rename.
     void movedOut(RelativePath path, long sequence) {
         left(path, sequence);
         if (isListing() && names.orderedAbove(path).isPresent()) {
@@ -338,8 +343,8 @@ public final class CloseOrder {
         }
     }
 
-    /// Returns the position in the change order of the path's earliest unproposed version, or `otherwise` if the
-    /// path has no such version.
+    /// Looks for the earliest file version at this path that has not been proposed yet. Returns its position in
+    /// the order of local changes, or `otherwise` if there is no such version.
     private Completion firstUnproposed(RelativePath path, Completion otherwise) {
         Queued file = queue.get(path);
         Renamed rename = renamed.get(path);
@@ -357,8 +362,8 @@ public final class CloseOrder {
         }
     }
 
-    /// Returns whether the path is a closed file in an ordered directory. In such a directory, later changes have
-    /// to wait until the file has been read.
+    /// Returns whether the path is a closed file in an ordered directory (a directory whose changes are
+    /// replicated strictly in order). Later changes in that directory have to wait until the file has been read.
     boolean isAwaitedInOrder(RelativePath path) {
         return closed.containsKey(path) && names.orderedAbove(path).isPresent();
     }
@@ -377,9 +382,9 @@ public final class CloseOrder {
 
     /// Returns the earliest queued files that may be scanned now.
     ///
-    /// @param isCrowded whether many scanned files are already waiting to be proposed. If so, this method returns
-    ///     only files that precede an already scanned file in the change order, because such files delay the
-    ///     scanned files.
+    /// @param isCrowded whether many scanned files are already waiting to be proposed. If so, a queued file is
+    ///     returned only if it was closed before one of the scanned files, because that scanned file has to wait
+    ///     for it.
     List<Queued> next(int limit, boolean isCrowded) {
         return queue.all().stream()
                 .takeWhile(file -> !isCrowded || file.closing().isBefore(reached))
@@ -388,9 +393,10 @@ public final class CloseOrder {
                 .toList();
     }
 
-    /// Like [#next], but also records that the returned files are being scanned. During a bulk copy, this method
-    /// returns no files until the new directories have been listed, because no file could be proposed before
-    /// then.
+    /// Returns the next queued files to scan, like [#next], and records that they are being scanned.
+    ///
+    /// During a bulk copy, the result is empty until the new directories have been listed. Scanning the files
+    /// earlier would not help, because they cannot be proposed before then.
     List<Queued> takeNext(int limit, boolean isCrowded) {
         if (queue.size() >= LISTED_AHEAD_MIN
                 && queue.size() < LISTED_AHEAD_MAX
@@ -404,9 +410,9 @@ public final class CloseOrder {
         return files;
     }
 
-    /// Returns whether a queued file may be scanned now. The scan is delayed by up to 2 s while an earlier small
-    /// version of the file is waiting to be proposed. Without this delay, a file that is saved repeatedly would
-    /// keep moving to the end of the change order.
+    /// Returns whether a queued file may be scanned now. If an earlier version of a small file is still waiting
+    /// to be proposed, the scan is delayed by up to 2 s. Otherwise each save of a frequently saved file would
+    /// move the file behind all other waiting changes.
     boolean mayCompare(Queued next) {
         ClosedFile file = closed.get(next.path());
         return file == null
@@ -420,8 +426,8 @@ public final class CloseOrder {
                 || isStillOnDisk(file);
     }
 
-    /// Returns whether the file is unchanged since it was read. If so, the queued close event does not report a
-    /// newer version. A directory listing merely found the file before the event arrived.
+    /// Returns whether the file is unchanged since it was read. This can be true even though a close event for
+    /// the file is queued, because a directory listing may have found the file before the event arrived.
     private boolean isStillOnDisk(ClosedFile file) {
         if (!file.isOverwritten) {
             Stamp now = stat(file.path);
@@ -443,9 +449,11 @@ public final class CloseOrder {
         file.queuedNanos = next.cause() == Cause.WRITTEN ? clock.getAsLong() : next.sinceNanos();
     }
 
-    /// Starts to track the next version of the file at a path. If the previous version was never proposed, the
-    /// new version replaces it. The closing position in the change order then never moves backwards, even if a
-    /// directory listing finds the same version a second time.
+    /// Starts to track a new version of the file at a path, and returns the object that tracks it.
+    ///
+    /// If the previous version was never proposed, the new version replaces it and gets the later of the two
+    /// closing positions. The position therefore never moves backwards when a directory listing finds the same
+    /// version again.
     private ClosedFile follow(RelativePath path, Completion first, Completion closing, long sinceNanos) {
         ClosedFile before = closed.remove(path);
         uncertain.remove(before);
@@ -496,8 +504,8 @@ public final class CloseOrder {
         }
     }
 
-    /// Returns the position in the change order for a changed file that had no close or rename event. If a
-    /// directory listing finds a symlink and files with the same ctime, the symlink is ordered last.
+    /// Returns the position in the order of local changes for a file that changed without a close or rename
+    /// event. A symlink that a directory listing has found is sorted after the files with the same ctime.
     private Completion withoutEvent(Walk.Visit visit, Item item, long lastSequence) {
         if (visit.cause() != Cause.LISTED && visit.cause() != Cause.SCAN) {
             return Completion.ofEvent(Math.max(eventTimeNanos, listedTimeNanos), lastSequence)
@@ -509,8 +517,8 @@ public final class CloseOrder {
                 .foundBy(visit.sequence());
     }
 
-    /// Cleans up after a file was removed from the `closed` map. If the file was deleted or reopened before its
-    /// version was proposed, records that version as skipped.
+    /// Cleans up after a file was removed from the `closed` map. If the file was deleted or reopened before it
+    /// could be proposed, this method tells [NameEvents] that the closed version was skipped.
     ///
     /// @param now the file as it was last scanned; null if the file is missing
     private void drop(ClosedFile file, @Nullable Item now) {
@@ -528,8 +536,8 @@ public final class CloseOrder {
         uncertain.add(file);
     }
 
-    /// Requests a flush of the kernel's inotify queue (a drain), so that the events arrive for all changes that
-    /// scans have seen so far.
+    /// Requests a flush (a *drain*) of the kernel's inotify queue. A scan can see a change before its event has
+    /// been read. After the flush, the events of all changes seen so far have arrived.
     ///
     /// @return the number of that drain, to pass to [#isDrained]
     public long drainSoon() {
@@ -556,8 +564,8 @@ public final class CloseOrder {
         return (names.isAnyUncertain() || !isDrained(promisedDrain)) && !drains.isUnderWay();
     }
 
-    /// Marks the position of each change as certain if the inotify queue has been flushed since the change was
-    /// seen.
+    /// Finalizes the order of the changes that were seen before the last completed flush of the inotify queue. No
+    /// earlier event can arrive for those changes any more.
     ///
     /// @param sequence the sequence number of the last change hint that was processed
     /// @return whether any position has become certain
@@ -577,8 +585,8 @@ public final class CloseOrder {
 
     /// Returns the completed files and symlinks that still have to be proposed.
     ///
-    /// @param resting the files that no reconciliation plan has examined since the last call. Only a scan can
-    ///     have changed the state of these files.
+    /// @param resting the files that the reconciler has not examined since the last call. Their state is looked
+    ///     up again only if they have been scanned in the meantime.
     public List<ClosedFile> waiting(Set<Inode> resting) {
         List<ClosedFile> waiting = new ArrayList<>();
         closed.values().removeIf(file -> {
@@ -595,8 +603,8 @@ public final class CloseOrder {
         return waiting;
     }
 
-    /// Records that a proposal did not take effect. If the file has a newer version by now, the newer version
-    /// replaces the proposed version in the change order.
+    /// Records that the proposal of this file content did not take effect. If the file has a newer version by
+    /// now, later changes have to wait for the newer version instead.
     void withdrawn(RelativePath path, Content content) {
         ClosedFile file = closed.get(path);
         if (file != null && file.item != null && !file.item.content().equals(content)) {
@@ -632,8 +640,9 @@ public final class CloseOrder {
         return item == null || known == null || !isAs(item, known);
     }
 
-    /// Returns whether the item is a completed change, and therefore needs a position in the change order. A file
-    /// that is open for writing counts as completed only if it was just renamed or linked to this path.
+    /// Returns whether the file has a change that a program has finished making. Only such changes are put in
+    /// order. A file that is still open for writing counts as finished only if it was just renamed or linked to
+    /// this path.
     private boolean isToPropose(RelativePath path, Item item, boolean isNamed) {
         if (item.content().isDirectory() || !observation.isDiffering(item.inode())) {
             return false;

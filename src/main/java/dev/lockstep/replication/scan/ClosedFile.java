@@ -22,11 +22,12 @@ public final class ClosedFile {
     long seenNanos;
     long queuedNanos;
 
-    /// The number of the first inotify queue flush that was requested after the file was read. See [EventDrains].
+    /// The number of the next flush of the kernel's inotify queue after the file was read. Once that flush has
+    /// finished, the events of all earlier changes have arrived. See [EventDrains].
     long drain;
 
-    /// The value of [#horizon()]. It is [Long#MAX_VALUE] until the inotify queue flush with the number `drain`
-    /// has finished.
+    /// The highest sequence number that the event of an earlier change can have (see [#horizon()]). The value is
+    /// [Long#MAX_VALUE] until the inotify queue flush with the number `drain` has finished.
     long horizon = Long.MAX_VALUE;
 
     /// Whether the file got its name from a rename or link(2), and therefore counts as closed.
@@ -69,12 +70,13 @@ public final class ClosedFile {
         return Objects.requireNonNull(item);
     }
 
-    /// Returns the position in the change order of the file's earliest unproposed version.
+    /// Returns the position, in the order of local changes, of the file's earliest version that has not been
+    /// proposed.
     public Completion first() {
         return first;
     }
 
-    /// Returns the position in the change order of the version that the scan has read.
+    /// Returns the position, in the order of local changes, at which the scanned version of the file was closed.
     public Completion closing() {
         return closing;
     }
@@ -91,8 +93,8 @@ public final class ClosedFile {
         return sinceNanos;
     }
 
-    /// Returns when the file was taken out of the scan queue, which ends the `read` stage of the latency
-    /// statistics. Returns [#sinceNanos] if the scan was not caused by a write.
+    /// Returns the time at which the file was taken out of the scan queue. In the latency statistics, this time
+    /// is the end of the `read` stage. Returns [#sinceNanos] if the scan was not caused by a write.
     public long queuedNanos() {
         return queuedNanos;
     }

@@ -32,8 +32,8 @@ final class DirectoryRenames {
     private long handledNanos;
 
     private long requestedNanos;
-    /// The number of the inotify queue flush that was requested at `requestedNanos`; 0 once that flush has
-    /// finished.
+    /// The number of the pending flush of the kernel's inotify queue, or 0 if no flush is pending. The flush was
+    /// requested at `requestedNanos`.
     private long drain;
 
     DirectoryRenames(ObservedFolder folder, CloseOrder order, LargeReads largeReads, LongSupplier clock) {
@@ -107,9 +107,9 @@ final class DirectoryRenames {
         return recent.afterRename(from, to);
     }
 
-    /// Returns whether the directory at `to` is already known, because it was last scanned at `from` or because
-    /// this node made the rename itself. Returns false if a scan has found the directory missing in the meantime,
-    /// because the scan results for its files may have been discarded.
+    /// Returns whether the earlier scan results for the directory at `to` are still valid. They are valid if the
+    /// directory was last scanned at `from`, or if this node made the rename itself. They are not valid if a scan
+    /// has found the directory missing in the meantime, because they may have been discarded.
     private boolean isKnownDirectory(RelativePath from, RelativePath to) {
         Observation observation = folder.observation();
         Inode renamed = observation.recordedAt(from);

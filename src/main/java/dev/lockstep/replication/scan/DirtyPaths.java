@@ -87,18 +87,19 @@ public final class DirtyPaths {
         } else if (before == null || before.use() != Use.UNFINISHED) {
             schedule(path, sequence, firstNanos, settledNanos, use);
         } else if (sequence < before.sequence()) {
-            // An earlier read of the file has failed. A `sync` barrier may be waiting for that read, so retry
-            // soon.
+            // The lower sequence number means that this call retries a failed read. Schedule the retry soon,
+            // because a `sync` barrier may be waiting for the read.
             schedule(path, sequence, firstNanos, settledNanos, Use.OPEN);
         } else {
             whenFinished(before, nowNanos);
         }
     }
 
-    /// Schedules a scan for when the file is closed or has not been written to for [#UNFINISHED_NANOS], but no
-    /// later than [#UNFINISHED_LONGEST_NANOS] after the file's first event.
+    /// Schedules the scan of a new file that a program is still writing. The scan is due when the file is closed,
+    /// or after [#UNFINISHED_NANOS] without a write. At the latest, it is due [#UNFINISHED_LONGEST_NANOS] after
+    /// the file's first event.
     void whenFinished(DirtyPath file, long nowNanos) {
-        // The time is rounded, so that not every write adds an element to the priority queue.
+        // Round the time, so that writes in quick succession share one element of the priority queue.
         long stepNanos = nowNanos - Math.floorMod(nowNanos, SETTLE_LONGEST_NANOS);
         long dueNanos = Math.min(stepNanos + UNFINISHED_NANOS, file.firstNanos() + UNFINISHED_LONGEST_NANOS);
         schedule(file.path(), file.sequence(), file.firstNanos(), dueNanos, Use.UNFINISHED);

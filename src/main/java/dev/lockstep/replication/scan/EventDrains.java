@@ -13,8 +13,8 @@ public final class EventDrains {
     private final Executor loop;
     private long requested;
     private long taken;
-    /// The current flush is complete once the control loop has taken this many elements from `hints` in total.
-    /// The value is [Long#MAX_VALUE] until the watcher has delivered the flushed events.
+    /// The flush in progress is complete once the control loop has taken this many elements from `hints`, counted
+    /// since the start. The value is [Long#MAX_VALUE] until the watcher has added the flushed events to `hints`.
     private long hintsToTake;
 
     /// @param drain flushes the kernel's inotify queue, and returns a future that completes when all earlier

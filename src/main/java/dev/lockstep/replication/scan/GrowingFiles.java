@@ -19,9 +19,9 @@ final class GrowingFiles {
     private static final int REST = 9;
     private static final long REST_NANOS_MAX = 60_000_000_000L;
     private static final int READ_NANOS_PER_BYTE = 2;
-    /// The maximum time for which reading a file again is delayed until its previous version is committed. Each
-    /// read replaces the previous version, so without this delay a continuously growing file might never be
-    /// proposed.
+    /// A growing file is not read again until the version from the previous read is committed, or until this
+    /// extra time has passed. Without the wait, each read would replace the previous version, and a continuously
+    /// growing file might never be proposed.
     private static final long DECISION_NANOS_MAX = 5_000_000_000L;
     private static final long POLL_NANOS = 50_000_000;
     /// The maximum number of tracked files. Other files are read without a pause.
@@ -45,8 +45,8 @@ final class GrowingFiles {
         put(path, new Rest(inode, nowNanos + Math.min(REST * tookNanos, REST_NANOS_MAX), false));
     }
 
-    /// Schedules the verification of a file that this node has appended to. Further appends do not extend the
-    /// pause.
+    /// Schedules a delayed read of a file that this node has appended to, in order to verify the file's content.
+    /// Further appends do not postpone that read.
     void onAppended(RelativePath path, Inode inode, long sizeBytes, long nowNanos) {
         Rest rest = resting.get(path);
         if (rest == null || !rest.isAppended()) {

@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
 public final class Hints {
     static final int KEPT_MAX = 20_000;
 
-    /// If more than this many files in a row are closed in the same directory, they count as part of a burst.
+    /// A burst of changes is assumed if more than this many consecutive close events come from the same
+    /// directory.
     private static final int RUN_MAX = 32;
 
     private final Queue<Hint> waiting = new ArrayDeque<>();
 
-    /// The queued request for a full scan, which replaces the hints that were dropped on overflow; null if no
-    /// hints are being dropped.
+    /// When the queue overflows, hints are dropped and one request for a full scan is queued instead. This field
+    /// is that request, or null if no hints are being dropped.
     private @Nullable Hint everything;
 
     private RelativePath runDirectory = RelativePath.ROOT;

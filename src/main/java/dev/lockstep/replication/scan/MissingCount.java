@@ -43,7 +43,7 @@ final class MissingCount {
     private record Level(
             Cursor<IndexRecord> children, @Nullable RelativePath path) {}
 
-    /// @param missed the files to count; files that have reappeared are removed from this set
+    /// @param missed the missing files to count; a file that has reappeared is removed from this set
     /// @param explained the missing files that need no check on disk; each checked file is added to this set
     /// @param wasUnwatched whether the folder was not watched for a while, so that all missing files have to be
     ///     checked on disk
@@ -108,9 +108,10 @@ final class MissingCount {
         }
     }
 
-    /// Counts a file as missing if nothing exists at its path. If something exists at the path of a missing
-    /// directory, the old children are checked in the same way, because an empty directory may have replaced the
-    /// original. This method looks at the disk itself, because new files may not have been scanned yet.
+    /// Counts a file as missing if nothing exists at its path. If the path of a missing directory does exist, an
+    /// empty directory may have replaced the original. The original's children are then checked one by one.
+    ///
+    /// This method checks the disk directly, because new files may not have been scanned yet.
     private void examine(IndexRecord record, RelativePath path) {
         if (!exists(path)) {
             missed.add(record.inode());

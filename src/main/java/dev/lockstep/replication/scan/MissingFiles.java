@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Classifies the files that a scan does not find. A user may have moved or deleted such a file, and the event
-/// may still be in the kernel's queue. Only files that disappeared without an event are reported to the
-/// [DeletionGuard]. Only the control loop uses this class.
+/// Decides whether a file that a scan did not find has disappeared suspiciously. A user may simply have moved or
+/// deleted the file, and the inotify event may still be in the kernel's queue. Only files for which no such event
+/// arrives are reported to the [DeletionGuard]. Only the control loop uses this class.
 final class MissingFiles {
-    /// The maximum time to wait for outstanding events. The limit is needed because in some folders files
-    /// disappear continuously.
+    /// The maximum time to wait for the inotify events that may explain why files are missing. Without a limit,
+    /// the wait would never end in a folder in which files are deleted continuously.
     private static final long AWAITING_NANOS_MAX = 100_000_000;
 
     private final ObservedFolder folder;
@@ -28,11 +28,13 @@ final class MissingFiles {
     private final Consumer<Runnable> drain;
     private final Consumer<Hint> take;
 
-    /// The replicated files that a full scan has found missing without an event.
+    /// The replicated files that a full scan did not find, although no inotify event has reported their deletion.
     private final SpillingSet<Inode> missed;
-    /// The missing files that had a deletion event or were already classified. This set is used only while
-    /// [#wasUnwatched] is true. Every other missing file is then suspicious, whether or not the full scan was the
-    /// first to find it missing.
+    /// The missing files that need no further check, because an inotify event has reported their deletion or they
+    /// were already checked.
+    ///
+    /// This set is used only after a period in which the folder was not watched (see [#wasUnwatched]). Every
+    /// missing file that is not in the set then counts as a suspicious disappearance.
     private final SpillingSet<Inode> explained;
     /// Counts the missing files after a scan; null while no counting is in progress.
     private @Nullable MissingCount counting;
@@ -41,7 +43,8 @@ final class MissingFiles {
     /// Whether a flush of the kernel's inotify queue is in progress.
     private boolean isAwaiting;
     private boolean wasAwaiting;
-    /// The last time at which this class was not waiting for inotify events.
+    /// The time at which the current wait for inotify events began. While there is no wait, [#step] keeps setting
+    /// this field to the current time.
     private long quietNanos;
     /// Whether the folder was unwatched for some time, for example before the node started, and has not been
     /// scanned completely since.
@@ -112,8 +115,11 @@ final class MissingFiles {
         }
     }
 
-    /// Flushes the kernel's inotify queue in two cases. If a file is missing, a queued event may show that the
-    /// file was only moved. After a full scan, the events of a large deletion may still be queued.
+    /// Continues to count the missing files, and flushes the kernel's inotify queue if necessary.
+    ///
+    /// A flush is needed when a file is found missing, because a queued event may show that the file was only
+    /// moved. A flush is also needed after a full scan, because the events of a large deletion may still be
+    /// queued.
     void step() {
         count();
         boolean isScanned = isFolderScanned && !walk.isUnderWay() && !isCounting();
@@ -126,7 +132,8 @@ final class MissingFiles {
         areEventsLost &= walk.isUnderWay() || isFolderScanned;
     }
 
-    /// Returns whether the wait for the deletion or rename events of missing files is over.
+    /// Returns whether the node may stop waiting for inotify events that could show that a missing file was only
+    /// renamed. Returns false while a full scan is in progress.
     boolean areEventsHandled() {
         return !isFolderScanned && (!isAwaiting || clock.getAsLong() - quietNanos > AWAITING_NANOS_MAX);
     }

@@ -24,18 +24,20 @@ import org.jspecify.annotations.Nullable;
 /// Records when deletions, renames, new directories and attribute changes happened, as positions in the order of
 /// all changes (see [Completion]). [CloseOrder] does the same for closed files.
 ///
-/// In an ordered directory, each such change is kept as an [Event] until it is committed. In other directories,
-/// only deletions need a position. The position of a deletion is looked up in a bounded list of recent paths. If
-/// the path has dropped out of that list, a later position is used. Only the control loop uses this class.
+/// An *ordered directory* is a directory whose changes are replicated strictly in order. There, each such change
+/// is kept as an [Event] until it is committed. In other directories, only deletions need a position, which is
+/// looked up in a bounded list of recent paths. If the path is no longer in that list, a later position is used.
+/// Only the control loop uses this class.
 public final class NameEvents {
     private static final int RECENT_MAX = 8192;
 
-    /// The maximum number of events. Further changes in ordered directories are treated as if they had been made
-    /// while the folder was not watched.
+    /// The maximum number of [Event] objects that are kept. Further changes get no exact position, as if they had
+    /// been made while the folder was not watched.
     private static final int EVENTS_MAX = 100_000;
 
-    /// How long the set of detected ordered directories is cached. The cache has to expire, because this node
-    /// gets no change hints when it writes such a directory (a repository, for example) to the folder itself.
+    /// How long the node caches which directories need strictly ordered replication, such as Git repositories.
+    /// The cache has to expire, because no change is reported when this node itself writes such a directory to
+    /// the folder.
     private static final long LAYOUTS_VALID_NANOS = 1_000_000_000;
 
     private final OrderedDirectories<Inode> directories;
@@ -44,19 +46,19 @@ public final class NameEvents {
     private final SequencedMap<RelativePath, Completion> recent = new LinkedHashMap<>();
     private final Map<RelativePath, Deque<Event>> byDirectory = new LinkedHashMap<>();
 
-    /// The events for file versions that disappeared before they were proposed, by path. An event stays in this
-    /// map until it is known when the version disappeared.
+    /// The file versions that were deleted or overwritten before they could be proposed, by path. An element
+    /// stays in this map until the time of the deletion or overwrite is known.
     private final Map<RelativePath, Event> openEnded = new HashMap<>();
 
-    /// A position in the change order that is used for paths that are not in [#recent]. No such path had an event
-    /// after this position.
+    /// The position, in the order of local changes, that is assumed for the deletion of a path that is not in
+    /// [#recent]. The position is an upper bound: no such path was deleted or renamed later.
     private Completion forgotten = Completion.EARLIEST;
 
     private int events;
     private long layoutsNanos;
 
-    /// One change in an ordered directory: a changed name, changed attributes, or a file version that disappeared
-    /// before it was proposed.
+    /// One change in a directory whose changes are replicated strictly in order. The change is a new, deleted or
+    /// renamed name, an attribute change, or a file version that disappeared before it was proposed.
     public static final class Event {
         private final RelativePath path;
         private final Completion first;
@@ -64,7 +66,8 @@ public final class NameEvents {
         private final boolean isOfVersion;
         private Completion last;
 
-        /// The number of the inotify queue flush after which `last` is certain; 0 if `last` is already certain.
+        /// The position in `last` may still change until the inotify queue flush with this number has
+        /// finished. The value is 0 if `last` is final.
         private long drain;
 
         private Event(RelativePath path, Completion first, Completion last, long sinceNanos, boolean isOfVersion) {
@@ -92,8 +95,7 @@ public final class NameEvents {
         }
 
         /// Returns whether this event represents a file version that was closed but never proposed. The next
-        /// version at the same path replaces the skipped version, even if a program still has the next version
-        /// open.
+        /// version of the file is replicated in its place, even if a program still has the file open.
         public boolean isOfVersion() {
             return isOfVersion;
         }
@@ -137,8 +139,8 @@ public final class NameEvents {
         return directories.above(path);
     }
 
-    /// Invalidates the cached ordered directories if the path can affect them. Call this after each scan of a
-    /// path.
+    /// Clears the cache of the directories that need strictly ordered replication, if this path can change which
+    /// directories those are. Call this after each scan of a path.
     void compared(RelativePath path, @Nullable Item item) {
         if (OrderedDirectories.isMarker(path.name())
                 || (item != null && item.content().isDirectory() && directories.knows(path))) {
@@ -150,8 +152,8 @@ public final class NameEvents {
 
     /// Records that the path was deleted, renamed, or taken over by another file or directory.
     ///
-    /// @param first the position in the change order of an unproposed version at the path; equal to `position` if
-    ///     there is no such version
+    /// @param first if the path had a file version that was not proposed yet, the position of that version in the
+    ///     order of local changes; otherwise equal to `position`
     void named(RelativePath path, Completion first, Completion position) {
         recent.putLast(path, position);
         if (recent.size() > RECENT_MAX) {
@@ -165,8 +167,9 @@ public final class NameEvents {
         add(new Event(path, first, position, clock.getAsLong(), false));
     }
 
-    /// Records a rename whose exact position in the change order is unknown. The file left the old path at
-    /// `first`. A directory listing may order the new path as late as `last`.
+    /// Records a rename whose exact position in the order of local changes is unknown. The position is between
+    /// `first` (when the file left the old path) and `last` (the latest position that a directory listing may
+    /// give the new path).
     void underWay(RelativePath path, Completion first, Completion last) {
         add(new Event(path, first, last, clock.getAsLong(), false));
     }
@@ -176,7 +179,7 @@ public final class NameEvents {
     }
 
     /// Records that a file was closed, and was then deleted, renamed or reopened before it could be proposed. The
-    /// event for that second change may still be in the kernel's queue.
+    /// inotify event for the deletion, rename or reopening may still be in the kernel's queue.
     void skipped(ClosedFile file) {
         Event event = new Event(file.path, file.first, file.closing, file.sinceNanos, true);
         if (!openEnded.containsKey(file.path) && add(event)) {
@@ -195,7 +198,7 @@ public final class NameEvents {
         return directory.isPresent();
     }
 
-    /// Records the start of a scan that may find changes for which there was no event.
+    /// Records the start of a full scan. The scan may find changes that no inotify event has reported.
     void scanBegins(Completion position) {
         forgotten = position;
     }
@@ -204,7 +207,8 @@ public final class NameEvents {
         return !openEnded.isEmpty();
     }
 
-    /// Sets the final position of each skipped file version for which the inotify queue has been flushed.
+    /// Finalizes the positions of the file versions that disappeared before they were proposed. A position
+    /// becomes final once the kernel's inotify queue has been flushed after the disappearance.
     ///
     /// @param now the position in the change order of the last event that was processed
     /// @return whether the position of any event has become certain
@@ -230,8 +234,8 @@ public final class NameEvents {
         return latest;
     }
 
-    /// Returns the position in the change order at which exactly this path was last deleted or renamed. Returns
-    /// [Completion#EARLIEST] if that has not happened recently.
+    /// Returns the position, in the order of local changes, of the last deletion or rename of this path. Parent
+    /// directories are not considered. Returns [Completion#EARLIEST] if there was no recent deletion or rename.
     public Completion lastNamed(RelativePath path) {
         return recent.getOrDefault(path, Completion.EARLIEST);
     }

@@ -11,8 +11,9 @@ final class ScanProgress {
     private OptionalLong walkingSinceNanos = OptionalLong.empty();
     private OptionalLong busySinceNanos = OptionalLong.empty();
 
-    /// Records that more changed files are likely to be found. Call this when a scan begins after a period
-    /// without inotify events, and whenever that scan finds a changed file.
+    /// Records that the scan will probably find more changed files. This applies to the scan that follows a
+    /// period in which the folder was not watched. Call this when that scan begins, and whenever it finds a
+    /// changed file.
     void expectFiles(long nowNanos) {
         findingUntilNanos = OptionalLong.of(nowNanos + OrderRules.PATIENCE_NANOS);
     }

@@ -54,8 +54,8 @@ public final class Scans {
 
     private static final int HINTS_AT_ONCE = 2048;
     private static final int VISITS_AT_ONCE = 2048;
-    /// During a bulk copy, this many files from other directories are scanned ahead of the queue order, once
-    /// every `AHEAD_EVERY_NANOS`.
+    /// During a bulk copy, files that are saved in other directories may skip the scan queue. At most this many
+    /// do so in each interval of `AHEAD_EVERY_NANOS`.
     private static final int AHEAD_AT_ONCE = 32;
 
     private static final long AHEAD_EVERY_NANOS = 50_000_000;
@@ -98,7 +98,8 @@ public final class Scans {
         /// Many scanned files are waiting to be proposed, so the scan stops advancing through the queue of closed
         /// files.
         CROWDED,
-        /// Only files outside the directories of a bulk copy are scanned.
+        /// Later stages can accept little work, so the files of a bulk copy are not scanned. Only files that
+        /// are saved in other directories are scanned.
         SCARCE,
         NONE
     }
@@ -183,10 +184,12 @@ public final class Scans {
         }
     }
 
-    /// Returns whether a change hint has to be dropped because too many paths are waiting already. Backpressure
-    /// does not always prevent this, because `sync` barriers and the check for missing files empty the whole hint
-    /// queue. Hints for saved files are dropped last, because the full scan might take minutes to reach those
-    /// files.
+    /// Returns whether a change hint has to be dropped because too many paths are already waiting for a scan. A
+    /// full scan then finds the change.
+    ///
+    /// Hints normally stay in their queue while too many paths are waiting. However, `sync` barriers and the
+    /// check for missing files empty that queue regardless. Hints for saved files have a higher limit, because
+    /// the full scan might take minutes to reach those files.
     private boolean isTooMuch(Hint hint) {
         return switch (hint) {
             case Hint.Dirty(RelativePath _, Hint.Cause cause)
@@ -285,15 +288,16 @@ public final class Scans {
         now(path);
     }
 
-    /// Schedules another scan of a file after the outcome of its proposal has arrived. This is needed if the file
-    /// was open, or if its stat data was too recent to be trusted. In both cases, a write through a memory
-    /// mapping may have gone unnoticed, because such writes cause no event.
+    /// Schedules a second scan of a file, for use once the result of the file's proposal is known.
+    ///
+    /// The second scan is needed if the file was open during the first scan, or had changed just before it. A
+    /// program may then have written to the file through a memory mapping, which causes no inotify event.
     public void later(RelativePath path) {
         dirty.later(path, ++lastSequence, clock.getAsLong(), DirtyPaths.SETTLE_NANOS, Use.NONE);
     }
 
-    /// Records that this node has appended to a file. The events of the append cause the file to be read again,
-    /// and for a large file that read is delayed.
+    /// Records that this node has appended to a file. The append causes inotify events, which make the node read
+    /// the file again. For a large file, this call delays that read.
     public void appended(RelativePath path, IndexRecord file) {
         if (file.stamp().sizeBytes() > SmallContents.EACH_BYTES_MAX) {
             growing.onAppended(path, file.inode(), file.stamp().sizeBytes(), clock.getAsLong());
@@ -398,8 +402,8 @@ public final class Scans {
         return dirty.size() + walk.size() < DirtyPaths.PATHS_MAX && canQueueFiles();
     }
 
-    /// Confirms the order of the changes for which the inotify queue has been flushed. Then starts the next
-    /// flush, for the files that were read during the previous flush.
+    /// Finalizes the order of the changes that were seen before the last completed flush of the inotify queue.
+    /// Then starts another flush if the order of any change is still uncertain.
     private boolean confirmOrder() {
         boolean isAny = order.confirm(lastSequence);
         order.drain();
@@ -461,16 +465,16 @@ public final class Scans {
         return !files.isEmpty();
     }
 
-    /// Schedules a walk of the path if the path is a directory. A directory may have replaced a file that was in
-    /// the scan queue, and other walks skip the paths in that queue.
+    /// If the path is a directory, schedules a scan of everything below it. This is needed when a directory has
+    /// replaced a file that was waiting in the scan queue, because other directory walks skip queued paths.
     private void walkIfDirectory(RelativePath path, long sequence) {
         if (!path.isRoot() && scanner.directoryAt(path) != null) {
             walk.add(new Walk.Visit(path, sequence, Cause.EVENT));
         }
     }
 
-    /// Returns whether a program may still be writing to a new file. Also records that the file exists, so that
-    /// its name counts as being in use.
+    /// Returns whether the path is a new file that a program may still be writing. As a side effect, records that
+    /// the file exists, so that no other file is written under its name.
     private boolean isUnfinished(RelativePath path, Use use) {
         return (use == Use.CREATED || use == Use.OPEN)
                 && !path.isRoot()

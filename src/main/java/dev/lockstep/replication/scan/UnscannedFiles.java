@@ -40,8 +40,8 @@ public final class UnscannedFiles {
         this.nowNanos = nowNanos;
     }
 
-    /// Returns whether a bulk copy is in progress. In a bulk copy, so many files have been waiting for so long
-    /// that a later change would be proposed ahead of them anyway.
+    /// Returns whether a bulk copy is in progress, which means that many files have been waiting for a long time.
+    /// Later changes may then be proposed ahead of those files.
     public boolean isBulkCopy() {
         return progress.isBulkCopy();
     }
@@ -58,7 +58,8 @@ public final class UnscannedFiles {
                         unlisted.computeIfAbsent(directory, _ -> walk.oldestSequence(directory, progress.isFinding())));
     }
 
-    /// Like [#isAnyBefore] for the whole folder, but ignores the files that belong to the bulk copy.
+    /// Returns whether any unscanned file in the folder may have been completed before `change`. Unlike
+    /// [#isAnyBefore], this method ignores the files of a running bulk copy.
     public boolean isAnyBesideBulkCopyBefore(Completion change, long horizon) {
         if (firstBesideBulkCopy == null) {
             firstBesideBulkCopy = queue.outsideBulkCopy(BULK_FILES_MIN).stream()
@@ -76,11 +77,12 @@ public final class UnscannedFiles {
                                         RelativePath.ROOT, root -> walk.oldestSequence(root, progress.isFinding()))));
     }
 
-    /// A stricter form of [#isAnyBefore], for a change that waits without a time limit.
+    /// Returns whether any unscanned file at or below `top` may have been completed before `change`. This is a
+    /// stricter form of [#isAnyBefore], for a change that waits for earlier files without a time limit.
     ///
-    /// This method also considers a file at `top` itself, a file that was closed both before and after the
-    /// change, and any file that a running scan may still find. A periodic scan is considered only if the change
-    /// itself was found by listing a directory.
+    /// In addition, this method considers a file that was closed both before and after the change, and any file
+    /// that a running scan may still find. A periodic scan is considered only if the change itself was found by
+    /// listing a directory.
     ///
     /// @param own the path of the change; later versions at this path are ignored
     public boolean mayAnyPrecede(RelativePath own, Completion change, long horizon, RelativePath top) {
@@ -98,9 +100,11 @@ public final class UnscannedFiles {
                                 : unlisted.computeIfAbsent(top, _ -> walk.oldestSequence(top, false)));
     }
 
-    /// Returns whether the directory walk may still find a file that was completed before the change. If the
-    /// change itself was found by a directory listing, returns false once the scan queue is half full. A full
-    /// queue pauses the walk, so the change must not wait for the walk.
+    /// Returns whether the directory walk may still find a file that was completed before the change.
+    ///
+    /// There is one exception, which prevents a deadlock. If the change was found by a directory listing and the
+    /// scan queue is half full, the result is false. A full queue pauses the walk, so the change must not wait
+    /// for the walk.
     private boolean isUnlisted(Completion change, long horizon, long walkSequence) {
         return (!change.isListed() || queue.size() < ScanQueue.FILES_MAX / 2)
                 && walkSequence != Long.MAX_VALUE

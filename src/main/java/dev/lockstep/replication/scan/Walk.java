@@ -25,8 +25,8 @@ final class Walk {
     /// A path to scan.
     ///
     /// @param sequence the sequence number of the change hint that caused the visit
-    /// @param closing for a regular file that can be added to the [ScanQueue], its position in the change order;
-    ///     null for other paths
+    /// @param closing for a regular file that can be added to the [ScanQueue], its position in the order of local
+    ///     changes; null for other paths
     /// @param levels the depth of the visit: 0 for only the path, 1 for its children too, or [#ALL_LEVELS]
     record Visit(
             RelativePath path,
@@ -40,7 +40,8 @@ final class Walk {
     }
 
     private record Level(Visit directory, PendingNames children) {
-        /// Returns whether an unvisited child is `top`, is below `top`, or is a directory above `top`.
+        /// Returns whether visiting the remaining children of this directory may lead to `top` or to a path
+        /// below `top`.
         boolean reaches(RelativePath top) {
             RelativePath path = directory.path();
             return path.startsWith(top)
@@ -48,8 +49,8 @@ final class Walk {
                     : top.startsWith(path) && children.hasDirectory(top.names().get(path.depth()));
         }
 
-        /// Returns whether an unvisited child is `top` or an ancestor of `top`. Only children that are not
-        /// directories are considered.
+        /// Returns whether `top`, or one of its ancestors, is an unvisited child of this directory and was
+        /// listed as something other than a directory.
         boolean reachesAsFile(RelativePath top) {
             RelativePath path = directory.path();
             if (top.depth() <= path.depth() || !top.startsWith(path)) {
@@ -61,7 +62,8 @@ final class Walk {
 
     private final Set<RelativePath> made = new HashSet<>();
     private final Deque<Visit> subtrees = new ArrayDeque<>();
-    /// The scan causes for which a visit of the whole folder is already queued in `subtrees`.
+    /// The reasons (such as an event or a rescan) for which a scan of the whole folder is already queued in
+    /// `subtrees`.
     private final Set<Cause> queuedWhole = EnumSet.noneOf(Cause.class);
 
     private final Deque<Level> open = new ArrayDeque<>();
@@ -76,8 +78,8 @@ final class Walk {
         made.add(directory);
     }
 
-    /// Returns whether the path was passed to [#made], and forgets the path. Call this for the creation event of
-    /// a directory, and when the path is deleted or renamed.
+    /// Returns whether this node has just created the directory itself (see [#made]), and forgets the directory.
+    /// Call this when the directory's creation event arrives, and when the path is deleted or renamed.
     boolean takeMade(RelativePath path) {
         return made.remove(path);
     }
@@ -148,8 +150,8 @@ final class Walk {
                 directory.levels() == ALL_LEVELS ? ALL_LEVELS : 0);
     }
 
-    /// Returns the lowest sequence number of all unfinished visits that may still reach the subtree, or
-    /// [Long#MAX_VALUE] if there is no such visit.
+    /// Returns the sequence number of the oldest change hint whose directory walk may still reach the subtree.
+    /// Returns [Long#MAX_VALUE] if no unfinished walk can reach the subtree.
     long oldestSequence(Subtree subtree) {
         return open.stream()
                 .filter(level -> level.reachesAsFile(subtree.top()))
@@ -157,8 +159,8 @@ final class Walk {
                 .reduce(oldestSequence(subtree.top(), true), Math::min);
     }
 
-    /// Returns the lowest sequence number of all unfinished visits that may still find a file in or below `top`,
-    /// or [Long#MAX_VALUE] if there is no such visit.
+    /// Returns the sequence number of the oldest change hint whose directory walk may still find a file in or
+    /// below `top`. Returns [Long#MAX_VALUE] if there is no such walk.
     ///
     /// @param areScansCounted whether to include rescans, which are not caused by an inotify event
     long oldestSequence(RelativePath top, boolean areScansCounted) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Receives the batches that [BatchSender] sends, and makes all contents of a batch durable together.
+/// Receives the batches of files that [BatchSender] sends, and syncs all files of a batch to disk together.
 /// Thread-safe.
 ///
 /// The receiver refuses a file in three cases: another transfer is already receiving the same content, the
@@ -47,8 +47,8 @@ final class BatchReceiver {
     private final Map<Digest, CompletableFuture<Void>> underWay;
     private final Semaphore permits = new Semaphore(BATCHES_MAX);
 
-    /// @param underWay the contents that this node is currently receiving. The code that adds a digest to this
-    ///     map is responsible for receiving that content.
+    /// @param underWay the file contents that this node is currently receiving, by digest. Whoever adds a digest
+    ///     to this map is responsible for receiving that content.
     BatchReceiver(ContentStore store, Map<Digest, CompletableFuture<Void>> underWay) {
         this.store = store;
         this.underWay = underWay;
@@ -165,7 +165,8 @@ final class BatchReceiver {
         log.atDebug().addKeyValue("cause", cause.toString()).log("could not store a file that arrived in a batch");
     }
 
-    /// A buffered reader for the bytes of a batch. One read from the stream can contain several contents.
+    /// A buffered reader for the bytes of a batch. One read from the stream can return the bytes of several
+    /// files.
     private static final class Inflow {
         private final Stream stream;
         private final ByteBuffer buffer;

@@ -35,21 +35,22 @@ import org.slf4j.LoggerFactory;
 /// then sends those contents back to back, and the receiver replies which contents it has stored durably. All
 /// batches for one peer share at most two long-lived streams.
 final class BatchSender implements AutoCloseable {
-    /// The first byte of a stream for batches. Other streams start with a digest instead.
+    /// The first byte of a stream that carries batches of files. A stream that is opened to fetch a single file
+    /// starts with the digest of that file instead.
     static final byte MARK = 2;
     /// The length of the header that starts with `MARK`. The header is as long as a digest, because the receiver
     /// begins every stream by reading that many bytes.
     static final int MARK_BYTES = 33;
 
     static final int CONTENTS_MAX = 128;
-    /// `NO` and `YES` are the receiver's answers about one content.
+    /// `NO` and `YES` are the bytes with which the receiver answers for each file of a batch.
     static final byte NO = 0;
     static final byte YES = 1;
     /// A keep-alive byte. The receiver can send it any number of times before its answers.
     static final byte WORKING = 2;
 
     static final int BUFFER_BYTES = 256 << 10;
-    /// A batch is closed once it contains at least this many bytes.
+    /// No more files are added to a batch once it contains at least this many bytes.
     private static final long BYTES_MIN = 16L << 20;
     /// The maximum number of streams to one peer. While one batch waits for the peer's disk, a second batch can
     /// be sent.
@@ -58,8 +59,7 @@ final class BatchSender implements AutoCloseable {
     /// The idle time after which the sender closes a stream. It is shorter than the receiver's idle timeout.
     private static final long UNUSED_NANOS = Duration.ofSeconds(20).toNanos();
     static final Duration SILENCE_MAX = Duration.ofSeconds(3);
-    /// How long the sender avoids batches to a peer after the peer has failed to respond or has turned out not to
-    /// support batches.
+    /// How long the sender uses no batches for a peer that has failed to respond or does not support batches.
     private static final long AVOIDED_NANOS = Duration.ofSeconds(10).toNanos();
     private static final Duration CLOSING_MAX = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(BatchSender.class);
@@ -91,12 +91,13 @@ final class BatchSender implements AutoCloseable {
 
     private record Shipment(Content.File content, Optional<RelativePath> path, CompletableFuture<Arrival> arrival) {}
 
-    /// Queues a content for the next batch to the peer.
+    /// Queues the content of a file for the next batch to the peer.
     ///
     /// @param path the path of the file in the folder, if known
     CompletableFuture<Arrival> send(NodeId peer, Content.File content, Optional<RelativePath> path) {
         if (store.inFolder().isGrown(content.digest())) {
-            // The file has only grown, and an individual request transfers only the appended bytes.
+            // Do not batch a file that has only grown. An individual request is cheaper, because it transfers
+            // only the appended bytes.
             return CompletableFuture.completedFuture(Arrival.REFUSED);
         }
         Shipment item = new Shipment(content, path, new CompletableFuture<>());
@@ -105,7 +106,7 @@ final class BatchSender implements AutoCloseable {
         return item.arrival();
     }
 
-    /// The queue of contents for one peer. The fields are guarded by the lock of this object.
+    /// The queue of files to send to one peer. The fields are guarded by the lock of this object.
     private final class Peer {
         private final NodeId id;
         private final Deque<Shipment> waiting = new ArrayDeque<>();
@@ -137,8 +138,8 @@ final class BatchSender implements AutoCloseable {
             return Optional.empty();
         }
 
-        /// Waits for contents, and returns the next batch. An empty list means that the sender thread should
-        /// exit.
+        /// Waits until files are queued, and returns the next batch. An empty list means that the sender
+        /// thread should exit.
         private synchronized List<Shipment> next() throws InterruptedException {
             long untilNanos = System.nanoTime() + UNUSED_NANOS;
             unused++;

@@ -27,9 +27,11 @@ import java.util.function.Predicate;
 
 /// Answers the requests of peers for file contents. Thread-safe.
 final class ContentCalls {
-    /// One list of chunks describes about this many bytes of a file.
+    /// For a delta transfer, a peer asks for the checksums of a file's chunks. One reply covers about this many
+    /// bytes of the file.
     private static final long CUT_BYTES = 64L << 20;
-    /// The number of cached chunk lists. Several peers usually request the same list at about the same time.
+    /// The maximum number of cached lists of chunk checksums. The cache helps because several peers usually
+    /// request the list for the same file at about the same time.
     private static final int CUTS_KEPT_MAX = 16;
     /// The reply with which this node announces that it supports batches. Older versions, which support streams
     /// but not batches, send an empty reply.

@@ -26,15 +26,16 @@ import java.util.function.Function;
 record ContentQuestions(PeerLink link) {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /// Returns the nodes that respond. Each node is asked about an empty list of contents, because every version
-    /// of Lockstep supports that request.
+    /// Returns the nodes that respond. As a ping, this method sends a question about zero files, because every
+    /// version of Lockstep supports that request.
     Set<NodeId> answering(Collection<NodeId> nodes) {
         Set<NodeId> answering = new TreeSet<>(nodes);
         answering.removeAll(ask(Transfer.HAS, List.of(), nodes, _ -> TIMEOUT, new HashMap<>()));
         return answering;
     }
 
-    /// Asks the nodes, and returns for each content the nodes that have answered yes.
+    /// Asks the nodes a yes-or-no question about each file content. Returns, for each content, the nodes that
+    /// have answered yes.
     ///
     /// @param contents any number of contents; a long list is split over several calls
     Holders ask(

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the content of a file on any node of the cluster. The methods block, so call them on virtual threads.
 public final class ContentSearch {
-    /// The timeout for a reader node. It is short because a reader may be offline for weeks.
+    /// How long to wait for the reply of a reader (a non-voting node). The timeout is short, because a reader may
+    /// be offline for weeks.
     private static final Duration READER_TIMEOUT = Duration.ofSeconds(1);
 
     private static final int RECEIVING_MAX = 4;
@@ -82,7 +83,7 @@ public final class ContentSearch {
         return nodes.isEmpty() ? this : new ContentSearch(this, nodes);
     }
 
-    /// The result of a search for a content.
+    /// The result of searching the cluster for the content of a file.
     public sealed interface Found {
         /// The content was found. The caller must close it.
         record Open(OpenContent content) implements Found {}
@@ -93,14 +94,15 @@ public final class ContentSearch {
         record Nowhere(Holders holders) implements Found {}
     }
 
-    /// Asks all voters which of the contents they store.
+    /// Asks all voters which of the given file contents they store.
     ///
     /// @param contents any number of digests; a long list is split over several requests
     public Holders holders(Collection<Digest> contents) {
         return holders(contents, true);
     }
 
-    /// Like [#holders(Collection)], but can skip this node.
+    /// Asks the voters which of the given file contents they store, like [#holders(Collection)], but can skip
+    /// this node.
     ///
     /// @param mayBeHere false if the caller has just searched this node
     public Holders holders(Collection<Digest> contents, boolean mayBeHere) {
@@ -112,8 +114,8 @@ public final class ContentSearch {
         return questions().ask(Transfer.HAS, contents, asked, this::timeout);
     }
 
-    /// Asks all members which of the contents they are about to propose. A member with an older version that does
-    /// not support this question counts as unreachable.
+    /// Asks all members which of the given file contents they are about to propose. A member that runs an older
+    /// version and does not support this question counts as unreachable.
     public Holders claimants(Collection<Digest> contents) {
         Set<NodeId> members = new TreeSet<>(others.get());
         members.add(self);
@@ -145,22 +147,23 @@ public final class ContentSearch {
         });
     }
 
-    /// Returns `holders` without the reader nodes that did not respond. An unreachable reader matters only in a
-    /// search for a local change that this reader has reverted.
+    /// Returns a copy of `holders` that lists only voters as unreachable. An unreachable reader node can normally
+    /// be ignored. It matters only when searching for a local change that was reverted on that reader.
     public Holders withoutSilentReaders(Holders holders) {
         SortedSet<NodeId> unreached = new TreeSet<>(holders.unreached());
         unreached.retainAll(voters.get());
         return new Holders(holders.byContent(), unreached);
     }
 
-    /// Opens a verified copy of a content, from this node or from another one.
+    /// Opens a verified copy of a file's content, from this node or from another node.
     ///
     /// @throws IOException if this node's disk fails
     public Found open(Content.File content) throws IOException {
         return open(content, () -> store.open(content.digest(), ContentCheck.ALL_BYTES));
     }
 
-    /// Like [#open], but opens this node's own copy by [ContentStore#openToSend].
+    /// Opens a file's content in order to send it. Unlike [#open], this method opens a local copy through
+    /// [ContentStore#openToSend].
     public Found openToSend(Content.File content, RelativePath path, boolean verifies) throws IOException {
         return open(content, () -> store.openToSend(content, path, verifies));
     }

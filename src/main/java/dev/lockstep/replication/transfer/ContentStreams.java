@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Transfers large contents over dedicated connections (streams). Thread-safe.
+/// Transfers the contents of large files over dedicated connections (streams). Thread-safe.
 ///
 /// The receiver sends the digest of the content, and then an offset and a length for each range. The sender
 /// replies with the bytes, or closes the connection if it cannot read them. In that case the receiver fetches the
@@ -43,7 +43,7 @@ final class ContentStreams {
         this.permits = permits;
     }
 
-    /// Opens a stream for fetching ranges of a content from a peer.
+    /// Opens a stream for fetching byte ranges of a file from a peer.
     ///
     /// @param calls fetches the same ranges with individual requests; used if the stream cannot be opened or
     ///     breaks
@@ -151,8 +151,8 @@ final class ContentStreams {
                     return bytes;
                 }
 
-                // A read from a stream cannot be given a time limit, so the answer is estimated from the duration
-                // of the previous read.
+                // A read from a stream cannot be given a time limit. This method therefore does not wait, and
+                // instead assumes that the next read takes as long as the previous read.
                 @Override
                 public boolean arrivesWithin(Duration time) {
                     long lastNanos = tookNanos;

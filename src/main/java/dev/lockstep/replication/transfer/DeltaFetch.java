@@ -15,9 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Delta transfer: finds the chunks of a wanted content that a local file already contains, so that they do not
-/// have to be fetched. The local file is usually the previous revision. Only one thread at a time may use an
-/// instance.
+/// Delta transfer: finds the chunks of a download that a local file already contains, so that they do not have to
+/// be fetched. The local file is usually the previous revision. Only one thread at a time may use an instance.
 final class DeltaFetch implements Pulls.Chunks, AutoCloseable {
     /// The maximum size of a local file that is searched for moved chunks. In a larger file, only chunks at an
     /// unchanged offset are found, because a table of all chunks would need too much memory.
@@ -27,21 +26,23 @@ final class DeltaFetch implements Pulls.Chunks, AutoCloseable {
     private final long sizeBytes;
     private final Wanted wanted;
     private final Deque<Chunk> ahead = new ArrayDeque<>();
-    /// How far the last matching chunk has moved: its offset in the local file minus its offset in the wanted
-    /// content.
+    /// How far the last matching chunk has moved: its offset in the local file minus its offset in the file that
+    /// is being downloaded.
     private long shift;
-    /// The offsets of the chunks that were found at an unchanged offset and have not been written yet.
+    /// The offsets of the chunks that the local file already has at the right offset. An offset is removed when
+    /// the download reaches that chunk.
     private final Set<Long> unmoved = new HashSet<>();
 
-    /// The copy of the local file from which the download is built. Chunks at unchanged offsets are read from
-    /// this copy, so that the digest covers exactly the bytes that end up in the result.
+    /// A copy of the local file, which the download turns into the new file by overwriting the changed chunks.
+    /// Unchanged chunks are read from this copy rather than from the original, so that the digest covers exactly
+    /// the bytes of the result.
     private @Nullable OpenContent copy;
 
     private boolean isLost;
     private boolean isUsable = true;
     private @Nullable Map<Chunk, Long> offsets;
 
-    /// Lists the chunks of the wanted content.
+    /// Lists the chunks of the file that is being downloaded.
     @FunctionalInterface
     interface Wanted {
         /// Returns at least one chunk. The first chunk begins at the offset `from`.
@@ -49,7 +50,7 @@ final class DeltaFetch implements Pulls.Chunks, AutoCloseable {
     }
 
     /// @param own the local file
-    /// @param sizeBytes the size of the wanted content
+    /// @param sizeBytes the size of the file that is being downloaded
     DeltaFetch(OpenContent own, long sizeBytes, Wanted wanted) {
         this.own = own;
         this.sizeBytes = sizeBytes;
@@ -99,9 +100,9 @@ final class DeltaFetch implements Pulls.Chunks, AutoCloseable {
         return new Found(chunk.length(), bytes);
     }
 
-    /// Passes the next chunk to the receiver. If one of the first chunks is at an unchanged offset, most other
-    /// chunks probably are too. The receiver then starts with a copy of the local file, and writes only the
-    /// differences.
+    /// Passes the next chunk to the receiver. If the local file has one of the first chunks at the right offset,
+    /// it probably has most other chunks at the right offsets too. The receiver then starts with a copy of the
+    /// local file, and writes only the differences.
     @Override
     public void write(ByteBuffer chunk, Receiver receiver) throws IOException {
         if (receiver.received() == 0 && !unmoved.isEmpty() && own.sizeBytes() <= 2 * sizeBytes) {

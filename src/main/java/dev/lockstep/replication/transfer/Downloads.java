@@ -32,8 +32,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Fetches contents from peers, trying one source after another. Concurrent requests for the same content share
-/// one download. Thread-safe.
+/// Fetches the contents of files from peers, trying one source after another. Concurrent requests for the same
+/// content share one download. Thread-safe.
 ///
 /// Only the bytes that this node lacks are fetched. To that end, this class resumes partial downloads, appends to
 /// files that have only grown, and reuses chunks through [DeltaFetch].
@@ -48,8 +48,8 @@ final class Downloads {
     /// The progress of the downloads that are large or have already taken more than a second.
     private final Map<Digest, Receiving> receiving = new ConcurrentHashMap<>();
 
-    /// @param underWay the contents that are being received. This map is shared with the [BatchReceiver], so that
-    ///     a content is never received twice at the same time.
+    /// @param underWay the file contents that are being received. This map is shared with the [BatchReceiver], so
+    ///     that the same content is never received twice at the same time.
     Downloads(
             Transfer.Reach reach,
             ContentStore store,
@@ -184,14 +184,14 @@ final class Downloads {
         }
     }
 
-    /// One attempt to get a content from one source.
+    /// One attempt to fetch the content of a file from one peer.
     private record Pull(NodeId source, Content.File content, Optional<RelativePath> path, Pulls.Hedge hedge) {}
 
     /// Stages a file that has grown by fetching only its appended bytes, and returns whether that succeeded.
     private boolean stageGrown(Content.File content, RelativePath path, List<NodeId> peers) throws IOException {
         if (store.growing().has(content, path)) {
-            // The new bytes of this file are already staged. A second request means that appending them has
-            // failed, so the whole content is needed.
+            // The appended bytes of this file were already fetched. If the file is requested again, appending
+            // those bytes to the local file must have failed, so the whole file is needed.
             return false;
         }
         return store.stageGrown(content, path)
@@ -302,8 +302,8 @@ final class Downloads {
         return chunks;
     }
 
-    /// Stages a file content from a local copy, if this node has one. The local copy can be an older revision, or
-    /// the original of a copied file.
+    /// Copies a file's content into the staging directory from another file on this node, if such a file exists.
+    /// The other file can be an older revision, or the original of a copied file.
     private boolean stageOwn(Content.File content) throws WriteRefused {
         try {
             if (!store.has(content.digest())) {

@@ -39,8 +39,8 @@ final class FetchQueue {
         return places;
     }
 
-    /// The priority of all requests for one file. If two files have the same size, the file that was queued first
-    /// is fetched first.
+    /// The priority of all requests for one file. Smaller files are fetched first. Among files of the same size,
+    /// the file that was queued first is fetched first.
     record Rank(long bytes, long number) {}
 
     /// Returns the priority for a new download.
@@ -50,7 +50,7 @@ final class FetchQueue {
         return new Rank(bytes, issued++);
     }
 
-    /// Queues a call.
+    /// Queues a request for bytes from the peer.
     ///
     /// @param bytes the expected size of the answer
     /// @return a ticket, which the caller must close when it has used the answer or no longer needs it
@@ -77,7 +77,7 @@ final class FetchQueue {
         starts.forEach(Runnable::run);
     }
 
-    /// One queued or running call.
+    /// One request to the peer, either queued or in flight.
     final class Ticket implements AutoCloseable {
         private final Rank rank;
         private final long number;

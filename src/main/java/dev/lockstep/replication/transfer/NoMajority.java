@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Signals that a content could not be stored on a majority of the voters.
+/// Signals that the content of a file could not be stored on a majority of the voters.
 public final class NoMajority extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -24,14 +24,14 @@ public interface PeerContents {
     ///     now
     CompletableFuture<Void> makeDurable(Content.File content);
 
-    /// Fetches a content from any peer that holds it.
+    /// Fetches the content of a file from any peer that stores it.
     ///
     /// @param path the path at which the content will be written, if known. Chunks that are already in the
     ///     existing file at this path are not fetched.
     /// @return a future that completes once the whole content is staged, verified and durable
     CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path);
 
-    /// Fetches several small contents with one call per peer.
+    /// Fetches the contents of several small files with one request per peer.
     ///
     /// @param contents at most [#TOGETHER_MAX] contents, with a total size of at most [#TOGETHER_BYTES_MAX]
     /// @return a future that completes with the verified contents that the peers were able to send
@@ -42,7 +42,7 @@ public interface PeerContents {
         return LinkSpeed.NEAR;
     }
 
-    /// Returns the throughput of the link that limits how fast this node can fetch contents.
+    /// Returns the throughput of the network link that limits how fast this node can download files.
     default LinkSpeed fetchingSpeed() {
         return LinkSpeed.NEAR;
     }

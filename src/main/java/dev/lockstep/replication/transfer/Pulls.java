@@ -25,10 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Fetches the bytes of a content from one peer. Thread-safe; the methods block.
+/// Fetches the bytes of a file from one peer. Thread-safe; the methods block.
 ///
-/// Over a low-latency link, the bytes are fetched in large ranges, and a large content uses a stream. Over a
-/// high-latency link, the size and the pace of the requests follow the congestion window of the link.
+/// Over a low-latency link, the bytes are fetched in large ranges, and a large file uses a dedicated stream. Over
+/// a high-latency link, the size and the pace of the requests follow the congestion window of the link.
 final class Pulls {
     /// If a source does not answer within this time, other sources are considered.
     private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -38,8 +38,8 @@ final class Pulls {
 
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
     private static final int WINDOW_RANGES = 4;
-    /// The maximum number of ranges from low-latency peers that are in memory at the same time. Large contents
-    /// have a separate limit, so that small contents do not wait for them.
+    /// The maximum number of byte ranges from low-latency peers that are in memory at the same time. Large files
+    /// have a separate limit, so that small files do not wait for them.
     private static final int RANGES_MAX = 16;
 
     private static final int LARGE_RANGES_MAX = 2 * WINDOW_RANGES;
@@ -78,24 +78,24 @@ final class Pulls {
         void review(boolean isLate) throws IOException;
     }
 
-    /// The bytes of a content on a peer, from the offset `from` (inclusive) to `to` (exclusive).
+    /// The bytes of a file on a peer, from the offset `from` (inclusive) to `to` (exclusive).
     record Range(NodeId source, Content.File content, long from, long to) {}
 
-    /// A permit to transfer one content. Permits limit the number of concurrent transfers.
+    /// A permit to transfer one file. Permits limit the number of concurrent transfers.
     interface Permit extends AutoCloseable {
         @Override
         void close();
     }
 
-    /// Waits for a permit to copy a content locally or to fetch it from a low-latency peer.
+    /// Waits for a permit to copy a file locally or to fetch it from a low-latency peer.
     Permit permit(Content.File content) {
         return permit(
                 content.sizeBytes() > Transfer.LARGE_BYTES ? largeRanges : ranges,
                 Math.clamp(Math.ceilDiv(content.sizeBytes(), Transfer.RANGE_BYTES), 1, WINDOW_RANGES));
     }
 
-    /// Waits for a permit to fetch a content from a peer. Each high-latency peer has its own permits, so that a
-    /// slow link does not delay transfers over other links.
+    /// Waits for a permit to fetch a file from a peer. Each high-latency peer has its own permits, so that a slow
+    /// link does not delay transfers over other links.
     Permit permit(Content.File content, NodeId source) {
         return lines.to(source).isFar() ? permit(queue(source).places(), 1) : permit(content);
     }
@@ -161,8 +161,8 @@ final class Pulls {
         return asked.bytes();
     }
 
-    /// Asks the [Hedge] of one download repeatedly whether to switch to another source, with an exponential
-    /// backoff.
+    /// Checks repeatedly, with an exponential backoff, whether a download should switch to another peer. The
+    /// download's [Hedge] makes the decision.
     private static final class Reviews {
         private final Hedge hedge;
         private long lastNanos = System.nanoTime();
@@ -265,8 +265,8 @@ final class Pulls {
         }
     }
 
-    /// Fetches several small contents from one peer. Uses a single call over a low-latency link, and several
-    /// calls that fit the congestion window over a high-latency link.
+    /// Fetches the contents of several small files from one peer. Over a low-latency link, this takes a single
+    /// request. Over a high-latency link, it takes several requests that each fit into the congestion window.
     ///
     /// @param found the map to which the received contents are added
     void pullTogether(NodeId source, List<Content.File> contents, Map<Digest, Bytes> found) throws IOException {

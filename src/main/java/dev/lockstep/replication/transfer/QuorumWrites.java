@@ -22,15 +22,16 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Implements the write quorum for file contents: chooses the voters that receive a content, and decides when the
-/// content is durable. Thread-safe.
+/// Implements the write quorum for file contents: chooses the voters that receive the content of a file, and
+/// decides when that content is durable. Thread-safe.
 ///
 /// The nearby (low-latency) servers are asked first. If there are too few nearby servers, or if they fail or are
 /// slow, fallbacks are used in this order: an extra (private) copy on this node, the remote servers (best link
-/// first), and the witness. A content therefore crosses a high-latency link before its commit only if the
-/// majority requires it. The remaining servers fetch the content after the commit.
+/// first), and the witness. A file therefore crosses a high-latency link before its commit only if the majority
+/// requires it. The remaining servers fetch the file after the commit.
 final class QuorumWrites {
-    /// A nearby server counts as slow if it needs more than this many seconds, plus one second for each MiB.
+    /// A nearby server counts as slow if storing a file takes longer than this many seconds plus one second per
+    /// MiB.
     private static final int SLOW_SECONDS = 10;
 
     private static final int PRIVATE_COPIES_MAX = 16;
@@ -46,15 +47,15 @@ final class QuorumWrites {
     private final Batches batches;
     private final Transfer.Threads threads;
     private final Semaphore copying = new Semaphore(PRIVATE_COPIES_MAX, true);
-    /// The peers that failed to store the last content that was sent to them.
+    /// The peers that failed to store the last file that was sent to them.
     private final Set<NodeId> failing = ConcurrentHashMap.newKeySet();
     /// The nearby peers that stored the previous file too slowly. For the next file, these peers already count as
     /// slow after one second.
     private final Set<NodeId> overdue = ConcurrentHashMap.newKeySet();
-    /// For each content, the number of attempts to reach a quorum that are in progress.
+    /// For each file content, how many attempts to store it on a majority of the voters are in progress.
     private final Map<Digest, Integer> underWay = new ConcurrentHashMap<>();
 
-    /// Sends many contents in one batch; see [BatchSender].
+    /// Sends the contents of many files in one batch; see [BatchSender].
     @FunctionalInterface
     interface Batches {
         CompletableFuture<BatchSender.Arrival> send(NodeId peer, Content.File content, Optional<RelativePath> path);
@@ -159,8 +160,8 @@ final class QuorumWrites {
             this.path = path;
             this.all = all;
             this.near = near;
-            // Expect one dummy answer, which is given after all fallbacks are registered. Otherwise the quorum
-            // could fail before the fallbacks are known.
+            // Expect one extra answer, which `start()` supplies after it has registered the fallback peers.
+            // Otherwise the quorum could fail for lack of voters before the fallbacks are known.
             this.quorum = new WriteQuorum(all.size(), near.size() + 1);
             this.ownCopy = () -> ask(self, () -> stagePrivately(content, path, all));
             this.spare = spare.stream().<Runnable>map(peer -> () -> send(peer)).toList();
@@ -253,8 +254,9 @@ final class QuorumWrites {
             });
         }
 
-        /// Counts a voter that has stored the content. The other peers get one more second to complete the
-        /// quorum. After that, storing an extra copy on this node is cheaper than waiting.
+        /// Counts a voter that has stored the file's content. If the quorum is still incomplete one second
+        /// later, this node stores an extra copy itself, which is cheaper than waiting longer for the other
+        /// peers.
         private void onStored(NodeId voter) {
             failing.remove(voter);
             answered.add(voter);
@@ -285,8 +287,9 @@ final class QuorumWrites {
         }
     }
 
-    /// Fails if too few voters respond to form a majority. Nothing can be committed then, so storing an extra
-    /// copy of each version of a frequently changed file would only fill the disk.
+    /// Fails if too few voters respond to form a majority. Call this before storing an extra copy of a file on
+    /// this node. Without a majority nothing can be committed, so the extra copies of a frequently changed file
+    /// would only fill the disk.
     private void requireMajority(List<NodeId> all) throws IOException {
         List<NodeId> doubtful = all.stream()
                 .filter(one -> !one.equals(self) && failing.contains(one))

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/// Fetches ranges of one content from one peer, in the order in which they are requested. Not thread-safe.
+/// Fetches byte ranges of one file from one peer, in the order in which they are requested. Not thread-safe.
 interface RangeSource extends AutoCloseable {
     /// Requests bytes without waiting for them.
     ///

@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// Chooses the peers from which a content is fetched. Low-latency peers are preferred to high-latency peers, and
-/// fast peers to slow peers. If several nodes are at the same site, only one of them fetches a content over the
-/// WAN, and the others fetch it from that node. Thread-safe; the methods block.
+/// Chooses the peers from which the content of a file is fetched. Low-latency peers are preferred to high-latency
+/// peers, and fast peers to slow peers. If several nodes are at the same site, only one of them fetches the file
+/// over the WAN, and the others fetch it from that node. Thread-safe; the methods block.
 ///
 /// @param voters all voters, including this node if it is a voter
 /// @param readers all readers, including this node if it is a reader

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/// A request that asks a peer to fetch a content and to store it durably.
+/// A request that asks a peer to fetch the content of a file and to store it durably.
 ///
 /// @param origin a node that has the content
 record StageCall(PeerLink link, Content.File content, Optional<RelativePath> path, NodeId origin) {

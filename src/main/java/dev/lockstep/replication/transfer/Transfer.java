@@ -26,11 +26,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// The entry point of this package. Sends contents to peers through [QuorumWrites], fetches them through
+/// The entry point of this package. Sends file contents to peers through [QuorumWrites], fetches them through
 /// [Downloads], and serves the requests of peers through [ContentCalls] and [ContentStreams]. Thread-safe;
 /// long-running work runs on virtual threads.
 public final class Transfer implements PeerContents, AutoCloseable {
-    /// The maximum number of content bytes in one answer.
+    /// The maximum number of bytes of file data in one reply to a peer.
     public static final int RANGE_BYTES = 1 << 20;
     /// The common prefix of the method names of all calls that this class serves.
     public static final String PREFIX = "content.";
@@ -44,14 +44,15 @@ public final class Transfer implements PeerContents, AutoCloseable {
     static final String CUT = PREFIX + "cut";
     static final String STREAMS = PREFIX + "streams";
 
-    /// The minimum size of a content for which chunks of the previous revision are reused.
+    /// The minimum size of a file for a delta transfer, which reuses the unchanged chunks of the previous
+    /// revision.
     static final long REUSED_BYTES_MIN = 1 << 20;
 
     static final long LARGE_BYTES = 8L * RANGE_BYTES;
 
     static final Duration SILENCE_MAX = Duration.ofSeconds(30);
     static final Duration STAGE_TIMEOUT = Duration.ofSeconds(5);
-    /// The maximum number of contents that one request can ask about.
+    /// The maximum number of file contents that one request can ask a peer about.
     static final int HAS_MAX = 256;
 
     private final Supplier<List<NodeId>> voters;
@@ -128,7 +129,8 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return makeDurable(content, store.inFolder().proposedPath(content.digest()));
     }
 
-    /// Like [#makeDurable(Content.File)], but with an explicit path.
+    /// Stores the content of a file on a majority of the voters, like [#makeDurable(Content.File)], and also
+    /// tells the peers the file's path.
     ///
     /// @param path is sent to the peers, which display the path together with the progress of the transfer
     public CompletableFuture<Void> makeDurable(Content.File content, Optional<RelativePath> path) {
@@ -145,7 +147,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return quorumWrites.fetchingSpeed();
     }
 
-    /// Returns how often contents were transferred by individual requests because a stream could not be opened or
+    /// Returns how often files were transferred by individual requests because a stream could not be opened or
     /// broke.
     public long streamFallbacks() {
         return streams.fallbacks() + batchSender.fallbacks();
@@ -187,8 +189,8 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return downloads.fetch(content, path, voters.get());
     }
 
-    /// Enables fetching from reader nodes. From now on, a reader fetches large contents from other readers if
-    /// possible, and any node fetches from a reader if no voter has the content.
+    /// Enables fetching from reader nodes. After this call, a reader fetches large files from other readers if
+    /// possible. Any node also fetches a file from a reader if no voter has the file's content.
     public void shareWith(Supplier<List<NodeId>> allReaders) {
         readers = allReaders;
     }
@@ -198,7 +200,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return downloads.fetchTogether(contents, voters.get());
     }
 
-    /// Encodes a request that refers to several contents.
+    /// Encodes a request that lists the digests of several files.
     static Bytes some(List<Digest> contents) {
         return Messages.encode(Wire.Has.newBuilder()
                 .addAllDigests(contents.stream()
@@ -251,7 +253,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return calls.serve(method, request, true);
     }
 
-    /// Sends ranges of a large content over a stream until the peer closes it.
+    /// Sends byte ranges of a large file over a stream until the peer closes the stream.
     ///
     /// @throws IOException when the peer closes the stream, or the content cannot be read on this node
     public void serve(Stream stream) throws IOException {

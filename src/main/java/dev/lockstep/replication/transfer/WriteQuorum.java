@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the voters that have stored one content durably, until they are a majority. Thread-safe.
+/// Counts the voters that have durably stored the content of one file, until they are a majority. Thread-safe.
 final class WriteQuorum {
     private final int voters;
     private final int needed;
     private final CompletableFuture<Void> reached = new CompletableFuture<>();
-    /// The requests to further voters, which serve as fallbacks. The next request is sent only if the outstanding
-    /// answers can no longer complete a majority.
+    /// The fallback requests, each of which asks one more voter to store the file. A fallback request is sent
+    /// only if the voters that were already asked can no longer form a majority.
     private final Deque<Runnable> reserve = new ArrayDeque<>();
     private final List<String> reasons = new ArrayList<>();
     private int holders;

@@ -1,6 +1,6 @@
-/// Transfers file contents between nodes, outside the Raft log. In: contents to store on a majority of the
-/// voters, or to fetch from peers. Out: the same contents, verified and durable. Memory use does not depend on
-/// the size of a content.
+/// Transfers file contents between nodes, outside the Raft log. In this package, *a content* is the data of one
+/// version of a file, identified by its digest. In: contents to store on a majority of the voters, or to fetch
+/// from peers. Out: the same contents, verified and durable. Memory use does not depend on the size of a file.
 ///
 /// A peer is *near* if the link to it has a low latency, and *far* otherwise. A *call* is a single request with
 /// its response, and a *stream* is a separate connection for bulk data.

@@ -23,7 +23,8 @@ public sealed interface Hint {
     /// The folder itself was renamed, deleted or unmounted.
     record RootGone(String reason) implements Hint {}
 
-    /// Returns whether `next`, which directly follows this hint, makes this hint redundant.
+    /// Returns whether this hint can be dropped because `next`, the hint directly after it, covers the same
+    /// change.
     default boolean isReplacedBy(Hint next) {
         return this instanceof Dirty(RelativePath path, Cause cause)
                 && next instanceof Dirty(RelativePath nextPath, Cause nextCause)

@@ -77,8 +77,8 @@ public final class InotifyWatcher implements FolderWatch {
     private @Nullable RelativePath movedIn;
 
     private final BurstDetector bursts = new BurstDetector();
-    /// The subtrees that got their watches recently. Adding those watches may have raced with a rename whose
-    /// event was still queued.
+    /// The subtrees for which inotify watches were added recently. If a directory was renamed at the same time,
+    /// some of those watches may be missing, and have to be added again when the rename event is read.
     private final RecentPaths recent = new RecentPaths();
     /// The last time at which the kernel's event queue was found empty.
     private long emptyNanos = System.nanoTime();
@@ -112,8 +112,8 @@ public final class InotifyWatcher implements FolderWatch {
         }
     }
 
-    /// Watches the staging directory for [Echo]. If that fails, files that this node writes or removes cause one
-    /// unnecessary scan each, which is harmless.
+    /// Watches the staging directory, so that [Echo] can recognize the events that this node causes itself. A
+    /// failure is harmless: each file that this node writes or removes then causes one unnecessary scan.
     private static int watchStaged(Inotify inotify, Echo echo) {
         try {
             return inotify.watchRenames(echo.staged());
@@ -137,8 +137,8 @@ public final class InotifyWatcher implements FolderWatch {
         return new WatchState(directories, isOnlyMissing ? "directories that are not watched: " + missing : degraded);
     }
 
-    /// Remembers a listed directory if it is not being watched. The next [#drain] adds the missing watch, unless
-    /// the directory's creation event has added the watch by then.
+    /// Remembers a directory that a scan has listed, if the directory has no inotify watch. The next call of
+    /// [#drain] adds the watch if it is still missing.
     @Override
     public synchronized void listed(RelativePath directory) {
         if (!isClosed() && !isWatched(directory)) {
@@ -386,8 +386,8 @@ public final class InotifyWatcher implements FolderWatch {
         } else if (event.is(Inotify.CREATE | Inotify.MOVED_TO) && isDirectory) {
             hints.add(new Hint.DirtySubtree(path));
         } else if (event.is(Inotify.MOVED_TO)) {
-            // If a file is exchanged with a file outside the folder, the kernel first reports its name as moved
-            // away. Discard that event.
+            // If a file is exchanged with a file outside the folder, the kernel first reports that the name
+            // was moved away. Discard that earlier event, because the name still exists.
             unpairedRenames.values().remove(path);
             movedIn = path;
             add(hints, path, Cause.MOVED_IN);
@@ -408,7 +408,8 @@ public final class InotifyWatcher implements FolderWatch {
     }
 
     private static void add(List<Hint> hints, RelativePath path, Cause cause) {
-        // Writing a file causes at least three events, and many more if the program writes in small pieces.
+        // Drop the earlier hints that the new hint makes redundant. Writing a file causes at least three
+        // events, and many more if the program writes in small pieces.
         Hint next = new Hint.Dirty(path, cause);
         while (!hints.isEmpty() && hints.getLast().isReplacedBy(next)) {
             hints.removeLast();
@@ -425,9 +426,10 @@ public final class InotifyWatcher implements FolderWatch {
 
     // --- watching ---
 
-    /// Updates the paths of the watches after a directory was renamed. The watches themselves remain valid. A
-    /// subdirectory is listed and reported again only if its watch was being added during the rename, because it
-    /// may have been unwatched for a while.
+    /// Updates the paths of the watches after a directory was renamed. The watches themselves remain valid.
+    ///
+    /// If the watch of a subdirectory was being added during the rename, the subdirectory may have been unwatched
+    /// for a while. Only such subdirectories are listed and reported again.
     private void followRename(RelativePath from, RelativePath to, List<Hint> hints) {
         List<RelativePath> overtaken = recent.afterRename(from, to)
                 .filter(_ -> degraded == null && reattach(to))
@@ -447,8 +449,9 @@ public final class InotifyWatcher implements FolderWatch {
         }
     }
 
-    /// Watches whatever now exists at a path from which a directory was moved away. If nothing exists there, the
-    /// path is not added to `recent`, because a directory that gets the path later causes an event of its own.
+    /// Call this after a directory was moved away from the path. If another directory already has the path,
+    /// starts to watch it. If nothing exists there, the path is not added to `recent`, because a directory that
+    /// gets the path later causes an event of its own.
     private void watchIfThere(RelativePath path) {
         try {
             if (root.stat(path) == null) {

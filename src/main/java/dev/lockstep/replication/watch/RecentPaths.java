@@ -14,7 +14,8 @@ import java.util.SequencedMap;
 /// has to be repeated under the new name. Nothing else below a renamed directory has to be scanned, so the cost
 /// of a rename does not depend on the size of the directory. Not thread-safe.
 public final class RecentPaths {
-    /// The maximum number of remembered paths. If there are more, the whole folder counts as recently accessed.
+    /// The maximum number of remembered paths. If there are more, a renamed directory is scanned completely, as
+    /// if every path had been accessed recently.
     public static final int PATHS_MAX = 1024;
     /// The maximum delay between a rename becoming visible and the kernel queuing its event.
     private static final long QUEUING_NANOS = 250_000_000;
@@ -36,7 +37,8 @@ public final class RecentPaths {
         }
     }
 
-    /// Forgets the accesses that can no longer have raced with a rename.
+    /// Forgets the older directory accesses. An access can be forgotten once the event of any concurrent rename
+    /// must have been processed.
     ///
     /// @param handledNanos all events that were queued before this time have been handled
     public void forgetBefore(long handledNanos, long nowNanos) {
@@ -52,8 +54,9 @@ public final class RecentPaths {
         return !looks.isEmpty() && looks.lastEntry().getValue() - nanos >= 0;
     }
 
-    /// Returns the accesses that have to be repeated under the new name of a renamed directory. Returns an empty
-    /// optional if everything below the directory has to be scanned.
+    /// Returns the recent scans and listings that may have raced with the rename of a directory, and have to be
+    /// repeated under the new name. Returns an empty optional if everything below the directory has to be
+    /// scanned.
     public Optional<List<Look>> afterRename(RelativePath from, RelativePath to) {
         List<Look> again = new ArrayList<>();
         for (Look look : looks.keySet()) {

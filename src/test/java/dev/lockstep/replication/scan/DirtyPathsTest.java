@@ -15,31 +15,30 @@ final class DirtyPathsTest {
     private final DirtyPaths dirty = new DirtyPaths();
 
     @Test
-    void queuedPathKeepsTheLowestSequenceNumber() {
+    void pathQueuedTwiceKeepsTheOldestEventNumber() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.now(PATH, OLD, 0, Use.CLOSED);
         assertOldest();
     }
 
     @Test
-    void delayedEventLowersTheSequenceNumberOfAQueuedPath() {
+    void schedulingADelayedScanKeepsTheOldestEventNumber() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.later(PATH, OLD, 0, 100, Use.NONE);
         assertOldest();
     }
 
     @Test
-    void debouncedEventLowersTheSequenceNumberOfAQueuedPath() {
+    void debouncingAPathKeepsTheOldestEventNumber() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.whenSettled(PATH, OLD, 0, Use.CLOSED);
         assertOldest();
     }
 
-    /// A `sync` barrier is waiting for the event with the older sequence number, and reading the file for that
-    /// event has failed. Later writes make the file look like an unfinished upload, which is normally scanned
-    /// much later.
+    /// Reading the file has failed, and a `sync` barrier is waiting for the retry. Later writes make the file
+    /// look like an unfinished upload, which is normally scanned much later. The retry must not get that delay.
     @Test
-    void unfinishedUploadDoesNotDelayRetryingAFailedRead() {
+    void failedReadIsRetriedSoonEvenDuringAnUpload() {
         dirty.whenFinished(new DirtyPaths.DirtyPath(PATH, NEW, 0, 0, Use.OPEN), 0);
 
         dirty.whenSettled(PATH, OLD, 0, Use.NONE);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests how contents of medium size are stored on a majority of the voters.
+/// Tests how files of medium size are stored on a majority of the voters.
 @Timeout(60)
 final class BatchSenderTest {
     private static final String STAGE = "content.stage";
@@ -196,12 +196,13 @@ final class BatchSenderTest {
         dead.add(node(2));
         dead.add(node(3));
         Content.File content = save(1).getFirst();
-        // The count can be 0, because this node stores no extra copy of its own if both peers have already
-        // failed.
+        // The message may report 0 nodes, because the sender does not store an extra copy itself if both
+        // peers have already failed.
         assertThatThrownBy(() -> spread(List.of(content))).hasMessageMatching(".* on only [01] of 3 nodes");
     }
 
-    /// The older version supports streams, but would mistake the header of a batch for the digest of a content.
+    /// An older version of Lockstep supports streams but not batches. It would mistake the header of a batch for
+    /// the digest of a requested file.
     @Test
     void peerWithoutBatchSupportReceivesFilesIndividually() throws IOException {
         start(3);
@@ -243,7 +244,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void senderStoresAnExtraCopyIfAPeerCannotStoreTheFile() throws IOException {
+    void senderMakesALocalCopyIfAPeerCannotStoreTheFile() throws IOException {
         start(3);
         Files.delete(home.resolve("node3/state/staged"));
         List<Content.File> contents = save(5);
@@ -266,7 +267,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void batchesToAnUnresponsivePeerFailFastAfterOneTimeout() throws Exception {
+    void senderStopsWaitingForAPeerThatHasTimedOut() throws Exception {
         start(3);
         Content.File content = save(1).getFirst();
         CompletableFuture<Void> released = new CompletableFuture<>();

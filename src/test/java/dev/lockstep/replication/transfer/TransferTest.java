@@ -136,8 +136,7 @@ final class TransferTest {
         assertThat(fetch(changed)).isLessThan(Chunk.LENGTH_MAX);
     }
 
-    /// A node that runs an older version does not know the request that asks about stream support, and rejects
-    /// that request.
+    /// An older version of Lockstep rejects the request that asks whether it supports streams.
     @Test
     void downloadUsesIndividualRequestsIfThePeerCannotStream() throws IOException {
         streamBytesMax = Long.MAX_VALUE;

@@ -16,7 +16,7 @@ final class WriteQuorumTest {
     }
 
     @Test
-    void senderNeedsNoExtraCopyIfBothPeersStoreTheFile() {
+    void senderMakesNoLocalCopyIfBothPeersStoreTheFile() {
         WriteQuorum majority = ofThree();
         majority.answered(true, null);
         assertThat(majority.reached()).isNotDone();
@@ -48,7 +48,7 @@ final class WriteQuorumTest {
     }
 
     @Test
-    void onlyNodeOfAClusterStoresAnExtraCopy() {
+    void singleNodeClusterReachesQuorumByCopyingTheFileLocally() {
         WriteQuorum majority = new WriteQuorum(1, 0);
         majority.reserve(() -> requests.add("own copy"));
         assertThat(requests).containsExactly("own copy");

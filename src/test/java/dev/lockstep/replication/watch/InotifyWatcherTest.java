@@ -135,7 +135,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void watcherIgnoresAFileRemovedByLockstepUnlessTheFileReturns() throws Exception {
+    void watcherIgnoresRemovalsByLockstepButReportsAFileMovedBack() throws Exception {
         for (String name : List.of("gone", "other")) {
             Files.createFile(folder.resolve(name));
             drain();

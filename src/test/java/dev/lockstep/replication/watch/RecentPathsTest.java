@@ -20,7 +20,7 @@ final class RecentPathsTest {
     }
 
     @Test
-    void renamingADirectoryRepeatsRecentScansUnderTheNewName() {
+    void recentScansAreRepeatedAfterTheirDirectoryIsRenamed() {
         List.of(look("a", false), look("a/b", false), look("a/b/x/y", true), look("a/bb", true))
                 .forEach(look -> recent.add(look, 0));
 
@@ -35,14 +35,14 @@ final class RecentPathsTest {
     }
 
     @Test
-    void renamedDirectoryIsFullyRescannedAfterTooManyRecentScans() {
+    void renamedDirectoryIsFullyRescannedIfTheListOfRecentScansOverflows() {
         IntStream.rangeClosed(0, RecentPaths.PATHS_MAX).forEach(i -> recent.add(look("other/" + i, false), 0));
 
         assertThat(recent.afterRename(FROM, TO)).isEmpty();
     }
 
     @Test
-    void scannedPathIsForgottenOnlyAfterADelay() {
+    void scannedPathIsRememberedWhileRenameEventsMayStillArrive() {
         recent.add(look("a", true), SECOND);
 
         recent.forgetBefore(SECOND, 9 * SECOND);

@@ -116,7 +116,7 @@ class RenamedDirectoriesTest {
     }
 
     @Test
-    void directoryTreesRenamedRightAfterCreationAreWatched() throws Exception {
+    void newDirectoryTreeIsWatchedEvenIfRenamedImmediately() throws Exception {
         beforeTheWatcherReads(() -> {
             for (int i = 0; i < 20; i++) {
                 make("folder/tmp/deep/er");

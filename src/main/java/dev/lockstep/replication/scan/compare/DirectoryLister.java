@@ -75,8 +75,9 @@ public record DirectoryLister(
         private final Map<Name, IndexRecord> unseen = new HashMap<>();
 
         private boolean isLarge;
-        /// For a large directory, the sum of the hashes of all names that are in the folder index but have not
-        /// been found on disk yet. A sum of 0 means that all names were found.
+        /// Detects deleted files in a large directory without keeping all names in memory. The value starts
+        /// as the sum of the hashes of all indexed names. The hash of each indexed name that is found on disk
+        /// is subtracted, so 0 means that no name is missing.
         private long unseenSum;
 
         private long items;

@@ -35,7 +35,7 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
     /// The content of a file that did not change while it was being read.
     ///
     /// @param bytes the bytes of a small file; empty for a large file
-    /// @param prefixes those earlier versions of the file that are a prefix of this content
+    /// @param prefixes the earlier versions of the file that the current content starts with
     record StableRead(Content.File content, Optional<Bytes> bytes, Stamp stamp, Set<Content> prefixes) {
         /// Returns whether this is a large file that has only grown. Further appends during the read do not
         /// invalidate such a result.
@@ -70,7 +70,7 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
         }
     }
 
-    /// Returns the earlier contents that are shorter than the current file, shortest first.
+    /// Returns the earlier versions of the file that are shorter than the current version, shortest first.
     private static List<Content.File> shorter(Set<Content> earlier, Stamp now) {
         return earlier.isEmpty()
                 ? List.of()

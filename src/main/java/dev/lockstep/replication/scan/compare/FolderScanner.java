@@ -91,11 +91,12 @@ public final class FolderScanner {
         /// A file was renamed to the path. If the file matches its index record, the rename was made by this node
         /// itself.
         MOVED,
-        /// A program wrote to the file. If this node has just written the file to the folder, the stat data in
-        /// the index may already reflect the program's write. Unchanged stat data is therefore trusted only if
-        /// the file has been read since.
+        /// A program wrote to the file. The write may have come just after this node wrote the file, and
+        /// before the node recorded the stat data. Unchanged stat data is therefore trusted only if the node
+        /// has read the file since writing it.
         WRITTEN,
-        /// The path had no event of its own, but was found by listing a directory that had an event.
+        /// The path was found by listing a directory for which an inotify event arrived. No event named the
+        /// path itself.
         LISTED,
         /// The path was found by a rescan rather than through an inotify event. A program may still be writing to
         /// a changed file.
@@ -129,8 +130,8 @@ public final class FolderScanner {
 
     /// Records that a file exists, but does not read the file, because a program is writing to it.
     ///
-    /// @param isWritten false if the file was only created. Such a file counts as incomplete only if it is empty
-    ///     and open.
+    /// @param isWritten false if the file was created but no write has been reported. Such a file counts as
+    ///     incomplete only if it is empty and open.
     /// @return [ScanResult.Unsettled] if the file is new and incomplete, so that it does not have to be
     ///     replicated yet
     public ScanResult notice(RelativePath path, boolean isWritten) {
@@ -156,8 +157,8 @@ public final class FolderScanner {
         });
     }
 
-    /// Returns whether a program may have a new file open. The kernel has to be asked, because a name that
-    /// link(2) has created never gets a close event.
+    /// Returns whether a program may have a new file open. This method asks the kernel instead of waiting for a
+    /// close event, because a new hard link never gets such an event.
     private boolean mayBeOpen(RelativePath path, Stamp stamp) {
         try (FileHandle file = root.openFound(path)) {
             return file.hasOpenWriters();
@@ -390,8 +391,9 @@ public final class FolderScanner {
                 : new ScanResult.Compared();
     }
 
-    /// Returns whether an earlier read has shown that the file's content differs from its index record. The stat
-    /// data can match the record nevertheless, if a program and this node changed the file at the same time.
+    /// Returns whether an earlier read has shown that the file's content differs from its index record. This can
+    /// be true even if the stat data matches the record, when a program and this node wrote to the file at the
+    /// same time.
     private boolean isKnownToDiffer(IndexRecord record) {
         Item known = observation.isDiffering(record.inode()) ? observation.item(record.inode()) : null;
         return known != null && known.isRead() && !known.content().equals(record.content());
@@ -435,15 +437,15 @@ public final class FolderScanner {
         return record != null ? record : index.at(diskName);
     }
 
-    /// Returns how long a file must be unchanged before it is read. The delay applies only to files that were
-    /// found without an event of their own, because a program may still be writing to them. A small file in a new
-    /// directory is read immediately, because such a file is usually complete.
+    /// Returns how long a file must stay unchanged before it is read, or -1 if it can be read immediately. Only a
+    /// file that was found by listing a directory has to wait, because a program may still be writing to it. A
+    /// small file in a new directory does not wait, because such a file is usually complete.
     private static long settleNanos(Cause cause, boolean isNew, long sizeBytes) {
         return switch (cause) {
             case EVENT, MOVED, WRITTEN -> -1;
             case LISTED -> isNew && (sizeBytes == 0 || sizeBytes > SmallContents.EACH_BYTES_MAX) ? SETTLE_NANOS : -1;
-            // A new file gets more time, because it may be an upload that began before the node started and has
-            // paused.
+            // A new file has to stay unchanged for longer. It may be an upload that began before the node
+            // started and is stalled at the moment.
             case SCAN -> isNew ? 10 * SETTLE_NANOS : SETTLE_NANOS;
         };
     }

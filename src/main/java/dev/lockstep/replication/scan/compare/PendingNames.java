@@ -47,8 +47,8 @@ public final class PendingNames {
 
     /// The next name to visit.
     ///
-    /// @param closing for a regular file that can be queued for scanning, its position in the change order; null
-    ///     for other names
+    /// @param closing for a regular file that can be queued for scanning, its position in the order of local
+    ///     changes; null for other names
     public record Next(Name name, @Nullable Completion closing) {}
 
     public PendingNames(HeapBounds bounds) {
@@ -83,7 +83,8 @@ public final class PendingNames {
         directories.add(name);
     }
 
-    /// Returns the position of a file in the change order, or null if the name was not added as a regular file.
+    /// Returns the position of a file in the order of local changes, or null if the name was not added as a
+    /// regular file.
     @Nullable
     Completion closing(Name name) {
         return closings.get(name);

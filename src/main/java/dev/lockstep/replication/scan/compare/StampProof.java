@@ -34,9 +34,11 @@ public final class StampProof {
         doubtedToNanos = toNanos;
     }
 
-    /// Forces one read of each file that this node has written to the folder since the given time. Call this if
-    /// the inotify events of that period are lost. The node records a file's stat data after renaming the file
-    /// into the folder. If a program wrote to the file in between, only an event would reveal that write.
+    /// Makes the scan read, once, each file that this node has written to the folder since the given time. Call
+    /// this if the inotify events of that period are lost.
+    ///
+    /// The node renames a file into the folder first, and records its stat data afterwards. A program's write
+    /// between those two actions can be detected only by its event or by reading the file.
     public void doubtPlacedSince(long fromNanos) {
         unwatchedFromNanos = fromNanos;
         unwatchedToNanos = nowNanos() + tickNanos;
@@ -44,10 +46,12 @@ public final class StampProof {
 
     /// Returns whether unchanged stat data proves that the content is unchanged.
     ///
-    /// That is certain if the stat data was recorded at least one clock tick after the last change. Otherwise a
-    /// program may have written to the file within the same tick, just after this node read or wrote the file.
-    /// Such a write is recognized by its inotify event, or by ctime and mtime being equal. The second check fails
-    /// if the program has restored the mtime.
+    /// The proof is certain if the stat data was recorded at least one clock tick after the last change.
+    /// Otherwise a program may have written to the file within the same tick, just after this node read or wrote
+    /// the file.
+    ///
+    /// This method suspects such a write if inotify has reported a write, or if ctime and mtime are equal.
+    /// Comparing the times misses a write by a program that restores the mtime afterwards.
     boolean isProof(IndexRecord record, Stamp stamp, Cause cause) {
         if ((doubtedFromNanos <= stamp.ctimeNanos() && stamp.ctimeNanos() <= doubtedToNanos)
                 || record.revision().logIndex() > doubtedAfterIndex) {

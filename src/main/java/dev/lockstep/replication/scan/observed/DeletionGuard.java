@@ -143,8 +143,8 @@ public final class DeletionGuard {
         return isAway;
     }
 
-    /// Returns whether the name is still reserved for a missing file whose deletion is halted. Another file that
-    /// is proposed under this name would become a conflict copy.
+    /// Returns whether deletions are halted and the folder index has a different file under this name. The
+    /// catalog then still uses the name, so `file` would become a conflict copy if it were proposed.
     public boolean isKept(DiskName name, Inode file) {
         IndexRecord there = haltReason == null ? null : index.at(name);
         return there != null && !there.inode().equals(file);

@@ -161,7 +161,8 @@ public final class Observation implements Disk {
         return differing.size();
     }
 
-    /// Sets the values of [#areRenamesKnown] and [#isComplete].
+    /// Records how far the scan has progressed: whether all renames have been seen ([#areRenamesKnown]), and
+    /// whether all changes have been scanned ([#isComplete]).
     ///
     /// @return whether either value has changed from false to true
     public boolean setKnown(boolean areRenames, boolean isEverything) {
@@ -181,8 +182,8 @@ public final class Observation implements Disk {
         return record != null && record.content().isDirectory();
     }
 
-    /// Returns whether this directory was replaced by another replicated directory that still contains
-    /// uncommitted new files.
+    /// Returns whether another replicated directory has taken this directory's name, and contains new files that
+    /// are not committed yet.
     public boolean hasIncompleteSuccessor(Inode directory) {
         IndexRecord record = index.record(directory);
         Item next = record == null ? null : at(record.diskName());
@@ -280,7 +281,8 @@ public final class Observation implements Disk {
         missing.remove(item.inode());
         IndexRecord record = index.record(item.inode());
         if (record == null || !item.isAs(record)) {
-            // A rename is treated like a missing file, because another file may have taken the old name.
+            // Report a rename in the same way as a missing file, because the inotify queue has to be flushed
+            // in both cases. Another file may have taken the old name.
             hasMissed |= record != null && !record.diskName().equals(item.diskName());
             changes++;
             differing.put(item.inode(), item);
@@ -297,7 +299,8 @@ public final class Observation implements Disk {
 
     /// Records that a file was not found under its last known name.
     public void miss(Inode inode) {
-        // A scanned file is marked as missing even if it has no index record, because it may get a record soon.
+        // Mark a previously scanned file as missing even if it is not in the folder index, because it may be
+        // added to the index soon.
         if (forget(inode) || index.record(inode) != null) {
             changes++;
             hasMissed |= missing.add(inode);
@@ -338,8 +341,8 @@ public final class Observation implements Disk {
         survivors.add(file);
     }
 
-    /// Returns the files that were passed to [#addSurvivor]. Some of them may already be committed as new
-    /// entries.
+    /// Returns the files that were kept on disk although a commit deleted their catalog entries (see
+    /// [#addSurvivor]). Some of the files may have been committed as new entries since.
     public Set<Inode> survivors() {
         return Collections.unmodifiableSet(survivors);
     }
