@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests commands and scripts that run as root. Some tests let them work on files and names that other users
-/// control.
+/// Tests commands and scripts that run as root. In some tests, the commands process files and file names that
+/// unprivileged users control.
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
 final class CommandsIT {
     @Test
@@ -31,8 +31,8 @@ final class CommandsIT {
         Scripts.run("places.py");
     }
 
-    /// Removing the user `lockstep` can leave the group `lockstep` behind, because the manual tells
-    /// administrators to join that group. The test changes only an overlay of `/etc`.
+    /// The group `lockstep` can remain after the user `lockstep` is removed, because administrators are members
+    /// of that group. Reinstalling must work in this state. The test changes only an overlay of `/etc`.
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -79,7 +79,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void cliUsesOnlyRecordsFromServerSidePackages() {
+    void cliDependsOnNoServerSideTypesExceptRecords() {
         assertThat(written()
                         .filter(type -> topPackageOf(type).equals("cli"))
                         .flatMap(type ->
@@ -247,8 +247,8 @@ class ArchitectureTest {
                 .isEmpty();
     }
 
-    /// There are two exemptions. A record that holds only values may have any number of components.
-    /// `NativeCalls.call` has to pass on the six arguments of a system call.
+    /// The parameter limit has two exemptions. A record that holds only values may have any number of components,
+    /// and `NativeCalls.call` has to pass on the six arguments of a system call.
     @Test
     void noFunctionHasMoreThan7Parameters() {
         assertThat(written()
@@ -273,7 +273,8 @@ class ArchitectureTest {
                         && type.tryGetMethod("equals", Object.class).isEmpty());
     }
 
-    /// Records are exempt because they are values, and commands because they have one field per option.
+    /// Records are exempt, because they are values. Command classes are exempt, because they have one field per
+    /// command-line option.
     @Test
     void noClassHasMoreThan20Fields() {
         assertThat(written()
@@ -303,7 +304,7 @@ class ArchitectureTest {
                 .isEmpty();
     }
 
-    /// The nested cases of a sealed interface are exempt, because they are always qualified, as in
+    /// Types that are nested in a sealed interface are exempt, because their names are always qualified, as in
     /// `Outcome.Refused`.
     @Test
     void noFileUsesTwoTypesWithTheSameName() {

@@ -80,7 +80,8 @@ final class WayOfAnEditIT {
         }
         boolean isLeading = before.role().equals("leader");
         Path follower = home.resolve(isLeading ? "b" : "a");
-        // Discard the first edit on each node, because the node makes an extra commit to open its session first.
+        // Do not use the first edit on a node. Before that edit, the node commits an extra log entry to open
+        // its session.
         boolean hasSession = !withSession.add(follower);
         save("hello" + before.appliedIndex(), follower, home.resolve(isLeading ? "a" : "b"));
         return hasSession
@@ -103,8 +104,8 @@ final class WayOfAnEditIT {
         assertThat(leader.resolve(name)).hasContent("Hello");
     }
 
-    /// Records that the edit has reached a fail point. If both nodes reach the same fail point, only the first is
-    /// recorded.
+    /// Records that the edit has reached a fail point. If both nodes reach the same fail point, only the earlier
+    /// occurrence is recorded.
     private void passed(FailPoint point) {
         String station = point.toString();
         if (!ASIDE.matcher(station).matches()) {

@@ -66,7 +66,8 @@ public final class ClassCosts implements BeforeAllCallback, AfterAllCallback {
         ProcessHandle.current().descendants().filter(ClassCosts::isNode).forEach(nodes::add);
     }
 
-    /// Recognizes a node by its first argument, which the launcher sets to the file `node.options`.
+    /// Returns whether the process is a Lockstep node. A node is a `java` process whose first argument names the
+    /// file `node.options`.
     private static boolean isNode(ProcessHandle process) {
         String[] words = read(process, "cmdline").split("\0", 3);
         return words.length > 2 && words[0].endsWith("java") && words[1].endsWith("node.options");

@@ -44,7 +44,7 @@ final class IdentityOfBuildsTest {
     }
 
     @Test
-    void buildRecordsTheGitCommitAndADirtyFlag() throws Exception {
+    void buildIsLabelledWithTheGitCommitAndADirtyFlag() throws Exception {
         assertThat(identify("1.0")).containsEntry("version", "1.0").containsEntry("commit", "");
         String commit = commit("one");
         assertThat(identify("1.0")).containsEntry("commit", commit);

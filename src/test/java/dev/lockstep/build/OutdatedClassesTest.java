@@ -50,7 +50,7 @@ final class OutdatedClassesTest {
     }
 
     @Test
-    void classFilesOfAnEditedSourceAndOfDependentsAreDeleted() throws Exception {
+    void editingASourceFileDeletesTheAffectedClassFiles() throws Exception {
         assertThat(classesAfter("touch src/main/java/dev/Edited.java"))
                 .containsExactlyInAnyOrder("Other.class", "Wire.class");
         assertThat(home.resolve("target/maven-status/compile/inputFiles.lst")).hasContent("outdated");

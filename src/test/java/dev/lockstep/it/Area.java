@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// A directory for the files of one test, directly below the root of every node's folder. Each file that the test
-/// writes through this class is recorded in a [Ledger].
+/// writes through this class is recorded in a [Ledger], so that the test can check later that no data was lost.
 final class Area {
     private static final Duration ARRIVAL = Duration.ofMinutes(1);
 
@@ -67,8 +67,8 @@ final class Area {
         write(node, path, content.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Writes a file on a node that has not yet received other nodes' writes to the same path. The ledger then
-    /// expects the contents from all of these nodes to survive.
+    /// Writes a file on a node that has not yet received other nodes' writes to the same path. The test then
+    /// expects the data from all of these conflicting writes to survive.
     void writeUnseen(Node node, String path, String content) throws IOException {
         byte[] bytes = content.getBytes(StandardCharsets.UTF_8);
         ledger.writtenUnseen(path, bytes);
@@ -116,8 +116,8 @@ final class Area {
         }
     }
 
-    /// Waits until the folders are identical, and asserts that no running node has lost content that the ledger
-    /// expects.
+    /// Waits until the folders are identical. Then asserts that every running node still has the data that the
+    /// test wrote, as recorded in the [Ledger].
     void awaitSameAndKept(Duration atMost) throws IOException {
         cluster.awaitSame(atMost);
         for (Node node : cluster.running()) {

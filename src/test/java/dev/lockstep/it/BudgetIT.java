@@ -29,9 +29,8 @@ final class BudgetIT {
     private static final int SMALL_FILES = 3000;
     private static final int MEDIUM_FILES = 300;
 
-    // Each list has the limits per file in the order of the enum Count: system calls, database operations, hash
-    // passes, comparisons, allocated KB. The limits include a margin, because a busy machine batches files
-    // differently.
+    // Each list contains the per-file limits for system calls, database operations, hash passes, comparisons and
+    // allocated KB, in this order. The limits include a margin, because a busy machine batches files differently.
     private static final Budget SMALL =
             new Budget(List.of(12.0, 15.0, 1.2, 1.6, 46.0), List.of(12.5, 15.0, 1.2, 0.3, 42.0));
     // The budget for files that are written on a follower. The follower does extra work: it sends each file to
@@ -48,16 +47,17 @@ final class BudgetIT {
 
     @Test
     void systemCallsAndAllocationsPerFileStayWithinBudget() throws Exception {
-        // The first flag prevents delayed JIT compilation, which would slow the first copy and change the batch
-        // sizes. The second flag enables the flight recorder, which counts the calls.
+        // The first flag makes the JIT compiler start as early as it does by default. A later start would
+        // slow the first copy and change the batch sizes. The second flag enables the flight recorder, which
+        // counts the calls.
         List<String> flags = List.of("-XX:CompileThresholdScaling=1", "-XX:+FlightRecorder");
         try (LocalCluster cluster = LocalCluster.founded(flags)) {
             sources(cluster.home().resolve("first"), FILES_IN_DIRECTORY, 20_000);
             sources(cluster.home().resolve("small"), SMALL_FILES, 4_000);
             sources(cluster.home().resolve("other"), SMALL_FILES, 4_001);
             sources(cluster.home().resolve("medium"), MEDIUM_FILES, 100_000);
-            // This warm-up copy loads the classes, because the flight recorder counts only methods of loaded
-            // classes.
+            // This first `cp` is a warm-up that makes the nodes load their classes. The flight recorder
+            // counts only the methods of classes that are already loaded.
             Node leader = cluster.leader();
             Node follower = cluster.followers().getFirst();
             run(cluster, leader, "cp -r ../first .");
@@ -94,8 +94,9 @@ final class BudgetIT {
         });
     }
 
-    /// Runs a script, and waits until the changes are on all nodes. The method waits for a marker file before it
-    /// requests a `sync`. An earlier `sync` would make the node send files sooner, and so do more work.
+    /// Runs a script, and waits until its changes are on all nodes. The method requests a `sync` only after the
+    /// last written file has arrived everywhere. An earlier `sync` would make the node send files sooner, which
+    /// would increase the measured work.
     private static void run(LocalCluster cluster, Node writer, String script) throws Exception {
         Path mark = Path.of("done-" + System.nanoTime());
         Shell.in(writer.folder(), script + "; touch " + mark);

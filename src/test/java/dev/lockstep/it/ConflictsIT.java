@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tests concurrent edits on nodes that have not seen each other's changes. Most tests pause node3 with SIGSTOP,
-/// so that changes in its folder are certain to be based on an old revision. The test data labels the changes on
-/// the paused node with the word "apart".
+/// so that changes in its folder are certain to be based on an old revision. The files that a test writes on the
+/// paused node are labelled with the word "apart".
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class ConflictsIT {
     @RegisterExtension
@@ -32,8 +32,8 @@ final class ConflictsIT {
     private final Node first = cluster.node(1);
     private final Node third = cluster.node(3);
 
-    /// Three nodes write the same file simultaneously. If a node overwrites a version that it has already
-    /// received, that version may end up in the history. A version that was not received in time becomes a
+    /// Three nodes write the same file simultaneously, and every version must be kept. A version may end up in
+    /// the history if another node received it before overwriting it. Otherwise, the losing version becomes a
     /// conflict copy.
     @Test
     void simultaneousEditsGiveTheSameResultOnAllNodes() throws Exception {

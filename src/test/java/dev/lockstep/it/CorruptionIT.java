@@ -92,8 +92,8 @@ final class CorruptionIT {
     }
 
     /// Damages one state file of each kind, and starts the node each time. If the node refuses to start, the test
-    /// restores only the damaged file, so that no acknowledged data is rolled back. A normal run applies one of
-    /// the `harms` to each file, and a soak run applies all of them.
+    /// restores the damaged file. Restoring the whole state directory instead would roll back acknowledged data.
+    /// A normal run applies one of the `harms` to each file, and a soak run applies all of them.
     private void tryEach(List<Harm> harms) throws Exception {
         victim.kill9();
         List<String> told = new ArrayList<>();
@@ -250,9 +250,9 @@ final class CorruptionIT {
         return records;
     }
 
-    /// Kills the victim at a time when its last two Raft log segments both contain entries that it still needs.
-    /// The last (open) segment must have an applied entry, and the segment before it must have an entry that is
-    /// newer than the last snapshot.
+    /// Kills the victim node at a time when it still needs both of its last two Raft log segments. The last
+    /// (open) segment must contain an applied entry. The previous segment must contain an entry that is newer
+    /// than the last snapshot.
     ///
     /// @return the index of an applied entry in the open segment
     private long killBehindSnapshot() throws Exception {

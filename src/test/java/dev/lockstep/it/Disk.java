@@ -57,7 +57,8 @@ final class Disk implements AutoCloseable {
     static Disk ext4(Path home, String name, int megabytes) throws IOException, InterruptedException {
         Path image = home.resolve(name + ".image");
         Path mount = Files.createDirectories(home.resolve(name));
-        // ext4 commits its journal every second, so that directory entries reach the disk before the file data.
+        // `commit=1` makes ext4 commit its journal every second, so file names reach the disk before file
+        // data.
         return made(home, image, mount, megabytes, "mkfs.ext4 -q -F", "loop,commit=1");
     }
 

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// - The folder of node2 is the root of the tested file system. The state directory of node2 is elsewhere.
 /// - The tested file system is mounted at `disk` inside the folder of node3. For some types, the folder and the
 ///   state directory of node3 are on a second file system of the same type.
-/// - On btrfs and XFS, a file cannot be renamed into a subvolume or a project directory. This test calls such a
-///   directory a "part". The folder of node1 and the directory `part` of node3 are parts.
+/// - On btrfs and XFS, a rename cannot move a file into a subvolume or a quota project directory. The folder of
+///   node1 and the directory `part` of node3 are directories of this kind. The test calls them "parts".
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @SuppressWarnings("NullAway.Init") // each test creates its cluster
 final class FileSystemsIT {
@@ -269,7 +269,7 @@ final class FileSystemsIT {
 
     /// Deletes the test's files together with `.lockstep`, which holds the staged files and the history.
     private void emptiedFolderGoesOn(Area area) throws Exception {
-        // The node may create its directories again before `rm` has removed their parent.
+        // `rm` may fail, because the node may recreate a subdirectory while `.lockstep` is being removed.
         Shell.in(second.folder(), "rm -rf .lockstep || test -d .lockstep; rm -r " + area.name());
         Await.until(
                 "the directories are back",

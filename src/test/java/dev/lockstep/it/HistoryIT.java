@@ -259,8 +259,8 @@ final class HistoryIT {
         return kept;
     }
 
-    /// Programs overwrite a revision on all nodes but one. The cluster must then copy the revision from that node
-    /// until a majority of the nodes stores the revision again.
+    /// Programs overwrite a file in place on two of the three nodes, so only one node still has the old revision.
+    /// The cluster must then copy the old revision until a majority of the nodes has it again.
     @Test
     void revisionOnOnlyOneNodeIsCopiedToAMajority() throws Exception {
         Area area = SHARED.area();

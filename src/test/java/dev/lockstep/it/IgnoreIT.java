@@ -127,7 +127,8 @@ final class IgnoreIT {
         assertThat(area.on(2).resolve("cache/1")).doesNotExist();
         assertThat(area.on(3).resolve("cache/1")).hasContent("shared");
 
-        // Once the rule is removed, each node proposes its own files. If their contents differ, both are kept.
+        // Once the ignore rule is removed, each node replicates its local files. If two nodes have different
+        // contents at the same path, both versions are kept.
         rules(cluster.node(3), "");
         cluster.awaitSame(SOON);
         area.assertContent("cache/9", "shared");

@@ -239,7 +239,7 @@ final class LateWriterIT {
         }
     }
 
-    /// Makes the program append lines until the first of the new lines appears in a file in the directory.
+    /// Makes the program keep appending lines, until the first of these lines appears in any file in `directory`.
     ///
     /// @return the file that contains the line
     private static Path awaitNextLine(Appender program, Set<String> written, Path directory) throws IOException {
@@ -274,7 +274,7 @@ final class LateWriterIT {
         }
     }
 
-    /// Waits until every running node has this content in some file of the area, under any name.
+    /// Waits until every running node has a file with this content in the test's directory, under any name.
     private void awaitStanding(Area area, String content) {
         String digest = Sha256.of(content.getBytes(UTF_8));
         for (Node node : cluster.running()) {

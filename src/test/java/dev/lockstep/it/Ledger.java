@@ -15,8 +15,8 @@ final class Ledger {
     private final Map<String, Set<String>> owed = new HashMap<>();
     private final Map<String, Set<String>> known = new HashMap<>();
 
-    /// Records a write that replaces all earlier versions of the file, because the writing node had received
-    /// them. Only the new content has to be kept.
+    /// Records a write on a node that had already received all earlier versions of the file. The write replaces
+    /// those versions, so only the new content has to be kept.
     synchronized void written(String path, byte[] content) {
         owed.put(path, new HashSet<>(Set.of(Sha256.of(content))));
         known.computeIfAbsent(path, _ -> new HashSet<>()).add(Sha256.of(content));

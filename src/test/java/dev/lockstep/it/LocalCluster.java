@@ -161,8 +161,8 @@ final class LocalCluster implements AutoCloseable {
             for (Node node : nodes) {
                 Shell.in(node.folder(), "find . -mindepth 1 -maxdepth 1 ! -name .lockstep -exec rm -rf {} +");
                 if (!node.status().get("deletionsHalted").isNull()) {
-                    // The node has halted deletions, because a rescan during `rm` mistook the missing files for a
-                    // lost folder.
+                    // A rescan during `rm` found many files missing, so the node has halted deletions to
+                    // protect against a lost folder. Confirm the deletions.
                     node.httpApi().post("/v1/deletions/resume", "{}", BARRIER_MAX);
                 }
                 node.httpApi().sync(true, BARRIER_MAX);

@@ -145,7 +145,7 @@ final class MembershipIT {
                     SOON,
                     () -> votes.matcher(one.done("members")).find());
         }
-        // By the time the new server votes, it must have all files that existed before it joined.
+        // When the new server becomes a voter, it must already have all files that existed before it joined.
         TreeImage joined = TreeImage.ofFolder(four.folder());
         assertThat(joined.items()).hasSizeGreaterThanOrEqualTo(files + files / 4);
         ledger.assertKept(joined, "server4");

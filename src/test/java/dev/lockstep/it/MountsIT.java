@@ -75,8 +75,8 @@ final class MountsIT {
                 () -> first.status().get("unplaceable").toString().contains("the disk of photos is not mounted"));
         assertThat(first.folder().resolve("photos")).isEmptyDirectory();
 
-        // Mount another disk first, so that the photo disk gets a different device number when it is mounted
-        // again.
+        // Mount an unrelated disk first, so that the disk for `photos` gets a new device number when it is
+        // mounted again.
         Path other = Files.createDirectory(home.resolve("other"));
         Shell.in(home, "cp '" + image + "' other.image && mount -o loop other.image other");
         mounted.add(other);

@@ -55,8 +55,8 @@ final class OrderIT {
         }
     }
 
-    /// Releases of an application are published without a pause. After every second release, the previous release
-    /// is deleted immediately.
+    /// The test deploys releases of an application in quick succession. Every second deployment also deletes the
+    /// previous release immediately.
     @Test
     void programOnAnotherServerNeverSeesAnIncompleteRelease() throws Exception {
         Area area = SHARED.area();

@@ -222,10 +222,10 @@ final class PowerLossIT {
         return false;
     }
 
-    /// Returns whether an incomplete file was committed by the node on which the file was written. Only that node
-    /// may commit an incomplete file. It can do so between the program's truncation and write, or after an
-    /// earlier power loss has damaged the file. After a power loss the committed revision wins, even if it is
-    /// incomplete.
+    /// Returns whether an incomplete file was committed by the node on which a program wrote the file. No other
+    /// node may commit an incomplete file. The writing node may have read the file just after the program
+    /// truncated it, or after an earlier power loss damaged it. After a power loss, the nodes restore the
+    /// committed revision even if that revision is incomplete.
     private boolean isLeftByItsWriter(Node node, Path file) throws IOException, InterruptedException {
         String name = file.getFileName().toString();
         if (name.contains(" ") || (Files.size(file) > 0 && !everTorn.contains(name))) {

@@ -87,7 +87,8 @@ final class ProgramsIT {
 
         Files.createLink(area.on(1).resolve("__init__.py"), area.on(1).resolve("cached"));
 
-        // The timeout is 15 seconds, because a node that waited for the file to be closed would need at least 18.
+        // A node that wrongly waited for the new link to be closed would need at least 18 seconds, so the
+        // timeout is 15 seconds.
         Await.until(
                 "the hard link arrives",
                 Duration.ofSeconds(15),

@@ -40,8 +40,8 @@ final class RealFoldersIT {
     private static final int FILES_MAX = Effort.of(400, 5_000);
     private static final long BYTES_MAX = Effort.of(12, 400) * 1_000_000L;
     private static final Duration SOON = Duration.ofSeconds(Effort.of(30, 300));
-    /// The time limit for replicating one small file. The limit is generous for a busy machine, but is exceeded
-    /// if the cluster holds repeated leader elections.
+    /// The time limit for replicating one small file. The limit is long enough for a busy machine, but short
+    /// enough to detect repeated leader elections.
     private static final Duration LETTER_TAKES_MAX = Duration.ofSeconds(10);
 
     private final LocalCluster cluster = SHARED.cluster();

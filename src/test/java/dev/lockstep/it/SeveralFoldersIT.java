@@ -153,7 +153,8 @@ final class SeveralFoldersIT {
                 () -> run("folders remove " + photos).code() == 0);
         done("status --check");
 
-        // The process that `join` started has only this one folder, so stopping the folder ends the process.
+        // `lockstep join` started a process that serves only this folder. Stopping the folder therefore ends
+        // that process.
         done("folders stop " + other.resolve("photos") + config);
         assertThat(started.getLast().waitFor()).isZero();
     }

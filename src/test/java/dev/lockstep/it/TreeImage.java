@@ -28,8 +28,8 @@ record TreeImage(SortedMap<String, Item> items, SortedMap<String, String> stamps
     private static final String MARKER = ".lockstep";
     private static final int DIFFERENCES_SHOWN = 25;
     private static final long LARGE_BYTES = 1 << 20;
-    /// The age of a ctime after which any further change to the file is certain to produce a different ctime,
-    /// even on a file system with coarse timestamps.
+    /// The minimum age of a file's ctime before the file's digest may be cached. After this time, any change to
+    /// the file produces a different ctime, even on a file system with coarse timestamps.
     private static final long OLD_MILLIS = 1_000;
     /// A cache of the digests of large files, keyed by path and stat data.
     private static final Map<String, String> LARGE = new ConcurrentHashMap<>();

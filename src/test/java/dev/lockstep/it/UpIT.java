@@ -68,8 +68,8 @@ final class UpIT {
             Files.writeString(server.folder().resolve("of " + server), "there before");
             server.begin(up(server, secret));
         }
-        // Each of these files in the state directory marks one stage of the setup. The test injects the next
-        // faults as soon as any server has created the file.
+        // A server creates these files in its state directory at successive stages of the setup. As soon as
+        // any server reaches a stage, the test kills one server and disconnects one server.
         for (String stage : List.of("keys", "founding", "identity", "incarnation")) {
             Server killed = all[random.nextInt(all.length)];
             Server cutOff = all[random.nextInt(all.length)];

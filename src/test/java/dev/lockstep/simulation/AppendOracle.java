@@ -21,7 +21,7 @@ final class AppendOracle {
     private final Simulation simulation;
     private final KnownDigests digests;
 
-    /// The content of each file after a node last appended to it.
+    /// For each file, the bytes that it contained after the most recent append by a node.
     private final Map<Inode, byte[]> appended = new HashMap<>();
 
     /// For each file with an unfinished append by a node, the size of the file before that append.
@@ -29,8 +29,8 @@ final class AppendOracle {
     /// The files that programs have written to.
     private final Set<Inode> written = new HashSet<>();
 
-    /// For each content digest, true if a program produced the content by modifying an existing file, and false
-    /// if programs only wrote the content to new files.
+    /// Maps the digest of each file content to how programs produced that content. The value is true if a program
+    /// modified an existing file, and false if programs only wrote new files.
     private final Map<Digest, Boolean> isInPlace = new HashMap<>();
 
     /// The cases in which a program overwrote appended bytes that it had not read. The key is the digest of the

@@ -17,10 +17,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// for each kind of script. `-Dlockstep.seed=N` selects a single seed for the default script.
 final class ClusterSimulationTest {
     private static final long COUNT = Long.getLong("lockstep.seeds", Effort.of(80, 250, 500));
-    /// The number of seeds for tests that generate their own kind of script.
+    /// The number of seeds for tests that use a specialized script instead of the default script.
     private static final long FIXED = Long.getLong("lockstep.seeds", Effort.of(25, 150, 500));
-    /// The number of seeds for tests of a single option. Fewer seeds suffice, because the test with random option
-    /// combinations covers these options, too.
+    /// The number of seeds for tests that enable one option of the simulator, such as power losses. Fewer seeds
+    /// suffice here, because another test covers random combinations of these options.
     private static final long DRAWN = Long.getLong("lockstep.seeds", Effort.of(25, 60, 500));
 
     @TempDir
@@ -38,7 +38,8 @@ final class ClusterSimulationTest {
                 .isEmpty();
     }
 
-    /// The random options include the programs of [EverydayPrograms], lock files, and nodes without file leases.
+    /// The random options include typical applications ([EverydayPrograms]), lock files, and nodes that cannot
+    /// use file leases.
     @Test
     void guaranteesHoldWithRandomCombinationsOfOptions() throws IOException, InterruptedException {
         assertThat(Soak.run(1, COUNT, Soak::withAnyOptions)).isEmpty();
@@ -57,8 +58,8 @@ final class ClusterSimulationTest {
                 .isEmpty();
     }
 
-    /// No program writes on the machine that runs `sync --from-all`, so its folder can be checked after every
-    /// command.
+    /// No program writes on the machine that runs `sync --from-all`. The test can therefore check the folder of
+    /// that machine after every command.
     @Test
     void syncFromAllFetchesTheFilesSavedOnOtherNodes() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED, seed -> SyncFromAllRun.onIdleMachine(ScriptWriter.write(seed, Soak.OPTIONS))))
@@ -75,7 +76,7 @@ final class ClusterSimulationTest {
         assertThat(Soak.run(1, FIXED / 6, MemberRoutine::withVoterSlots)).isEmpty();
     }
 
-    /// Machines lose power in a third of the seeds.
+    /// In a third of the simulated runs, machines lose power.
     @Test
     void guaranteesHoldDespitePowerLosses() throws IOException, InterruptedException {
         assertThat(Soak.run(1, DRAWN, Soak.OPTIONS.withPowerLosses(true))).isEmpty();
@@ -133,7 +134,7 @@ final class ClusterSimulationTest {
         assertThat(Soak.run(1, DRAWN, Soak.OPTIONS.withRescans(false))).isEmpty();
     }
 
-    /// In half of the seeds, programs also edit the ignore rules.
+    /// In half of the simulated runs, programs also edit the ignore rules.
     @Test
     void changingTheIgnoreRulesLosesNoFiles() throws IOException, InterruptedException {
         assertThat(Soak.run(1, DRAWN, Soak.OPTIONS.withRules(true))).isEmpty();
@@ -175,7 +176,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void erasureAlsoCompletesOnNewMembers() throws IOException, InterruptedException {
+    void erasingOldVersionsAlsoWorksOnNewlyJoinedMembers() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 5, seed -> ErasureOracle.addedTo(MemberRoutine.script(seed))))
                 .isEmpty();
     }
@@ -213,7 +214,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void shrinkingReducesAFailingScriptToTheFaultyLine() {
+    void failingScriptIsMinimizedToTheLineThatCausesTheFailure() {
         Script script = ScriptWriter.write(7, Soak.OPTIONS);
         Script.Line wanted = script.lines().get(script.lines().size() / 2);
         Script shortest = new Shrinking(tried -> tried.lines().contains(wanted)).shrink(script);

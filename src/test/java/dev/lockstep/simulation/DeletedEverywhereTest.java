@@ -13,8 +13,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Several servers unpack the same release, and delete one of its directories soon afterwards. Some of the
-/// proposals that create the files are committed only after the first deletions.
+/// Several servers unpack the same release, and delete one of its directories soon afterwards. The creation of
+/// some files is committed only after another server has already deleted the directory.
 class DeletedEverywhereTest {
     private static final int SEEDS = Effort.of(40, 250, 2500);
     private static final int MACHINES = 3;

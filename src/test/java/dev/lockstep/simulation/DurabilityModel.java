@@ -13,11 +13,11 @@ import java.util.random.RandomGenerator;
 
 /// Determines which data on a [SimulatedDisk] survives a power loss.
 ///
-/// The model follows what ext4 guarantees with `data=ordered` and delayed allocation, but omits ext4's heuristics
-/// that protect programs that do not sync. Changes to names and attributes, and truncations, are journalled in
-/// order, and a prefix of that journal survives. Bytes that were written since the last sync of a file may be
-/// intact or partly missing, and may read as zeros where the file grew. As on ext4, every sync commits the whole
-/// journal, even the sync of a single file.
+/// The model follows the guarantees of ext4 with `data=ordered` and delayed allocation. It omits the heuristics
+/// with which ext4 protects programs that do not sync. Truncations and changes to names and attributes are
+/// written to a journal in order, and only the beginning of that journal may survive. Bytes that were written
+/// since the last sync of a file may be intact or partly missing. Where the file grew, they may read as zeros. As
+/// on ext4, every sync commits the whole journal, even the sync of a single file.
 ///
 /// In this model, a write never survives without the corresponding update of the file's timestamps. On a real
 /// disk, data that was overwritten in place can survive with the old timestamps. Only reading the whole file

@@ -205,9 +205,9 @@ final class ErasureOracle {
                 .forEach(logIndex -> simulation.violation(node + " keeps an erased content at log index " + logIndex));
     }
 
-    /// Returns whether a reverted (`undone`) version needs this file. Such a version may be stored as only the
-    /// bytes that were appended to a base file. The base file may survive an erasure, because it is the beginning
-    /// of a version that was not erased.
+    /// Returns whether the file is the base of a reverted (`undone`) version. A node may store such a version as
+    /// a base file plus the bytes that were appended to it. An erasure may leave the base file in place, because
+    /// the reverted version was not erased and still needs it.
     private static boolean isBaseOfUndoneCopy(SimulatedMachine machine, SimulatedDisk.Inode base) {
         List<RelativePath> files = new ArrayList<>();
         Oracle.eachFile(machine.state(), RelativePath.ROOT, (path, _) -> files.add(path));

@@ -15,8 +15,9 @@ import java.util.Iterator;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Determines which file contents a user can retrieve by path. A content is retrievable if `lockstep log` would
-/// list it and some node has its bytes. Unlisted bytes in a state directory do not count as retrievable.
+/// Determines which file contents a user can still retrieve. The content of a file is retrievable if
+/// `lockstep log` would list it and some node has its bytes. It is not enough that the bytes exist somewhere in a
+/// state directory.
 final class Findable {
     private final Simulation simulation;
     private final Set<Digest> named = new HashSet<>();

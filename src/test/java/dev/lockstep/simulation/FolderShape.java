@@ -137,7 +137,8 @@ public enum FolderShape {
         }
     };
 
-    /// Adds one more part of the folder to the tree. This method is called repeatedly until the tree is full.
+    /// Adds another group of files to the generated tree. This method is called repeatedly until the tree is
+    /// full.
     abstract void draw(TreeGenerator tree);
 
     /// Generates the tree for a seed.

@@ -55,7 +55,7 @@ final class FolderShapeTest {
     }
 
     @Test
-    void mostFilesHaveBetweenOneKilobyteAndOneMegabyte() {
+    void mostGeneratedFilesAreBetweenOneKilobyteAndOneMegabyte() {
         List<Long> sizes = Arrays.stream(FolderShape.values())
                 .flatMap(shape -> shape.tree(2, 2_000, 1L << 40).files().stream())
                 .map(FolderTree.File::sizeBytes)
@@ -67,7 +67,8 @@ final class FolderShapeTest {
         assertThat(sizes.getLast()).isGreaterThan(10_000_000);
     }
 
-    /// Each file fits into one Raft log entry, but the files of a new directory are too large to share one entry.
+    /// Each file fits into one Raft log entry, but all files of a new directory together are too large for one
+    /// entry.
     @ParameterizedTest
     @ValueSource(ints = {1_000, 24_000, 32_768, 32_776})
     void treeOfManySmallFilesMovedIntoTheFolderIsReplicated(int sizeBytes) {

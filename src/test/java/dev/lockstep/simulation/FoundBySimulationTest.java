@@ -139,8 +139,8 @@ final class FoundBySimulationTest {
             acts(700 + i, 2, new UserStep.Close(1), 0);
         }
         happens(1500, new Happening.DiskFails(1));
-        // This late change triggers a successful disk sync. The node must not conclude that the lost writes are
-        // durable, too.
+        // This later change makes the node sync its disk again, and that sync succeeds. The node must not
+        // conclude that the writes which the disk lost earlier are durable, too.
         acts(80_000, 2, new UserStep.MakeDirectories(at("d")), 0);
         happens(100_000, new Happening.PowerLost(1, 0));
         happens(100_050, new Happening.Started(1));
@@ -167,8 +167,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(1278, 3, 1, true, Long.MAX_VALUE, 200_000_000, true));
     }
 
-    /// The node repairs a file after the first power loss. The second power loss damages the file again, and also
-    /// rolls the folder index back to the record from before the repair.
+    /// A power loss damages a file, and the node repairs it. A second power loss damages the file again, and also
+    /// rolls the folder index back to its state before the repair.
     @Test
     void fileDamagedByTwoPowerLossesIsNotReplicated() {
         acts(700, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
@@ -297,8 +297,9 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(603315, 3, 1_000_000, false, 4, 2_000_000, true));
     }
 
-    /// The moves of three directories depend on each other in a cycle. The first directory is new, and needs the
-    /// name of the second. The second needs the name of the third. The third has to move into the first.
+    /// Three directory operations wait for each other in a cycle. A new directory needs the current name of a
+    /// second directory. The second directory needs the current name of a third directory. The third directory
+    /// has to move into the new directory.
     @Test
     void cycleOfDirectoryMovesIsResolved() {
         acts(700, 3, new UserStep.MakeDirectories(at("b")), 0);
@@ -312,8 +313,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(602121, 3, 1, false, Long.MAX_VALUE, 2_000_000, true));
     }
 
-    /// A file replaces its parent directory, and is already missing at its old path. The node would deadlock if
-    /// the removal of the directory and the move of the file waited for each other.
+    /// A file is moved to the path of its own parent directory, and no longer exists at its old path. The node
+    /// would deadlock if the removal of the directory and the move of the file waited for each other.
     @Test
     void fileThatReplacesItsParentDirectoryCausesNoDeadlock() {
         acts(700.622, 2, new UserStep.MakeDirectories(at("a")), 20);
@@ -340,7 +341,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsWrittenAgainAfterAMoveOverwritesItsIndexRecord() {
+    void fileIsRestoredAfterAMoveDropsTheFileFromTheIndex() {
         acts(700, 2, new UserStep.MakeDirectories(at("a/c")), 7);
         happens(2654.566, new Happening.Weather(true));
         happens(3396.271, new Happening.LeaderChanges(1));
@@ -369,7 +370,7 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(2354, 3, 1_000_000, true, Long.MAX_VALUE, 2_000_000, true));
     }
 
-    /// Seed 149 found that a node endlessly retried an entry inside an ignored directory.
+    /// With seed 149, a node endlessly retried a change to an entry inside an ignored directory.
     @Test
     void regressionSeedWithIgnoreRulesPasses() {
         Script script =
@@ -578,7 +579,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void conflictCopyIsNotIgnoredIfTheOriginalIsNotIgnored() {
+    void conflictCopyOfAReplicatedFileIsNeverIgnored() {
         acts(700, 3, new UserStep.MakeDirectories(at("a")), 2);
         acts(1060.696, 3, new UserStep.Open(1, at("a/b"), UserStep.Opening.TRUNCATE), 0);
         acts(1061.068, 3, new UserStep.Write(1, 1, 2), 0);
@@ -589,7 +590,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void ignoreRulesAlsoMatchTheDestinationOfABlockedMove() {
+    void ignoreRulesApplyToTheNewPathOfAPendingMove() {
         acts(3975.618, 3, new UserStep.MakeDirectories(at("a/a/a/a")), 0);
         acts(6610.837, 3, new UserStep.Open(3, at("a/a/a/a/a"), UserStep.Opening.TRUNCATE), 0);
         acts(7399.835, 1, new UserStep.SaveRules("/a/*\n!/a/b\n"), 11);
@@ -640,7 +641,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void durabilityCheckpointWaitsUntilDamagedFilesAreRepaired() {
+    void folderIsNotMarkedDurableUntilDamagedFilesAreRepaired() {
         acts(700, 5, new UserStep.Open(1, at("c"), UserStep.Opening.EXCLUSIVE), 0);
         acts(700, 3, new UserStep.MakeDirectories(at("c/b")), 0);
         acts(1165.157, 3, new UserStep.Open(2, at("c/b/~a"), UserStep.Opening.TRUNCATE), 0);
@@ -729,7 +730,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsVerifiedEvenIfAPowerLossDropsTheParentIndexRecord() {
+    void fileIsCheckedForDamageEvenIfTheParentIsNoLongerIndexed() {
         acts(3960.173, 3, new UserStep.MakeDirectories(at("a/d")), 0);
         acts(3960.186, 3, new UserStep.Open(1, at("a/d/d"), UserStep.Opening.TRUNCATE), 15);
         acts(3988.410, 3, new UserStep.Close(1), 0);
@@ -746,7 +747,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void deletingADirectoryAlsoDeletesAConflictingChild() {
+    void deletingADirectoryAlsoDeletesAChildWithANameConflict() {
         acts(700, 2, new UserStep.MakeDirectories(at("d/c")), 17);
         acts(700, 2, new UserStep.Open(1, at("d/c/c"), UserStep.Opening.EXISTING), 0);
         acts(700, 4, new UserStep.MakeDirectories(at("d")), 35);
@@ -828,7 +829,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fsyncedFileIsNotMistakenForDamageBecauseOfItsMtime() {
+    void mtimeAloneDoesNotMakeAnFsyncedFileLookDamaged() {
         happens(247.253, new Happening.PowerLostEverywhere());
         happens(485.580, new Happening.Started(2));
         happens(485.580, new Happening.Started(3));
@@ -878,7 +879,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileEmptiedByAPowerLossIsNotMistakenForAnEmptyVersion() {
+    void fileEmptiedByAPowerLossIsNotMistakenForAValidEmptyFile() {
         happens(5066.903, new Happening.PowerLostEverywhere());
         acts(7438.046, 2, new UserStep.Open(9000014, at(".a.swp"), UserStep.Opening.APPEND), 0);
         acts(7438.046, 2, new UserStep.Write(9000014, 9000015, 1), 19);
@@ -891,7 +892,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileCanReplaceADirectoryDuringASwapOfTheParent() {
+    void fileCanReplaceADirectoryWhileTheParentIsBeingSwapped() {
         acts(700.000, 3, new UserStep.MakeDirectories(at("b/a")), 0);
         acts(700.000, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(700.338, 2, new UserStep.Open(2, at("a/a"), UserStep.Opening.TRUNCATE), 0);
@@ -941,7 +942,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsWrittenAgainDespiteAStaleParentIndexRecord() {
+    void fileIsRestoredEvenIfTheIndexEntryOfTheParentIsStale() {
         acts(700.000, 3, new UserStep.MakeDirectories(at("a")), 0);
         acts(700.000, 2, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 20);
         acts(700.000, 2, new UserStep.Write(2, 4, 2), 0);
@@ -983,7 +984,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void duplicateDirectoryIsEmptiedBeforeBeingReplacedByTheOriginal() {
+    void duplicateOfADirectoryIsEmptiedBeforeTheOriginalIsMovedBack() {
         acts(1263.773, 2, new UserStep.MakeDirectories(at(".#b")), 6);
         acts(3791.308, 3, new UserStep.MakeDirectories(at(".~lock.a#")), 0);
         happens(3822.958, new Happening.CutOff(2));
@@ -996,7 +997,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryOccupyingANeededPathIsRemovedAfterAPowerLoss() {
+    void directoryThatBlocksAReplicatedPathIsRemovedAfterAPowerLoss() {
         acts(6387.892, 1, new UserStep.MakeDirectories(at("b")), 5);
         acts(6387.892, 3, new UserStep.Open(6, at("c"), UserStep.Opening.TRUNCATE), 0);
         acts(6389.659, 3, new UserStep.Rename(at("c"), at("t"), RenameMode.REPLACE), 0);
@@ -1028,7 +1029,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryOccupyingANeededPathIsRemovedOnAReadOnlyNode() {
+    void readOnlyNodeRemovesADirectoryThatBlocksAReplicatedPath() {
         acts(1241.998, 3, new UserStep.Open(1, at("b"), UserStep.Opening.TRUNCATE), 0);
         acts(1241.998, 3, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 0);
         acts(1242.501, 3, new UserStep.Close(2), 17);
@@ -1059,7 +1060,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(355074, 3, 4000000, true, Long.MAX_VALUE, 200000000, false, false, false, true, true));
     }
 
-    /// The power loss truncates a file to zero bytes after another entry has taken over the file's name.
+    /// Another file or directory takes over the name of a file. A power loss then truncates the file to zero
+    /// bytes.
     @Test
     void fileEmptiedByAPowerLossCausesNoSpuriousConflict() {
         acts(700.000, 2, new UserStep.MakeDirectories(at("c")), 14);
@@ -1098,8 +1100,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(600517, 3, 1000000, true, 9, 200000000, true, true, false, true, false));
     }
 
-    /// The damaged file contains zeros, but its size and timestamps still match the folder index. A lookup of the
-    /// intact content in the folder index therefore returns the damaged file itself.
+    /// The damaged file contains zeros, but its size and timestamps still match the folder index. When the node
+    /// searches the folder index for an intact copy, it therefore finds the damaged file itself.
     @Test
     void damagedFileWithUnchangedStatDataIsNotMistakenForAnEdit() {
         acts(1508.858, 3, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 3);
@@ -1143,7 +1145,8 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(7006254, 3, 1000000, true, Long.MAX_VALUE, 2000000, true, true, false, true));
     }
 
-    /// One server had no free space for the file, and the other server that has a copy prunes its history.
+    /// Only two servers have a copy of the file, because the third server had no free space. One of the two
+    /// servers then prunes its history.
     @Test
     void lastCopyOfADeletedFileIsNotPruned() {
         acts(6754.922, 3, new UserStep.Open(8, at("~a"), UserStep.Opening.TRUNCATE), 12);
@@ -1170,10 +1173,10 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(601020, 3, 1000000, false, 3, 2000000, true, true, false, true, false));
     }
 
-    /// After a power loss, programs overwrite the file on both other servers before the nodes on those servers
-    /// restart.
+    /// A file is written on node 2, and then all machines lose power. Before nodes 1 and 3 restart, programs
+    /// overwrite their copies of the file, so node 2 must still have the committed version.
     @Test
-    void originNodeFsyncsAFileBeforeTheCommit() {
+    void nodeFsyncsALocallyWrittenFileBeforeTheCommit() {
         happens(288.794, new Happening.PowerLost(1, 6));
         acts(325.087, 2, new UserStep.Open(9000004, at("a"), UserStep.Opening.APPEND), 0);
         acts(325.087, 2, new UserStep.Write(9000004, 9000005, 4500), 0);
@@ -1193,7 +1196,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void revertedIgnoreRulesStopApplyingOnAReadOnlyNode() {
+    void localIgnoreRulesStopApplyingOnceAReadOnlyNodeRevertsThem() {
         acts(408.704, 3, new UserStep.SaveRules("b/\n"), 38);
         acts(1158.308, 3, new UserStep.MakeDirectories(at("b")), 0);
         assertHolds(new Setting(7009628, 3, 1000000, false, Long.MAX_VALUE, 2000000, true, true, false, true, true));
@@ -1221,7 +1224,7 @@ final class FoundBySimulationTest {
     /// Node 3 has received a version, but cannot write the version to its folder. Meanwhile, programs overwrite
     /// that version on the other two nodes.
     @Test
-    void receivedVersionIsKeptWhileTheTargetFileIsOpen() {
+    void nodeKeepsAReceivedVersionWhileTheLocalFileIsOpen() {
         acts(8482.455, 2, new UserStep.MakeDirectories(at("a/a")), 0);
         happens(8482.455, new Happening.Syncs(3));
         happens(9538.512, new Happening.Syncs(2));
@@ -1234,9 +1237,9 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9500620, 3, 1, true, Long.MAX_VALUE, 200000000, true, true, false, true, false));
     }
 
-    /// A program writes to the file just while the node is setting the file's mtime. The folder index therefore
-    /// records the stat data of the edited file. The inotify event for the node's own operation arrives
-    /// afterwards.
+    /// A program writes to a file at the same time as the node sets the file's mtime. The folder index therefore
+    /// records the stat data of the edited file, which hides the edit. Afterwards, the node receives the inotify
+    /// event for its own mtime change.
     @Test
     void editIsDetectedEvenIfTheStatDataLooksUnchanged() {
         acts(591.770, 3, new UserStep.SaveRules("a/b\nd\n"), 26);
@@ -1331,9 +1334,10 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9806738, 3, 4000000, true, Long.MAX_VALUE, 200000000, true, true, false, true, false));
     }
 
-    /// A program on a reader renames a directory while a file in that directory is still open for writing.
+    /// A program on a read-only node renames a directory while a file in that directory is still open for
+    /// writing.
     @Test
-    void erasureCoversADirectoryRenamedOnAReadOnlyNode() {
+    void eraseCommandFindsFilesInADirectoryRenamedOnAReadOnlyNode() {
         acts(1558.756, 1, new UserStep.MakeDirectories(at("c/a")), 18);
         acts(2364.329, 1, new UserStep.MakeDirectories(at("d")), 0);
         acts(7824.986, 2, new UserStep.Open(9000005, at("x.pyc"), UserStep.Opening.APPEND), 0);
@@ -1349,8 +1353,9 @@ final class FoundBySimulationTest {
         assertHolds(new Setting(9810577, 3, 1, false, Long.MAX_VALUE, 200000000, true, true, false, true, true));
     }
 
-    /// Losing this version is a documented limitation, so the simulator must not report a violation. One node
-    /// writes the file a second time after a power loss, and the [Ledger] must not count that as a second copy.
+    /// Programs delete a file on all servers simultaneously. Losing that version is a documented limitation, so
+    /// the simulator must not report a violation. One node writes the file again after a power loss, and the
+    /// [Ledger] must not count that write as a second copy.
     @Test
     void versionDeletedOnAllServersSimultaneouslyMayBeLost() {
         happens(593.498, new Happening.PowerLost(1, 53));

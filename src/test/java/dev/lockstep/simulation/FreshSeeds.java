@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 final class FreshSeeds {
     private static final long SEEDS_AT_ONCE = 500;
 
-    /// Matches the violation that a node replicates a file that was emptied by a power loss. This is the only
-    /// known failure (see [KnownFailuresTest]) that random seeds hit regularly.
+    /// Matches the message of one known failure: a node replicates a file that a power loss has emptied. Of the
+    /// failures in [KnownFailuresTest], only this one occurs regularly with random seeds.
     private static final Pattern KNOWN =
             Pattern.compile("seed \\d+: (node \\d proposes damage as an edit: [^;]*sizeBytes=0\\](; | \\(\\d\\)$))+");
 

@@ -16,7 +16,8 @@ final class KnownDigests {
 
     private final Map<Content, Digest> digests = new HashMap<>();
 
-    /// A cache key whose hash code uses only the size and the first bytes. Different contents rarely share both.
+    /// A cache key for the content of a file. Its hash code uses only the size and the first bytes, which are
+    /// rarely both equal for different files.
     private record Content(Bytes bytes) {
         @Override
         public boolean equals(@Nullable Object other) {

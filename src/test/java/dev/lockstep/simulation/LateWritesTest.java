@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests programs that write to a file during or after its replacement by the local node. Most tests run many
-/// times, and move the write to a different point between the node's disk operations in each run.
+/// Tests programs that write to a file while or after the local node replaces the file. Most tests run many
+/// times. In each run, the program writes between a different pair of the node's disk operations.
 final class LateWritesTest {
     private static final long MILLI = 1_000_000;
     private static final RelativePath FILE = RelativePath.of("photo");

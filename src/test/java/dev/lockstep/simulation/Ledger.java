@@ -23,11 +23,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Records which contents the simulated programs wrote, and what the nodes did with them. The oracles use this
-/// record to detect data loss.
+/// Records which file contents the simulated programs wrote, and what the nodes did with that data. The test
+/// oracles use this ledger to detect data loss.
 ///
-/// A file content is called "owed" from the time that a program writes it until a program overwrites or deletes
-/// it. The cluster must not lose an owed content.
+/// From the time that a program writes a file until a program overwrites or deletes it, the content of the file
+/// is called "owed". The cluster must not lose owed content.
 final class Ledger {
     /// The time within which a cluster without faults must commit a newly written file.
     private static final long SETTLED_NANOS = Duration.ofSeconds(6).toNanos();
@@ -46,10 +46,10 @@ final class Ledger {
     private final Map<SimulatedMachine, Map<EntryId, Revision>> newestPlaced = new HashMap<>();
     private final Map<Inode, Damage> damaged = new HashMap<>();
     private final List<Owed> committedBeforeLoss = new ArrayList<>();
-    /// The contents that were written shortly before a power loss and survived it intact.
+    /// The file contents that were written shortly before a power loss and survived it intact.
     private final Set<Owed> youngAtLoss = new HashSet<>();
-    /// The digests of the reverted (`undone`) versions that a machine stored just before its disk was restored
-    /// from an image.
+    /// The digests of the reverted (`undone`) file versions that a machine had when its disk was replaced by an
+    /// older image. These versions may be lost.
     private final Set<Digest> restoredAway = new HashSet<>();
     /// For each machine and content digest, the number of files in the folder with that content. The count rises
     /// when such a file appears, and falls when a program overwrites or deletes the file.
@@ -63,7 +63,7 @@ final class Ledger {
     private final AppendOracle growth;
     private int lastNumber;
 
-    /// A content that a program wrote, and that the cluster therefore must not lose.
+    /// The content of a file that a program wrote. The cluster must not lose this data.
     record Owed(
             int number, SimulatedMachine machine, Kind kind, Digest digest, String text, long sinceNanos, Inode inode) {
         @Override
@@ -75,11 +75,11 @@ final class Ledger {
 
     /// The damage that a power loss did to a file.
     ///
-    /// @param isOfUser whether a program had left the file unsynced. Such a file counts as damaged only because
-    ///     the folder index records a committed revision for it
+    /// @param isOfUser whether a program had left the file unsynced. The ledger tracks damage to such a file only
+    ///     if the folder index records a committed revision for the file
     private record Damage(SimulatedMachine machine, Digest now, boolean isOfUser) {}
 
-    /// A content that a node moved into its folder with an atomic rename.
+    /// A file that a node moved into its folder with an atomic rename.
     record Placed(SimulatedMachine machine, RelativePath path, Digest digest, String text, long atNanos) {}
 
     Ledger(Simulation simulation) {
@@ -182,9 +182,10 @@ final class Ledger {
 
     // --- power losses ---
 
-    /// The file contents on a machine that must be preserved ("owed"), recorded just before a power loss.
+    /// A snapshot of the file contents that a machine must preserve (the "owed" contents), taken just before a
+    /// power loss.
     ///
-    /// @param isSettled for each content, whether enough time has passed that the cluster must have committed it
+    /// @param isSettled for each file content, whether it is old enough that the cluster must have committed it
     /// @param ignored the inodes in the folder that the node was ignoring
     record BeforeLoss(SimulatedMachine machine, Map<Owed, Boolean> isSettled, Set<Inode> ignored) {}
 
@@ -211,14 +212,14 @@ final class Ledger {
     /// Updates the ledger after a power loss.
     ///
     /// Unsynced content may be lost, but committed content must remain retrievable. A node must not propose a
-    /// damaged file as an edit, with two exceptions. The first is a file that matches an ignore rule. The second
-    /// is a file that a program left unsynced, unless the folder index records a committed revision for the file
-    /// and no program has touched the file since.
+    /// damaged file as an edit, with two exceptions. The first exception is a file that matches an ignore rule.
+    /// The second is a file that a program left unsynced. The second exception does not apply if the folder index
+    /// records a committed revision for the file and no program has touched the file since.
     void lost(BeforeLoss before, List<DurabilityModel.Damaged> files) {
         SimulatedMachine machine = before.machine();
         dev.lockstep.disk.index.FolderIndex index = new dev.lockstep.disk.index.FolderIndex(machine.indexStore());
-        // Forget the earlier damage of a file if this power loss removed the file's record from the folder index.
-        // Without that record, the node cannot recognize the damage.
+        // If this power loss removed a file's record from the folder index, forget any earlier damage to the
+        // file. The node cannot recognize the damage without that record.
         damaged.entrySet()
                 .removeIf(one -> one.getValue().machine() == machine
                         && one.getValue().isOfUser()
@@ -261,8 +262,8 @@ final class Ledger {
         });
     }
 
-    /// Returns whether the node saved this content as a reverted (`undone`) version, because the content looked
-    /// like damage from a power loss. The content must still be retrievable by its path at the end of the run.
+    /// Returns whether the node mistook this file content for damage from a power loss, and saved it as a
+    /// reverted (`undone`) version. Users must still be able to retrieve such a version at the end of the run.
     boolean isUndoneAfterLoss(Owed one) {
         return youngAtLoss.contains(one) && undoneCopies(one.machine()).contains(one.digest());
     }
@@ -273,8 +274,8 @@ final class Ledger {
         if (undone != null) {
             Oracle.eachFile(undone, RelativePath.ROOT, (path, inode) -> {
                 copies.add(digests.of(inode));
-                // This copy stores only the bytes that were appended to a file, so its digest matches no complete
-                // version. Assume that the copy may stand for any content that was written on this machine.
+                // This file holds only the appended bytes of a version, so its digest does not identify the
+                // version. Assume that it may be any version that was written on this machine.
                 if (path.toString().contains(".added-after-")) {
                     copies.addAll(written.getOrDefault(machine, Set.of()));
                 }
@@ -288,8 +289,8 @@ final class Ledger {
         return beforeLoss(machine);
     }
 
-    /// Updates the ledger after a disk was restored from an image. Contents that programs wrote after the image
-    /// was taken may be lost, unless they were committed.
+    /// Updates the ledger after a disk was restored from an image. Data that programs wrote after the image was
+    /// taken may be lost, unless it was committed.
     void restored(BeforeLoss before) {
         SimulatedMachine machine = before.machine();
         damaged.values().removeIf(one -> one.machine() == machine);
@@ -322,14 +323,13 @@ final class Ledger {
         }
     }
 
-    /// Returns whether the power loss rolled the file back to an earlier version that a program wrote and that
-    /// was never committed.
+    /// Returns whether the power loss rolled the file back to an earlier, uncommitted edit by a program.
     private boolean isUncommittedEdit(SimulatedMachine machine, Inode inode, Digest now) {
         return inode.bytes.length > 0 && isWrittenAt(machine, now) && !simulation.isCommitted(now);
     }
 
-    /// Returns whether an index record still describes the file. If a program has touched the file since it was
-    /// recorded, the node is allowed to treat the file as edited.
+    /// Returns whether a record of the folder index still describes the file. If a program has touched the file
+    /// since the record was written, the node is allowed to treat the file as edited.
     private static boolean isRecord(Stamp record, Stamp now) {
         boolean isTouchedSince = now.ctimeNanos() > record.ctimeNanos() && now.mtimeNanos() != record.mtimeNanos();
         return record.isSameInode(now) && !isTouchedSince;
@@ -435,8 +435,8 @@ final class Ledger {
         Inode inode = machine.disk().there(machine.folder(), target);
         if (inode.kind == Kind.FILE) {
             Bytes content = Bytes.wrap(inode.bytes);
-            // The node may be moving a file back that it has just moved out of the folder. Such a file may be
-            // damaged, and does not count as written by the node.
+            // The node may be undoing a replacement, by moving the original file back into the folder. The
+            // original file may be damaged, and does not count as written by the node.
             boolean isPutBack = StagedName.parse(source.name())
                     .filter(name -> name.expected().endsWith(digests.of(content).toString()))
                     .isPresent();
@@ -452,15 +452,16 @@ final class Ledger {
                         simulation.time().nowNanos()));
             }
         }
-        // The name of a staged file includes the digest that the node meant to write. A different digest means
-        // that the node is moving a program's file back into the folder, so the revision order is not checked.
+        // The name of a staged file includes the digest that the node meant to write. If the actual digest
+        // differs, the node is moving a program's file back into the folder. In that case, skip the check
+        // that revisions arrive in order.
         StagedName.parse(source.name())
                 .filter(name -> name.placed().endsWith(digests.of(inode).toString()))
                 .ifPresent(name -> noteOrder(machine, name, target));
     }
 
-    /// Called when a node has undone the atomic exchange of a file. The file that the node had swapped in then
-    /// counts as never written to the folder.
+    /// Called when a node has undone the atomic replacement of a file. The ledger then treats the new file as if
+    /// it had never been in the folder.
     private void withdraw(SimulatedMachine machine, @Nullable Inode own) {
         if (own != null && own.kind == Kind.FILE) {
             uncount(machine, digests.of(own));
@@ -522,13 +523,13 @@ final class Ledger {
 
     // --- queries for the final checks ---
 
-    /// Returns the contents that no program has overwritten or deleted, in the order in which they were written.
+    /// Returns the file contents that no program has overwritten or deleted, oldest first.
     List<Owed> owed() {
         return List.copyOf(owedInOrder.values());
     }
 
-    /// Returns the destroyed file contents that had existed for long enough that the cluster must have committed
-    /// them.
+    /// Returns the file contents that the cluster must have committed, because they existed for long enough
+    /// before they were overwritten, deleted or lost.
     List<Owed> settled() {
         return List.copyOf(settled);
     }
@@ -537,10 +538,10 @@ final class Ledger {
         received.computeIfAbsent(machine, _ -> new HashSet<>()).add(digest);
     }
 
-    /// Returns whether programs overwrote or deleted every copy of a content before any server saved the content
-    /// in its history. A majority of the servers must have lost a copy in this way. Lockstep cannot prevent such
-    /// a loss, because programs overwrite files without asking the node. A copy also counts as destroyed if the
-    /// server's disk was restored from an image.
+    /// Returns whether programs overwrote or deleted every copy of a file content before any server saved it in
+    /// its history. This must have happened on a majority of the servers. Lockstep cannot prevent such a loss,
+    /// because programs overwrite files without asking the node. A copy also counts as destroyed if the server's
+    /// disk was restored from an image.
     boolean isDestroyedEverywhere(Digest digest) {
         List<SimulatedMachine> servers = simulation.machines().stream()
                 .filter(machine -> !machine.isWitness())
@@ -571,7 +572,7 @@ final class Ledger {
         return List.copyOf(placed);
     }
 
-    /// Returns the committed contents that a power loss or a disk restore removed from a folder.
+    /// Returns the committed file contents that a power loss or a disk restore removed from a folder.
     List<Owed> committedBeforeLoss() {
         return List.copyOf(committedBeforeLoss);
     }

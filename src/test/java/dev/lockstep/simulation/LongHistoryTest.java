@@ -19,9 +19,9 @@ final class LongHistoryTest {
 
     private final List<Script.Line> lines = new ArrayList<>();
 
-    /// Before a member is removed, the servers count the copies of each file content. The removal waits only 20
-    /// seconds for the result. The count must finish in one round of the background task, because every round
-    /// also spends half a second on copying files.
+    /// Before a member is removed, the servers count how many copies of each file exist. The removal waits only
+    /// 20 seconds for the result. The background task must finish counting in one round, because each round also
+    /// spends half a second on copying files.
     @Test
     void fileCopiesAreCountedInOneRoundBeforeAMemberIsRemoved(@TempDir Path snapshots) {
         acts(1, new UserStep.MakeDirectories(RelativePath.of("d")));

@@ -36,8 +36,8 @@ final class MemberRoutine {
         return routine.toScript(seed);
     }
 
-    /// Returns a script for a cluster that was set up with `lockstep up`. Two readers write files and wait to
-    /// become voters, while the founding members renew their keys, are removed or die.
+    /// Returns a script for a cluster that was set up with `lockstep up`. Two non-voting members (readers) write
+    /// files and wait to become voters. Meanwhile, the initial members renew their keys, are removed or die.
     static Script withVoterSlots(long seed) {
         MemberRoutine routine = new MemberRoutine(seed, true);
         routine.writeVoterChanges();
@@ -86,8 +86,8 @@ final class MemberRoutine {
         then(new Happening.Started(reader));
     }
 
-    /// Writes the script. One server has a fault while the files are saved, so each file gets only the minimum
-    /// number of copies.
+    /// Generates the script. One server has a fault while programs save files, so each file is stored on only the
+    /// minimum number of servers.
     private void write() {
         int faulty = hasWitness ? 2 : machines;
         boolean isBounded = random.nextInt(6) == 0;
@@ -107,8 +107,8 @@ final class MemberRoutine {
             then(new Happening.Started(faulty));
         }
         changeMembers();
-        // Pruning skips recent versions and runs once a minute, so a run with a limited history needs a longer
-        // pause.
+        // A run that limits the history needs a longer pause, because pruning runs only once a minute and
+        // skips recent versions.
         pause(isBounded ? 150_000 : 22_000, isBounded ? 151_000 : 23_000);
         then(new Happening.Healed());
     }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class NoConflicts {
     private final Simulation simulation;
     private final SimulatedMachine writer;
-    /// The paths that were missing on the writer's machine at some time after they were first created.
+    /// The paths that the writing machine has deleted or renamed at least once. These paths are allowed to
+    /// disappear on the other machines.
     private final Set<RelativePath> freed = new HashSet<>();
 
     NoConflicts(Simulation simulation, SimulatedMachine writer) {
@@ -42,8 +43,8 @@ final class NoConflicts {
         }
     }
 
-    /// The directory of a plug-in. An update removes this path briefly on the writer's machine, but the path must
-    /// exist continuously on the other nodes.
+    /// The directory of a plug-in. An update of the plug-in briefly removes this directory on the writing
+    /// machine. On the other machines, the directory must never be missing.
     static final RelativePath PLUG_IN = RelativePath.of("plugins/shop");
 
     /// @param moved the inode that was at the path before this step, or null if the inode was deleted

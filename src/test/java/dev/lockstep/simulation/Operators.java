@@ -177,8 +177,8 @@ final class Operators {
                             .barrier(top, scans)
                             .thenCompose(_ -> process.replica().status())
                             .thenAccept(status -> {
-                                // The real `sync` command fails if the node has halted because of an outdated
-                                // disk, so no files count as confirmed in that case.
+                                // The real `sync` command fails if the node has halted because its disk was
+                                // rolled back. In that case, do not record the files as confirmed.
                                 if (!status.isOlder()) {
                                     confirm(machine, paths);
                                     passed.complete(null);
@@ -291,8 +291,8 @@ final class Operators {
     }
 
     private void die(SimulatedMachine machine, int left) {
-        // The status gives no guarantee about failures while a server is being removed, so wait for removals to
-        // finish.
+        // During a member removal, `lockstep status` does not guarantee that the cluster survives the loss of
+        // a server. Destroy the machine only when no removal is in progress.
         if (removals == 0 && !isAnyDead && !machine.isRemoved() && mayAnyFail()) {
             discard(machine);
             removeDead(machine);
@@ -334,7 +334,8 @@ final class Operators {
                         .allMatch(count -> count.isComplete() && count.few() == 0);
     }
 
-    /// Returns whether the content is the current version of a file, or the most recent version in its history.
+    /// Returns whether this file content is the current version of a file, or the newest version in the history
+    /// of a file.
     private boolean isWorthMost(Digest content) {
         return simulation.machines().stream()
                 .anyMatch(machine -> new Catalog(machine.catalogStore()).walk(view -> {
@@ -354,7 +355,8 @@ final class Operators {
                 : simulation.log().commits().getLast().logIndex();
     }
 
-    /// Returns the confirmed contents that at least one member has on its disk or in memory.
+    /// Returns the file contents that `sync` has confirmed and that at least one member still has, on disk or in
+    /// memory.
     private Set<Content.File> held() {
         Set<Digest> there = new HashSet<>();
         for (SimulatedMachine machine : simulation.machines()) {
@@ -401,8 +403,8 @@ final class Operators {
             if (versions > retention.countMax() + added) {
                 simulation.violation("node " + server.machine().number() + " keeps " + versions + " old versions");
             }
-            // The server may still be counting the copies of its files, because the count restarts two minutes
-            // after a refused member removal.
+            // The server may still be counting how many copies of each file exist, because it restarts
+            // this count two minutes after a member removal was refused.
             for (int left = COUNT_SECONDS_MAX;
                     left > 0 && !server.upkeep().holders().isComplete();
                     left--) {
@@ -426,8 +428,8 @@ final class Operators {
         }
     }
 
-    /// Checks that no reader ever became a fourth voter, and that no reader is still waiting to become a voter
-    /// while there are fewer than three voters.
+    /// Checks that non-voting members (readers) were promoted correctly. No reader may ever have become a fourth
+    /// voter. If there are fewer than three voters, no reader may still be waiting for promotion.
     private void judgeVoterCount() {
         for (long logIndex = 1; logIndex <= simulation.log().lastIndex(); logIndex++) {
             MemberList before = simulation.log().listAt(logIndex - 1);
@@ -465,7 +467,8 @@ final class Operators {
                 .there(machine.state(), ContentStore.STAGED)
                 .children
                 .keySet();
-        // With ignore rules, a content may remain staged because an ignored file occupies its path.
+        // In a run with ignore rules, a received file may remain in `staged` because an ignored file occupies
+        // its path.
         if (!staged.isEmpty() && !simulation.hasRules()) {
             simulation.violation("node " + machine.number() + " keeps in staged/: " + staged);
         }

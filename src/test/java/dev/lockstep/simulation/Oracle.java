@@ -245,8 +245,8 @@ final class Oracle {
         };
     }
 
-    /// Returns the stat data that a file with these attributes must have on a disk that supports access control
-    /// lists.
+    /// Returns the stat data that a file must have after a node has applied these attributes to it. The disk is
+    /// assumed to support access control lists.
     private static Stamp given(Attributes attributes) {
         Stamp before = new Stamp(Kind.FILE, 1, 1, 0, 0, 0, 0, 0, 1, 0, 0, "");
         try {

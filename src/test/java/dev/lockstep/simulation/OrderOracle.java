@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Checks that the files written on machine 1 appear on the other machines in the order in which they were
-/// closed. A file that has waited for two seconds may overtake earlier files. However, a new file must never
-/// overtake earlier files in or below its own directory. Lockstep's exceptions for slow transfers are not
-/// modelled, because all simulated transfers are fast.
+/// Checks that files appear on the other machines in the order in which programs closed them on machine 1. Two
+/// seconds after a file was closed, it may appear before earlier files. However, a new file must never appear
+/// before earlier files in or below its own directory. Lockstep's exceptions for slow transfers are not modelled,
+/// because all simulated transfers are fast.
 final class OrderOracle {
     private static final long PATIENCE_NANOS = 2_000_000_000L;
 
@@ -62,8 +62,8 @@ final class OrderOracle {
         }
     }
 
-    /// Returns whether the version `later` must not appear before the version `earlier`. No version has to wait
-    /// for a version that a program has already overwritten.
+    /// Returns whether the file version `later` has to wait until the version `earlier` has appeared. It does not
+    /// have to wait if a program has already overwritten `earlier`.
     private boolean isAwaited(Version earlier, Version later) {
         long nowNanos = simulation.time().nowNanos();
         boolean isOverwritten = versions.stream()

@@ -30,8 +30,8 @@ final class PrefixOracle {
     private final Map<SimulatedMachine, Shown> shown = new HashMap<>();
     private Map<RelativePath, Integer> last = Map.of();
 
-    /// Whether the writer's node has been restarted. Deletions that happened while the node was down are
-    /// committed last.
+    /// Whether the node on the writing machine has been restarted. If so, deletions may arrive out of order,
+    /// because a node commits the deletions from its downtime after all other changes.
     private boolean wasUnwatched;
 
     /// One change that a program has completed on the writer's machine.
@@ -83,9 +83,9 @@ final class PrefixOracle {
                 isSameRun && now.equals(before.files()) ? before : new Shown(now, nowNanos, machine.process()));
     }
 
-    /// Checks that all changes that were made before the change at `path` have arrived. An earlier version may be
-    /// missing if the writer has since replaced that version. However, if the change at `path` is a deletion, the
-    /// replacement must have arrived.
+    /// Checks that the change at `path` has not overtaken any earlier change. An earlier file version may be
+    /// missing if the writing machine has since overwritten it. However, if the change at `path` is a deletion,
+    /// the newer version of that file must have arrived.
     private void requireEarlierOnes(SimulatedMachine machine, RelativePath path, Map<RelativePath, Integer> files) {
         int token = files.getOrDefault(path, DELETED);
         Completed change = changes.stream()
@@ -132,9 +132,8 @@ final class PrefixOracle {
                         && !Objects.equals(last.get(one.path()), token));
     }
 
-    /// Returns whether a deletion is allowed to be delayed. This is the case if a file that was written before
-    /// the deletion has since been overwritten, because the deletion then waits for the newer version of that
-    /// file.
+    /// Returns whether a deletion may arrive late. A deletion waits for the files that were written before it. If
+    /// one of these files has since been overwritten, the deletion also waits for the newer version.
     private boolean isBehindStandIn(Completed deletion, Completed change) {
         return changes.stream()
                 .filter(one -> one.step() <= deletion.step())

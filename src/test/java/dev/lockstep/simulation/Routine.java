@@ -117,8 +117,8 @@ enum Routine {
                 int machine = 1 + random.nextInt(3);
                 lines.add(new Script.Line(nowNanos, new Script.Happening.Killed(machine, 1 + random.nextInt(150))));
             }
-            // A program that waits for the previous chunk checks the file only when the node accesses the disk.
-            // Pause for long enough that at least a rescan causes such an access.
+            // A simulated program that waits for the previous chunk gets to run only when the node accesses
+            // the disk. This pause is long enough for a periodic rescan, which accesses the disk.
             pause(3_000, 4_000);
             IntStream.rangeClosed(1, 3)
                     .forEach(machine -> lines.add(new Script.Line(nowNanos, new Script.Happening.Started(machine))));

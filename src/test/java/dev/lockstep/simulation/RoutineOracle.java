@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks that a [Routine] looks the same to programs on the other machines as to programs on machine 1.
+/// Checks that programs on the other machines see the files of a workload ([Routine]) in the same way as programs
+/// on machine 1.
 final class RoutineOracle {
     private static final long ROTATION_WAIT_NANOS = 2_000_000_000L;
 
@@ -159,7 +160,8 @@ final class RoutineOracle {
     }
 
     /// Returns whether the simulated `tail -F` saw every line exactly once. The last lines of a rotated log file
-    /// may be missing only if the node delayed the rotation by the documented two seconds.
+    /// may be missing, but only if the node first waited the documented two seconds before it applied the
+    /// rotation.
     private static boolean hasSeen(Follower follower, List<RotatedLog> logs) {
         byte[] shown = follower.shown.toByteArray();
         int position = 0;

@@ -38,7 +38,8 @@ final class ScriptWriter {
     ///
     /// @param hasCoarseStamps whether timestamps may be so coarse that a change leaves the stat data unchanged
     /// @param hasLateWriters whether programs write to open files that were replaced (see [Setting]). This option
-    ///     also adds edits that preserve size and mtime, and that run between two disk operations of a node
+    ///     also adds edits that keep the size and mtime of a file. These edits happen between two disk operations
+    ///     of a node
     /// @param hasHardLinks whether programs create hard links
     /// @param hasPowerLosses whether machines lose power in a third of the seeds. The other seeds are unaffected
     /// @param hasGathering whether programs make nested moves, such as moving `a` to `a/x` in a new directory
@@ -157,7 +158,7 @@ final class ScriptWriter {
         return new Script(setting, writer.lines);
     }
 
-    /// Returns the script for the seed with whole directory trees added.
+    /// Returns the script for the seed, extended by programs that add whole directory trees to the folders.
     static Script withTrees(long seed, Options options) {
         Script script = write(seed, options);
         List<Script.Line> lines = new ArrayList<>(script.lines());

@@ -28,7 +28,7 @@ final class SimulatedCatalogStore implements OrderedStore {
         writeWithLast(batch);
     }
 
-    /// Adds the batch to the most recent write, so that a power loss discards both writes or neither.
+    /// Writes the batch as a part of the previous write, so that a power loss discards both writes or neither.
     private void writeWithLast(Batch batch) {
         Batch before = new Batch();
         for (var key : batch.writes().keySet()) {
@@ -39,8 +39,8 @@ final class SimulatedCatalogStore implements OrderedStore {
         store.commit(batch);
     }
 
-    /// Rewrites the stored records as if an old Lockstep release, which kept no journal, had applied the last
-    /// `indexes` log entries.
+    /// Rewrites the stored records to imitate an old Lockstep release that kept no journal. Afterwards, the last
+    /// `indexes` log entries appear to have been applied by that release.
     void wasOfOlderBuild(int indexes) {
         Batch changes = BuildWithoutJournal.changes(store.records(), indexes);
         if (journal.isEmpty()) {

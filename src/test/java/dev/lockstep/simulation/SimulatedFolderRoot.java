@@ -47,8 +47,8 @@ final class SimulatedFolderRoot implements FolderRoot {
         return true;
     }
 
-    /// Always reports that the folder's marker (which identifies the folder) exists, because no simulated program
-    /// removes the marker.
+    /// Always reports that the marker which identifies the folder exists. No simulated program removes this
+    /// marker.
     @Override
     public Bytes marker() {
         process.looks("marker", RelativePath.ROOT);

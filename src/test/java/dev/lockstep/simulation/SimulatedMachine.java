@@ -56,8 +56,7 @@ final class SimulatedMachine implements InstantSource {
     private @Nullable MachineImage image;
     private final SimulatedDiskSpace diskSpace = new SimulatedDiskSpace(this);
     private boolean isRemoved;
-    /// The start of the current fault-free period, in which the node has been able to detect and commit local
-    /// changes.
+    /// The time since which no fault has prevented the node from detecting and committing local changes.
     private long soundSinceNanos = Long.MAX_VALUE;
 
     SimulatedMachine(Member member, int number, JoinTerms.Duty duty, Simulation simulation, Setting setting) {

@@ -26,8 +26,8 @@ final class SimulatedNode implements Consensus {
     boolean isWritingSnapshot;
     /// The index of the last log entry that was passed to the state machine since the node started.
     long handedIndex;
-    /// The time at which this node's last proposal arrives. Later proposals never arrive before this time, so
-    /// they stay in order.
+    /// The time at which this node's most recent proposal reaches the leader. The next proposal never arrives
+    /// before this time, so that proposals stay in order.
     private long lastArrivalNanos;
 
     SimulatedNode(SimulatedLog log, Member self, ReplicatedState state, SimulatedLog.Disk disk) {

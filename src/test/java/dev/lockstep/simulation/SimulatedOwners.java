@@ -23,8 +23,8 @@ final class SimulatedOwners {
 
     private static final int[] MODES = {02775, 01777, 03770, 0750, 06755};
     private static final Duration RETRY = Duration.ofMillis(50);
-    /// The delay of the whole script, which gives the cluster time to switch to numeric owners before any program
-    /// starts.
+    /// The time by which all steps of the script are postponed. This lets the cluster switch to numeric owners
+    /// before any program starts.
     private static final long HEAD_START_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final Simulation simulation;
@@ -127,8 +127,8 @@ final class SimulatedOwners {
         }
     }
 
-    /// Returns whether the inode has the owner, group and bits of its catalog entry. A directory may always lack
-    /// a recorded owner, because the catalog itself creates directories without one.
+    /// Returns whether the inode has the owner, group and special mode bits of its catalog entry. The entry of a
+    /// directory is always allowed to have no owner, because the catalog itself creates such entries.
     ///
     /// @param isExact whether the cluster switched to numeric owners before any entry was created
     private static boolean isAsAgreed(Inode inode, Entry entry, boolean isExact) {
@@ -144,8 +144,8 @@ final class SimulatedOwners {
         return agreed.isEmpty() ? mayBeOpen : agreed.equals("+" + id) || (!isExact && !agreed.startsWith("+"));
     }
 
-    /// Checks that only the writer's node has proposed changes. The other nodes must not mistake the switch to
-    /// numeric owners, or an owner that they have set themselves, for a local edit.
+    /// Checks that only the node on the writing machine has proposed changes. The other nodes must not mistake
+    /// their own `chown` calls, or the switch to numeric owners, for a local edit.
     private void requireNoOtherProposer() {
         LongStream.rangeClosed(1, simulation.log().size())
                 .mapToObj(simulation::proposal)

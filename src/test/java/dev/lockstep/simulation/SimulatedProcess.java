@@ -314,8 +314,8 @@ final class SimulatedProcess {
         return Objects.requireNonNull(contents);
     }
 
-    /// Fetches the missing base files of reverted (`undone`) versions. Such a version may be stored as only the
-    /// bytes that were appended to a base file. A real node fetches the base files in the background.
+    /// Fetches the missing base files of reverted (`undone`) versions. A node may store such a version as a base
+    /// file plus the bytes that were appended to it. A real node fetches the base files in the background.
     void fetchBases() throws IOException {
         for (Content.File base : Objects.requireNonNull(undone).use().review(_ -> true)) {
             boolean _ = transfer()

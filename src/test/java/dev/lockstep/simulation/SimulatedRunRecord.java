@@ -5,8 +5,8 @@ import dev.lockstep.replication.replica.recovery.PreviousRun;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Simulates the record of the node's previous run that a real node keeps in its state directory. Every update is
-/// durable immediately.
+/// Simulates the information about its previous run that a real node keeps in its state directory. Every update
+/// is durable immediately.
 final class SimulatedRunRecord {
     private static final Duration MARGIN = Duration.ofMinutes(1);
 
@@ -14,7 +14,7 @@ final class SimulatedRunRecord {
     private boolean hasBooted;
     private boolean isRecovering;
     private long bootNanos;
-    /// The time of the last write to the files of the stores, in nanoseconds since 1970.
+    /// The time of the node's last write to its databases, in nanoseconds since 1970.
     private long lastWriteNanos;
     private long lossNanos;
     private long syncedIndex;

@@ -178,8 +178,8 @@ final class SimulatedUpkeep {
         }
     }
 
-    /// Simulates the requests that a joining node sends to a member. The member changes the member list without
-    /// checking invitations or keys.
+    /// Simulates the requests that a joining node sends to a cluster member. The simulated member admits the node
+    /// without checking invitations or keys.
     private final class JoinCalls implements PeerCalls {
         @Override
         public CompletableFuture<Bytes> call(Target peer, String method, Bytes request, Duration timeout) {
@@ -244,8 +244,8 @@ final class SimulatedUpkeep {
         return survey;
     }
 
-    /// Counts the copies of file contents that would remain if `voter` were removed. The method runs only one
-    /// round of the count, so the result may be incomplete.
+    /// Counts how many copies of each file content would remain if `voter` were removed. The method runs the
+    /// background task that counts the copies only once, so the result may be incomplete.
     HolderCount firstCountWithout(NodeId voter) {
         var _ = keeper.holdersWithout(voter);
         var _ = process.blocking(keeper::work);

@@ -24,7 +24,8 @@ final class SimulatedUser {
     static final RelativePath RULES = RelativePath.ROOT.child(IgnoreRules.FILE);
     static final int TOKEN_BYTES = 8;
     static final RelativePath TAKEN_OUT = RelativePath.of("taken-out");
-    /// A program that sets this mode also sets access control lists. Setting any other mode removes the lists.
+    /// When a simulated program sets this file mode, it also sets access control lists on the file. Setting any
+    /// other mode removes the access control lists.
     private static final int LISTED_MODE = 0755;
 
     private static final String ACCESS_LIST = "u::rwx,u:0:r,g::x,m::rx,o::rx";

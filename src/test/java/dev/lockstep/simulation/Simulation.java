@@ -113,16 +113,18 @@ final class Simulation {
                 new NodeId("node" + number), new StoreId("%016x".formatted(number)), new Address("127.0.0.1", number));
     }
 
-    /// Returns the minimum number of files for which a node removes a deleted directory with a single rename.
-    /// Most simulated directories are small, so two thirds of the seeds lower this threshold to 1.
+    /// Returns the minimum number of files that a deleted directory must have for a node to remove it with a
+    /// single rename. Most simulated directories are small, so two thirds of the runs lower this threshold to 1.
     private int wholeTreeFilesMin() {
         return setting.seed() % 3 == 0 ? FolderReplica.Thresholds.USUAL.wholeTreeFilesMin() : 1;
     }
 
-    /// Returns the thresholds for a node. Half of the seeds lower the limits on the number of pending changes
-    /// that a node keeps in memory, because the small simulated trees would never reach the normal limits. A run
-    /// of [Routine#COPY] with a kill keeps the normal limits, because that run checks the order of files. A node
-    /// that restarts with more pending changes than the limit does not preserve the order (see `docs/order.md`).
+    /// Returns the thresholds for a node. Half of the runs lower the limits on pending changes in memory, because
+    /// the small simulated trees would never reach the normal limits.
+    ///
+    /// A run of [Routine#COPY] that kills a node keeps the normal limits, because that run checks the order of
+    /// files. A node does not preserve the order if it restarts with more pending changes than the limit (see
+    /// `docs/order.md`).
     FolderReplica.Thresholds thresholds(Duration rescanEvery) {
         FolderReplica.Thresholds usual = FolderReplica.Thresholds.USUAL;
         boolean isSmall = setting.seed() % 2 == 1 && !isOrderCheckedAcrossKill;
@@ -476,8 +478,8 @@ final class Simulation {
         return namedPaths;
     }
 
-    /// Returns whether the content has appeared in the journal. Being in the Raft log is not enough, because the
-    /// catalog rejects a proposal that arrives before an earlier proposal.
+    /// Returns whether the file content has appeared in the journal of accepted changes. The Raft log alone is no
+    /// proof of acceptance, because the catalog rejects proposals that arrive out of order.
     boolean isInJournal(Digest digest) {
         return namedContents.stream()
                 .anyMatch(

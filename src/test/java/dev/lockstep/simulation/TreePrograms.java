@@ -93,8 +93,8 @@ final class TreePrograms {
             }
             then(new UserStep.PutBack(top));
             if (random.nextInt(4) == 0) {
-                // Set an old mtime, to imitate an archive that is unpacked before the node watches its
-                // directories.
+                // Set an old mtime, to imitate an archive that was fully unpacked before the node began to
+                // watch the new directories.
                 then(new UserStep.Touch(top, archivedNanos()));
             }
         }

@@ -40,8 +40,8 @@ final class Unsynced {
         since.clear();
     }
 
-    /// Returns the content that survives a power loss. It is the latest content, the synced content, an
-    /// intermediate content, or a mixture of old and new blocks.
+    /// Returns the bytes that the file contains after a power loss. The result is the latest content, the last
+    /// synced content, a state between these two, or a mixture of old and new blocks.
     byte[] remnant(RandomGenerator random) {
         if (since.isEmpty()) {
             return durable.unsafeArray();
@@ -69,8 +69,8 @@ final class Unsynced {
         return Arrays.copyOf(bytes.unsafeArray(), size);
     }
 
-    /// Returns a content in which only some new blocks have reached the disk. The other blocks have their old
-    /// bytes, or zeros where the file grew. The file may also be shorter than its latest size.
+    /// Returns the bytes of a file of which only some new blocks have reached the disk. The other blocks have
+    /// their old bytes, or zeros where the file grew. The file may also be shorter than its latest size.
     private static byte[] torn(byte[] old, byte[] last, RandomGenerator random) {
         byte[] torn = Arrays.copyOf(old, last.length);
         for (int at = 0; at < last.length; at += BLOCK_BYTES) {

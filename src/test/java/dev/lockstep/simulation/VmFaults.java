@@ -83,8 +83,9 @@ final class VmFaults {
                 new VmFaults(calm(seed, acts -> new Happening.Acts(1, acts.step(), acts.afterOperations())), 84);
         long lossNanos = mishaps.endNanos + mishaps.random.nextLong(SETTLING, 8 * SETTLING);
         mishaps.add(SECOND + mishaps.moment() / 2, new Happening.CutOff(1));
-        // Only even seeds get a wrong clock. With odd seeds, the node may pause its scan before it has read every
-        // change. The node then needs a correct clock to determine when the unread changes were made.
+        // Only runs with an even seed get a wrong clock. With an odd seed, the node may pause its scan before
+        // it has read every change. The node then needs a correct clock to determine when the unread changes
+        // were made.
         if (seed % 2 == 0) {
             mishaps.stepClock(1, mishaps.random.nextLong(lossNanos));
         }
