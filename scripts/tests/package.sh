@@ -276,7 +276,7 @@ on 1 lockstep members remove server3
 inside 3 'apt install ./lockstep_*_amd64.deb >/dev/null 2>&1'
 on 1 lockstep invite
 on 3 "$(cat "$work/answer") --witness"
-check "it is not told of a folder" grep -q 'runs as a service: a witness, peers on' "$work/answer"
+check "it is not told of a folder" grep -q 'runs as a service: a witness, listening for peers on' "$work/answer"
 wait_for "it is back as a witness" inside 1 'lockstep status | grep -q "2 servers and a witness"'
 on 3 lockstep status
 on 3 lockstep doctor

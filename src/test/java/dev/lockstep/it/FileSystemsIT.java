@@ -33,8 +33,8 @@ final class FileSystemsIT {
 
     enum FileSystem {
         EXT4("mkfs.ext4", IMAGE + "mkfs.ext4 -q" + LOOP, ""),
-        /// The project id and the inherit flag mark a directory as an XFS quota project. XFS then refuses renames
-        /// into the directory, even if no quota limit is set.
+        /// The project id and the inherit flag mark a directory as an XFS quota project. XFS then refuses
+        /// renames into the directory, even if no quota limit is set.
         XFS("xfs_io", IMAGE + "mkfs.xfs -q" + LOOP, "mkdir $point && xfs_io -c 'chproj 7' -c 'chattr +P' $point"),
         BTRFS("mkfs.btrfs", IMAGE + "mkfs.btrfs -q" + LOOP, "btrfs subvolume create $point"),
         TMPFS("mount", "mount -t tmpfs -o size=200m tmpfs $point", ""),

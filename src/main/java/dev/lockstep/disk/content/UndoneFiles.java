@@ -262,8 +262,8 @@ public final class UndoneFiles {
             return content.sizeBytes() - beginning.sizeBytes();
         }
 
-        /// Copies the appended bytes, and returns whether `beginning` followed by these bytes matches the digest
-        /// of `content`.
+        /// Copies the appended bytes, and returns whether `beginning` followed by these bytes matches the
+        /// digest of `content`.
         boolean copyTo(FileHandle target, long offset) throws IOException {
             AtomicLong at = new AtomicLong(offset);
             source.read(beginning.sizeBytes(), content.sizeBytes(), bytes -> {

@@ -152,7 +152,8 @@ public interface FolderRoot extends AutoCloseable {
     /// Receives the entries of a directory together with their stat data.
     @FunctionalInterface
     interface Look {
-        /// @param stamp the stat data of the entry, or null if it was not read; it is never read for directories
+        /// @param stamp the stat data of the entry, or null if it was not read; it is never read for
+        ///     directories
         void at(DirectoryItem item, @Nullable Stamp stamp);
     }
 

@@ -84,9 +84,9 @@ public final class IgnoreRules implements IgnoredPaths {
             return Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
         }
 
-        /// Returns a copy of this rule without trailing no-break spaces or invisible characters. Returns empty if
-        /// the rule does not end with such characters. Both the copy and the original rule are applied, because
-        /// the character may be either a pasting mistake or a real part of a file name.
+        /// Returns a copy of this rule without trailing no-break spaces or invisible characters. Returns
+        /// empty if the rule does not end with such characters. Both the copy and the original rule are
+        /// applied, because the character may be either a pasting mistake or a real part of a file name.
         Optional<Rule> withoutInvisibleEnd() {
             String decoded = bytes().toUtf8();
             int end = decoded.length();

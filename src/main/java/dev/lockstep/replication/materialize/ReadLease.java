@@ -42,8 +42,8 @@ final class ReadLease implements AutoCloseable {
         /// No program has the file open for writing, but the file is too large to verify immediately.
         /// [DoubtfulFiles] verifies the file in the background.
         UNREAD,
-        /// The file seems unchanged, but the kernel refused the lease. [DoubtfulFiles] watches the file in case a
-        /// program still writes to it.
+        /// The file seems unchanged, but the kernel refused the lease. [DoubtfulFiles] watches the file in
+        /// case a program still writes to it.
         DOUBTFUL,
         /// A program has the file open for writing.
         OPEN,

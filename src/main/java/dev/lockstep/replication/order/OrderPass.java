@@ -54,8 +54,8 @@ public final class OrderPass<K> {
             return change;
         }
 
-        /// Returns the batch that the change belongs to, or empty if it belongs to none. All changes of one batch
-        /// return the same object.
+        /// Returns the batch that the change belongs to, or empty if it belongs to none. All changes of one
+        /// batch return the same object.
         public Optional<Batch> batch() {
             return Optional.ofNullable(batch);
         }

@@ -95,8 +95,8 @@ public final class Scans {
     public enum Capacity {
         /// There is no limit, and all paths are scanned.
         PLENTY,
-        /// Many scanned files are waiting to be proposed, so the scan stops advancing through the queue of closed
-        /// files.
+        /// Many scanned files are waiting to be proposed, so the scan stops advancing through the queue of
+        /// closed files.
         CROWDED,
         /// Later stages can accept little work, so the files of a bulk copy are not scanned. Only files that
         /// are saved in other directories are scanned.

@@ -119,8 +119,8 @@ final class BatchSender implements AutoCloseable {
             this.id = id;
         }
 
-        /// Queues a file content for the next batch, and returns empty. If the content cannot be sent in a batch
-        /// now, returns the reason instead.
+        /// Queues a file content for the next batch, and returns empty. If the content cannot be sent in a
+        /// batch now, returns the reason instead.
         private synchronized Optional<Arrival> add(Shipment item) {
             if (isClosed || refusedUntilNanos - System.nanoTime() > 0) {
                 return Optional.of(refusal);

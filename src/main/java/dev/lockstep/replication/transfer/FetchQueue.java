@@ -117,8 +117,8 @@ final class FetchQueue {
             }
         }
 
-        /// Cancels a queued call, or releases the call's share of the congestion window. A running call keeps its
-        /// share until it has finished.
+        /// Cancels a queued call, or releases the call's share of the congestion window. A running call keeps
+        /// its share until it has finished.
         @Override
         public void close() {
             CongestionWindow.Flight begun;

@@ -146,8 +146,8 @@ public final class Reservations {
             }
         }
 
-        /// Subtracts written bytes from this reservation. Call [#cover] before each write, and this method after
-        /// it.
+        /// Subtracts written bytes from this reservation. Call [#cover] before each write, and this method
+        /// after it.
         public void written(long bytes) {
             leftBytes -= bytes;
             usedBytes += bytes;

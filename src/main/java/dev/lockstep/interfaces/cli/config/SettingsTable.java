@@ -119,9 +119,8 @@ public final class SettingsTable {
             TakesEffect.ON_RELOAD,
             Integer.toString(Retention.COUNT_FLOOR),
             value -> value.parse(Amount::count),
-            "The maximum number of old versions on this node. If you do not set it, the limit grows with the folder:"
-                    + " the peak number of files and directories during the history-age period is added to"
-                    + " the default.");
+            "The maximum number of old versions on this node. The default limit grows with the folder: it is 100000"
+                    + " plus the peak number of files and directories during the history-age period.");
 
     static final Setting<Duration> CHECK_EVERY = Setting.withDefault(
             "check-every",

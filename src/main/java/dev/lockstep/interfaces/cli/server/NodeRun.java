@@ -51,7 +51,7 @@ public final class NodeRun {
         if (InstalledService.runs(options.file())) {
             InstalledService.start(config, () -> ApiClient.at(config.http()).answers());
             String role = JoinTerms.read(config.state()).isWitness() ? "a witness" : "folder " + config.folder();
-            LogFormat.tell(config.node() + " runs as a service: " + role + ", peers on " + config.address());
+            LogFormat.tell(config.node() + " runs as a service: " + role + ", listening for peers on " + config.address());
             companion.accompany(ApiClient.at(config.http()));
         } else {
             try (Periodic watch = wanted.interrupting(Thread.currentThread(), cause -> fail(config, cause))) {
@@ -147,7 +147,7 @@ public final class NodeRun {
             }
             node.announceApi(api.address());
             LogFormat.tell(config.node() + " runs: folder " + config.folder() + ", state " + config.state()
-                    + ", peers on " + node.address() + ", API on http://" + api.address());
+                    + ", listening for peers on " + node.address() + ", API on http://" + api.address());
             if (!config.hasKeys()) {
                 LogFormat.tell("this node accepts only local connections. Nodes do not authenticate each other, and"
                         + " the API needs no credential");

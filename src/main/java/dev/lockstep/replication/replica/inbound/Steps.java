@@ -107,8 +107,8 @@ public final class Steps implements TurnTaker {
         private final DirtySet dirty;
         private final NewEntries batch = materializer.created();
 
-        /// The removals. They run after all other steps, so that a directory tree can be removed as a whole. Only
-        /// removals in ordered directories run earlier, in commit order.
+        /// The removals. They run after all other steps, so that a directory tree can be removed as a whole.
+        /// Only removals in ordered directories run earlier, in commit order.
         private final List<Step> removals = new ArrayList<>();
 
         private final Set<Inode> kept = new HashSet<>();
@@ -207,8 +207,8 @@ public final class Steps implements TurnTaker {
                     : Optional.of(reason);
         }
 
-        /// Runs a reconciliation step. New files are staged first, and are renamed into the folder in batches. In
-        /// an ordered directory, each file is renamed before the next step is tried.
+        /// Runs a reconciliation step. New files are staged first, and are renamed into the folder in
+        /// batches. In an ordered directory, each file is renamed before the next step is tried.
         private StepResult execute(Step step, boolean isOrdered) {
             if (step instanceof Step.Create create
                     && !isOrdered

@@ -185,9 +185,9 @@ final class Lineup {
                     && (name.directory().equals(Inode.ROOT) || index.record(name.directory()) != null);
         }
 
-        /// Returns whether a new directory has to be committed before files are moved into it. Normally all moves
-        /// into new directories are combined into one change. Inside an ordered directory, each move has to be
-        /// ordered separately, which requires the target directory to be committed already.
+        /// Returns whether a new directory has to be committed before files are moved into it. Normally all
+        /// moves into new directories are combined into one change. Inside an ordered directory, each move
+        /// has to be ordered separately, which requires the target directory to be committed already.
         private boolean mustGoAhead(Step.ProposedChange change) {
             return mayGoAhead(change)
                     && Objects.requireNonNull(allowed.get(inode(change)))

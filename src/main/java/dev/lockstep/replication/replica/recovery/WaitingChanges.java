@@ -33,8 +33,8 @@ public final class WaitingChanges {
         NAME,
         ATTRIBUTES,
         MISSING,
-        /// A program's edit of the file with this name has been synced to disk. Any later content under the same
-        /// name is treated as a continuation of that edit.
+        /// A program's edit of the file with this name has been synced to disk. Any later content under the
+        /// same name is treated as a continuation of that edit.
         REWRITTEN
     }
 

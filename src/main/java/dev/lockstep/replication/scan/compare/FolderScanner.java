@@ -88,8 +88,8 @@ public final class FolderScanner {
     /// The reason why a path is compared.
     public enum Cause {
         EVENT,
-        /// A file was renamed to the path. If the file matches its index record, the rename was made by this node
-        /// itself.
+        /// A file was renamed to the path. If the file matches its index record, the rename was made by this
+        /// node itself.
         MOVED,
         /// A program wrote to the file. The write may have come just after this node wrote the file, and
         /// before the node recorded the stat data. Unchanged stat data is therefore trusted only if the node
@@ -98,8 +98,8 @@ public final class FolderScanner {
         /// The path was found by listing a directory for which an inotify event arrived. No event named the
         /// path itself.
         LISTED,
-        /// The path was found by a rescan rather than through an inotify event. A program may still be writing to
-        /// a changed file.
+        /// The path was found by a rescan rather than through an inotify event. A program may still be
+        /// writing to a changed file.
         SCAN
     }
 
