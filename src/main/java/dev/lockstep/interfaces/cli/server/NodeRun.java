@@ -51,7 +51,8 @@ public final class NodeRun {
         if (InstalledService.runs(options.file())) {
             InstalledService.start(config, () -> ApiClient.at(config.http()).answers());
             String role = JoinTerms.read(config.state()).isWitness() ? "a witness" : "folder " + config.folder();
-            LogFormat.tell(config.node() + " runs as a service: " + role + ", listening for peers on " + config.address());
+            LogFormat.tell(
+                    config.node() + " runs as a service: " + role + ", listening for peers on " + config.address());
             companion.accompany(ApiClient.at(config.http()));
         } else {
             try (Periodic watch = wanted.interrupting(Thread.currentThread(), cause -> fail(config, cause))) {
