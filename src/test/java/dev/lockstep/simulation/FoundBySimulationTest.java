@@ -341,7 +341,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsRestoredAfterAMoveDropsTheFileFromTheIndex() {
+    void fileThatAMoveDroppedFromTheIndexIsRestored() {
         acts(700, 2, new UserStep.MakeDirectories(at("a/c")), 7);
         happens(2654.566, new Happening.Weather(true));
         happens(3396.271, new Happening.LeaderChanges(1));
@@ -555,7 +555,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryRevivedByAPowerLossIsNotMistakenForTheNewDirectory() {
+    void oldAndNewDirectoryAreDistinguishedAfterAPowerLoss() {
         acts(700, 3, new UserStep.MakeSymlink(at("a"), "b/a"), 0);
         acts(803.691, 4, new UserStep.RemoveTree(at("a")), 9);
         acts(819.749, 4, new UserStep.MakeDirectories(at("a/a")), 0);
@@ -730,7 +730,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsCheckedForDamageEvenIfTheParentIsNoLongerIndexed() {
+    void fileIsCheckedForDamageEvenIfItsDirectoryIsNotIndexed() {
         acts(3960.173, 3, new UserStep.MakeDirectories(at("a/d")), 0);
         acts(3960.186, 3, new UserStep.Open(1, at("a/d/d"), UserStep.Opening.TRUNCATE), 15);
         acts(3988.410, 3, new UserStep.Close(1), 0);
@@ -984,7 +984,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void duplicateOfADirectoryIsEmptiedBeforeTheOriginalIsMovedBack() {
+    void duplicateDirectoryIsEmptiedBeforeTheOriginalReturns() {
         acts(1263.773, 2, new UserStep.MakeDirectories(at(".#b")), 6);
         acts(3791.308, 3, new UserStep.MakeDirectories(at(".~lock.a#")), 0);
         happens(3822.958, new Happening.CutOff(2));
@@ -1196,7 +1196,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void localIgnoreRulesStopApplyingOnceAReadOnlyNodeRevertsThem() {
+    void revertedIgnoreRulesNoLongerApplyOnAReadOnlyNode() {
         acts(408.704, 3, new UserStep.SaveRules("b/\n"), 38);
         acts(1158.308, 3, new UserStep.MakeDirectories(at("b")), 0);
         assertHolds(new Setting(7009628, 3, 1000000, false, Long.MAX_VALUE, 2000000, true, true, false, true, true));
@@ -1278,7 +1278,7 @@ final class FoundBySimulationTest {
     /// Node 1 deletes a directory that node 3 has moved. The file in that directory remains on node 3, and is
     /// committed again.
     @Test
-    void syncFromAllWaitsForAFileThatSurvivesADeletion() {
+    void syncFromAllWaitsForAFileWhoseDeletionWasOverridden() {
         acts(3218.676, 1, new UserStep.MakeDirectories(at("b")), 0);
         acts(3219.115, 1, new UserStep.Open(2, at("b/a"), UserStep.Opening.TRUNCATE), 29);
         acts(4958.480, 3, new UserStep.MakeDirectories(at("a")), 24);

@@ -89,7 +89,7 @@ final class LateWritesTest {
     }
 
     @Test
-    void crashWhileUndoingAFileReplacementDeletesNothing() {
+    void crashDuringTheRollbackOfAFileReplacementDeletesNothing() {
         for (int offset = -1; offset <= 16; offset++) {
             lines.clear();
             save(700, 80);

@@ -66,7 +66,7 @@ final class CatalogAsOfTest {
     }
 
     @Test
-    void largeDirectoryOfAnEarlierTreeIsListedInOrder() {
+    void largeDirectoryIsListedInOrderAtAPastLogIndex() {
         Scene scene = new Scene();
         int files = (Workspace.SCOPE_MEMORY_MAX / 200 + 3) * 200;
         for (int first = 0; first < files; first += 200) {

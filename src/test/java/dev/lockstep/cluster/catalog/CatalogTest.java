@@ -255,7 +255,7 @@ final class CatalogTest {
     }
 
     @Test
-    void replayedCommitChangesNothingButStillReturnsFileContents() {
+    void replayingACommitYieldsItsFileDataWithoutChangingTheCatalog() {
         Scene scene = new Scene();
         Bytes content = Bytes.utf8("one");
         var proposal = new Proposal(new OperationId(NODE1, 1, 1), List.of(scene.create("a", "one")), List.of(content));
@@ -365,7 +365,7 @@ final class CatalogTest {
     }
 
     @Test
-    void pinnedStateIsUnaffectedByLaterCommits() throws IOException {
+    void pinnedCatalogViewIsUnaffectedByLaterCommits() throws IOException {
         try (Catalog catalog = new Catalog(RocksStore.open(directory.resolve("rocks")))) {
             Scene scene = new Scene(catalog);
             scene.file("a", "one");

@@ -65,7 +65,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void historyHasAFixedLimitBeforeFolderSizeTrackingStarts() {
+    void historyLimitIsFixedUntilTheFolderSizeIsTracked() {
         long moment = fillFolder();
         deleteFolder();
         assertThat(edited.catalog.<Long>read(Catalog.View::historyRecords)).isEqualTo(LIMITS.totalMax());

@@ -79,7 +79,7 @@ final class HistoryTest {
     }
 
     @Test
-    void oldVersionInTheHistoryIncludesLaterModeChanges() {
+    void oldVersionIsRecordedWithItsLastFileMode() {
         Entry file = scene.file("a", "one");
         scene.outcome(NODE1, Scene.mode(file, 0600));
         edit(scene, "a", "two");
@@ -213,7 +213,7 @@ final class HistoryTest {
     }
 
     @Test
-    void fullHistoryEvictsTheEarliestReplacedVersions() {
+    void oldestVersionsAreEvictedWhenTheHistoryIsFull() {
         Scene bounded = bounded(new HistoryLimits(100, 100, 4));
         bounded.file("old", "one");
         bounded.file("gone", "one");
@@ -254,7 +254,7 @@ final class HistoryTest {
     }
 
     @Test
-    void removalByAnIgnoreRuleIsRememberedUntilTheHistoryExpires() {
+    void catalogRemembersIgnoredFilesUntilTheirHistoryExpires() {
         Scene bounded = bounded(new HistoryLimits(100, 1, 100));
         bounded.file(".lockstepignore", "a");
         Entry first = bounded.file("a", "one");

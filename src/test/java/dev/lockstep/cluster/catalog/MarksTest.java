@@ -52,7 +52,7 @@ final class MarksTest {
     }
 
     @Test
-    void catalogKnowsSinceWhichRevisionAFileWasOnlyAppendedTo() {
+    void catalogTracksWhichRevisionsWereOnlyAppends() {
         Revision first = scene.file("d/f", "a").revision();
         Revision saved = edit("ab").revision();
         Revision grown = edit("abc", Change.Mark.GROWN).revision();

@@ -102,7 +102,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void moveOfSeveralEntriesIsOverruledIfOneCreatesACycle() {
+    void groupOfMovesIsRejectedIfOneMoveCreatesACycle() {
         Entry seen = scene.file("other", "one");
         scene.directory("d/e");
         Entry d = scene.at("d");

@@ -83,7 +83,7 @@ final class NameHistoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Word", "Blender", "vim", "Photoshop"})
-    void everyVersionIsFoundThroughRenamesOfFileAndDirectory(String program) {
+    void allVersionsAreFoundAfterFileAndDirectoryAreRenamed(String program) {
         scene.directory("team");
         save(program, "team/other", "another document", "with the same temporary names");
         save(program, "team/draft", "1", "2", "3");

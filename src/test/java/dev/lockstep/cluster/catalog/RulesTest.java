@@ -91,7 +91,7 @@ final class RulesTest {
     }
 
     @Test
-    void fileThatBlocksANewParentDirectoryGetsAConflictName() {
+    void fileGetsAConflictNameIfAParentDirectoryNeedsItsName() {
         Change create = scene.create("x/f", "one");
         Entry leaf = scene.file("x", "leaf");
 
@@ -191,7 +191,7 @@ final class RulesTest {
     }
 
     @Test
-    void deletionAfterAnEditIsOverruled() {
+    void editWinsOverALaterConcurrentDeletion() {
         Entry seen = scene.file("a", "one");
         Change delete = scene.delete(seen);
         scene.propose(NODE1, scene.edit(seen, "two"));
@@ -201,7 +201,7 @@ final class RulesTest {
     }
 
     @Test
-    void deletionAfterAMoveIsOverruled() {
+    void moveWinsOverALaterConcurrentDeletion() {
         Entry seen = scene.file("a", "one");
         Change delete = scene.delete(seen);
         scene.propose(NODE1, scene.move(seen, "b"));
@@ -231,7 +231,7 @@ final class RulesTest {
     }
 
     @Test
-    void ignoredFileStaysInTheCatalogIfTheIgnoreRulesChanged() {
+    void forgettingAFileFailsIfTheIgnoreRulesChanged() {
         Entry rules = scene.file(".lockstepignore", "a");
         Entry seen = scene.file("a", "one");
 
@@ -244,7 +244,7 @@ final class RulesTest {
     }
 
     @Test
-    void fileCannotBeRemovedAsIgnoredWithoutAnIgnoreFile() {
+    void forgettingAFileFailsWithoutAnIgnoreFile() {
         Entry seen = scene.file("a", "one");
         Entry rules = scene.file(".lockstepignore", "a");
         scene.outcome(NODE1, scene.move(rules, "rules"));
@@ -378,7 +378,7 @@ final class RulesTest {
     }
 
     @Test
-    void existingFileGetsAConflictNameIfANewDirectoryCollides() {
+    void fileGetsAConflictNameIfANewDirectoryHasTheSameName() {
         Entry file = scene.file("d", "file");
 
         Applied applied = scene.propose(NODE2, scene.createDirectory("d"));
@@ -497,7 +497,7 @@ final class RulesTest {
     }
 
     @Test
-    void attributeChangeOfADeletedEntryIsOverruled() {
+    void attributeChangeOfADeletedEntryIsRejected() {
         Entry seen = scene.file("a", "one");
         scene.propose(NODE1, scene.delete(seen));
 

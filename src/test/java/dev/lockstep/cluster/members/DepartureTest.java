@@ -65,7 +65,7 @@ final class DepartureTest {
     }
 
     @Test
-    void removalDoesNotRelyOnAnOutdatedCountOfFileCopies() {
+    void memberRemovalDoesNotTrustOutdatedReplicaCounts() {
         Departure departure = ofC(new Holdings(9, 0, 0, List.of()), A, B, C);
         assertThat(departure.isPreparing()).isTrue();
         assertThat(departure.losses()).containsExactly("b cannot report yet which files are stored only on c");

@@ -140,7 +140,7 @@ final class FormatsTest {
     }
 
     @Test
-    void memberOfUnknownVersionIsAssumedToSupportAlreadyUsedFormats() {
+    void formatsAlreadyInUseStayAllowedIfAMemberVersionIsUnknown() {
         apply(create());
         apply(edit("two", 0600));
         assertThat(formats.mayPropose(2)).isTrue();

@@ -87,7 +87,7 @@ final class NativeFolderRootTest {
     /// After a thread has moved a file, the thread's cache of open directories must not show the file at the old
     /// path.
     @Test
-    void renamingADirectoryInvalidatesTheThreadsDirectoryCache() throws IOException {
+    void renamingADirectoryInvalidatesTheDirectoryCache() throws IOException {
         Files.createDirectories(dir.resolve("a/below"));
         Files.createDirectories(dir.resolve("b"));
         Files.writeString(dir.resolve("a/f"), "of a");

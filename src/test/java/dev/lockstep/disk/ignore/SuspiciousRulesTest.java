@@ -171,7 +171,7 @@ class SuspiciousRulesTest {
     }
 
     @Test
-    void warningSaysMayMatchNothingIfTheFolderSearchTimesOut() throws Exception {
+    void warningIsTentativeIfSearchingTheFolderTimesOut() throws Exception {
         for (int i = 0; i < 1000; i++) {
             make("f" + i);
         }

@@ -126,7 +126,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void oldConflictCopyIsDeletedAfterMatchingTheOriginalForADay() {
+    void oldConflictCopyIsDeletedAfterBeingIdenticalForADay() {
         edit("f", "one");
         String copy = conflict("f", "two");
         now = now.plus(Duration.ofDays(3));

@@ -218,7 +218,7 @@ final class ErasureTest {
     }
 
     @Test
-    void erasureAcceptsAnAlreadyErasedPathButNotAnUnknownPath() {
+    void erasingAPathTwiceSucceedsButErasingAnUnknownPathFails() {
         save("file", "one");
         edited.delete("file", 2);
         erase("file");

@@ -60,7 +60,7 @@ final class UsageCountTest {
     }
 
     @Test
-    void bytesSharedByVersionsOfAGrowingFileAreCountedOnce() {
+    void versionsOfAGrowingFileCountTheirSharedBytesOnce() {
         edited.write("log", "x".repeat(40_000), 1);
         edited.write("log", "x".repeat(50_000), 2, Change.Mark.GROWN);
         edited.write("log", "x".repeat(60_000), 3, Change.Mark.GROWN);

@@ -457,7 +457,7 @@ final class PrunerTest {
     // --- copies ---
 
     @Test
-    void fullHistoryFetchesOnlyMoreValuableVersionsFromPeers() throws IOException {
+    void nodeWithAFullHistoryFetchesOnlyHigherPriorityVersions() throws IOException {
         change("log", 50);
         edited.write("contract", "signed", nextMillis());
         edited.delete("contract", nextMillis());

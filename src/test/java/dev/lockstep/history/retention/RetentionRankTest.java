@@ -84,7 +84,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void chmodDoesNotDemoteThePreviousVersionOfAFile() {
+    void chmodDoesNotLowerThePriorityOfThePreviousVersion() {
         edited.write("file", "one", START);
         edited.write("file", "two", START + minutes(1));
         edited.write("file", "three", START + minutes(2));
@@ -95,7 +95,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void onlyTheLastVersionOfARepeatedlyRecreatedFileRanksHigh() {
+    void onlyTheLastVersionOfAnOftenRecreatedFileHasHighPriority() {
         edited.write("file", "one", START - minutes(2));
         edited.delete("file", START - minutes(1));
         for (int i = 0; i < 5; i++) {
@@ -129,7 +129,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void partlyWrittenVersionRanksLowUnlessItExtendsACompleteVersion() {
+    void partlyWrittenVersionHasLowPriorityUnlessItIsAnAppend() {
         edited.write("dump", "monday", START);
         edited.write("dump", "tue", START + minutes(1), Change.Mark.UNFINISHED);
         edited.write("dump", "tuesday", START + minutes(2), Change.Mark.GROWN);
@@ -156,7 +156,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void mostRecentlyDeletedFileRanksHigherRegardlessOfFileAge() {
+    void recentlyDeletedFileHasHigherPriorityRegardlessOfItsAge() {
         edited.write("old", "old", START - minutes(1_000_000));
         edited.delete("old", START);
         edited.write("new", "new", START + 1);

@@ -63,7 +63,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void serverThatLostUnderReplicatedDataFetchesItImmediately() {
+    void serverImmediatelyRefetchesLostDataThatHasTooFewCopies() {
         for (NodeId self : List.of(ONE, TWO)) {
             Shortfall shortfall = new Shortfall(self, new Keepers(ALL, Optional.empty()));
             shortfall.addUnnoticed(CONTENT, LINE, 0);

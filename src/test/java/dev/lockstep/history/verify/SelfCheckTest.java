@@ -181,7 +181,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void checkReadsEachFileAndOldVersionExactlyOnce() throws Exception {
+    void selfCheckReadsEachFileAndOldVersionExactlyOnce() throws Exception {
         for (int i = 5; i < 2 * FileCursor.PAGE_RECORDS + 1; i++) {
             write("f" + i, "content x", "content x");
         }
@@ -216,7 +216,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void checkWaitsAtMostAnHourForABusyNode() throws Exception {
+    void busyNodeDelaysTheSelfCheckByAtMostAnHour() throws Exception {
         runningTime = Duration.ofHours(2);
         check.step();
         isBusy = true;

@@ -90,7 +90,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void shutdownStillCountsAsCleanAfterALateDiskSync() throws Exception {
+    void lateDiskSyncDoesNotMarkACleanShutdownAsUnclean() throws Exception {
         assertThat(next("two", before.ended().synced(8, 80)).isRecovering()).isFalse();
     }
 
@@ -191,7 +191,7 @@ final class RunRecordTest {
 
     /// A machine without a battery-backed clock boots with the time of its last shutdown.
     @Test
-    void lostWritesAreNotMistakenForEditsIfClockIsBehind() throws Exception {
+    void lostWritesAreNotMistakenForEditsIfTheClockIsBehind() throws Exception {
         before.write(new DurableFiles(), config.state());
         Path written = Files.createDirectories(config.state().resolve("index")).resolve("000004.log");
         long lastMillis = 1_800_000_000_000L;

@@ -90,7 +90,7 @@ final class VolumesTest {
     }
 
     @Test
-    void restoringAVolumeRecoversFilesButRecreatingDoesNot() throws IOException {
+    void restoredVolumeHasItsFilesButRecreatedVolumeIsEmpty() throws IOException {
         cluster.save(NAME.path() + "/photo");
         here.remove(NAME);
         assertThatThrownBy(() -> mount(false)).hasMessageContaining("lockstep volumes restore uploads");
@@ -145,7 +145,7 @@ final class VolumesTest {
     }
 
     @Test
-    void slowCleanupDoesNotForgetTheMountOfARestartedContainer() throws IOException {
+    void slowCleanupKeepsTheMountOfARestartedContainer() throws IOException {
         mount(false);
         there.release(NAME, "id");
         for (int point = 0; interleave(point, there::reconcile, () -> mount(false)); point++) {

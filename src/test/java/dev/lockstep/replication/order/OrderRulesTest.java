@@ -118,7 +118,7 @@ final class OrderRulesTest {
         symlink now >r @1..4; deletion repo/a @2                 | now repo/a
         new_file r/f @1..4; symlink now >r @2; deletion old @3   | r/f now old
         """)
-    void symlinksAndDeletionsAreSortedAfterRepeatedlyEditedFiles(String changes, String order) {
+    void repeatedlyEditedFilesAreSentBeforeSymlinksAndDeletions(String changes, String order) {
         assertThat(new OrderPass<>(ChangeText.parse(changes), _ -> true, 0).turns())
                 .map(turn -> turn.change().subject())
                 .containsExactly(order.split(" ", -1));

@@ -99,7 +99,7 @@ final class ProposerTest {
 
     @ParameterizedTest
     @CsvSource({"0,4,4", "100000,5,10"})
-    void highLatencyLinkAllowsMoreProposalsOnceEarlierOnesAreAnswered(int window, int atOnce, int proposals) {
+    void proposalWindowGrowsOnAHighLatencyLink(int window, int atOnce, int proposals) {
         windowBytes = window;
         fill();
         assertThat(sent).hasSize(atOnce);

@@ -59,7 +59,7 @@ final class BarrierTest {
 
     /// A commit from before the restart may not have been written to the folder yet.
     @Test
-    void restartedNodeChecksTheFolderBeforeReportingCommitsAsWritten() throws Exception {
+    void restartedNodeScansTheFolderBeforeReportingProgress() throws Exception {
         solo.stop();
         Entry missing = solo.peerCreates("f", "committed before the kill");
         solo.launchAfterKill();

@@ -147,7 +147,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void fileThatChangesDuringEveryCopyIsListedAsChanging() throws IOException {
+    void fileThatChangesDuringEveryTransferIsReportedAsUnstable() throws IOException {
         start(LARGE);
         writesDuringCopies = true;
         write();
@@ -257,7 +257,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void fileIsNotListedAsChangingIfEveryWriteGetsCommitted() throws IOException {
+    void fileIsNotReportedAsUnstableIfEveryWriteIsCommitted() throws IOException {
         start(LARGE);
         for (int step = 0; step < 20; step++) {
             write();

@@ -107,7 +107,7 @@ class DeletionProofTest {
     /// The scan does not visit the files in a missing directory one by one. They still have to be included in the
     /// number of missing files.
     @Test
-    void filesInMissingDirectoriesCountTowardsTheHaltThreshold() throws Exception {
+    void filesInMissingDirectoriesCountTowardsHaltingDeletions() throws Exception {
         makeFiles("a", 100);
         makeFiles("b", 100);
         makeFiles("c", 40);
@@ -230,7 +230,7 @@ class DeletionProofTest {
     /// This simulates a scan that runs while a directory is being renamed, and finds neither the old nor the new
     /// name. The test requests no further scan, so the node has to scan again by itself.
     @Test
-    void haltEndsAutomaticallyIfFilesWereMissingOnlyBriefly() throws Exception {
+    void deletionHaltEndsIfFilesWereMissingOnlyBriefly() throws Exception {
         makeFiles("d", 200);
         solo.start();
         Path aside = Files.move(solo.folder.resolve("d"), home.resolve("aside"));
@@ -242,7 +242,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void haltEndsWhenTheMissingFilesReturn() throws Exception {
+    void deletionHaltEndsWhenTheMissingFilesReturn() throws Exception {
         makeFiles("d", 200);
         solo.start();
         Path aside = Files.move(solo.folder.resolve("d"), home.resolve("aside"));
@@ -297,7 +297,7 @@ class DeletionProofTest {
 
     /// Restoring some of the missing files does not permit the deletion of the rest.
     @Test
-    void haltLastsUntilAllMissingFilesAreRestored() throws Exception {
+    void deletionsStayHaltedUntilAllMissingFilesAreRestored() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -371,7 +371,7 @@ class DeletionProofTest {
 
     /// This simulates a large directory that is being deleted while the folder is scanned.
     @Test
-    void haltEndsWhenTheDeletionEventsArriveLate() throws Exception {
+    void lateInotifyEventsEndADeletionHalt() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -421,7 +421,7 @@ class DeletionProofTest {
 
     /// While deletions are halted, no deletion is proposed, even if inotify has reported it.
     @Test
-    void haltAlsoBlocksLaterDeletionsThatInotifyReports() throws Exception {
+    void deletionHaltAlsoBlocksDeletionsReportedByInotify() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -451,7 +451,7 @@ class DeletionProofTest {
     /// While deletions are halted, the overwritten file stays in the catalog. The rename that reuses its name
     /// therefore has to wait too.
     @Test
-    void renamingOverAFileDuringAHaltCausesNoConflict() throws Exception {
+    void replacingAFileDuringADeletionHaltCausesNoConflict() throws Exception {
         makeFiles("d", 5);
         solo.start();
         Path marker = solo.folder.resolve(".lockstep");

@@ -229,7 +229,7 @@ class DiskInFolderTest {
 
     /// This simulates a process that was killed after it had moved the old file to the disk's staging directory.
     @Test
-    void editLeftInStagingOnAMountedDiskIsRecoveredAfterRestart() throws Exception {
+    void restartRecoversAnEditFromAMountedDisksStagingDirectory() throws Exception {
         solo.stop();
         Path hidden = Files.createDirectories(media.resolve(".lockstep"));
         StagedName name = StagedName.gone(

@@ -155,7 +155,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void markerFileWaitsForQueuedDownloadsInTheSameDirectory() throws Exception {
+    void completionMarkerWaitsForEarlierFilesInItsDirectory() throws Exception {
         solo.start();
         peer.withheld.add(paths.getFirst());
         paths.forEach(peer::commit);

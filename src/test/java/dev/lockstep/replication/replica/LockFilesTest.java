@@ -178,7 +178,7 @@ final class LockFilesTest {
                 "storage/framework/views/.gitignore",
                 "__pycache__/notes.txt"
             })
-    void fileThatOnlyLooksGeneratedBecomesAConflictCopy(String path) throws Exception {
+    void ordinaryFileWithAGeneratedLookingNameGetsAConflictCopy(String path) throws Exception {
         Files.createDirectories(solo.folder.resolve(path).getParent());
         solo.awaitSettled();
         saveAtTheSameTime(path, () -> Files.writeString(solo.folder.resolve(path), "ours"));

@@ -34,7 +34,7 @@ final class OutdatedRulesTest {
     }
 
     @Test
-    void newNodeGetsTheClustersIgnoreRulesBeforeProposingFiles(@TempDir Path home) throws Exception {
+    void newNodeFetchesTheIgnoreRulesBeforeProposingFiles(@TempDir Path home) throws Exception {
         SoloFolder node = new SoloFolder(home);
         node.wallClock = InstantSource.offset(InstantSource.system(), Duration.ofHours(1));
         Files.writeString(node.folder.resolve(".lockstepignore"), "*.tmp\n");

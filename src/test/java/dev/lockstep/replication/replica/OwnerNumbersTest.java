@@ -127,7 +127,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void setuidBitIsClearedByChownButNotByEnablingNumericOwners() throws Exception {
+    void chownClearsSetuidButEnablingNumericOwnersDoesNot() throws Exception {
         set(Files.writeString(at("tool"), "program"), 0, 04755);
         startByNumber();
         peerSets("tool", solo.entry("tool").attributes().ownedBy("+0", "+0"));

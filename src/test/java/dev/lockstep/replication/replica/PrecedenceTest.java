@@ -68,7 +68,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void localFilesAreBackedUpAndRevertedIfAJoinPrefersTheCluster() throws Exception {
+    void joinWithTheirsOptionBacksUpAndRevertsLocalFiles() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.THEIRS);
 
         node.startWithLog();
@@ -83,7 +83,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void localFilesBecomeNewRevisionsIfAJoinPrefersThem() throws Exception {
+    void joinWithOursOptionCommitsLocalFilesAsNewRevisions() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.OURS);
         EntryId page = node.entry("site/page").id();
 
@@ -97,7 +97,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void fileWithLostContentCanBeOverwrittenWithoutAConflict() throws Exception {
+    void overwritingAFileThatNoServerHasCausesNoConflict() throws Exception {
         SoloFolder node = new SoloFolder(home);
         node.start();
         Entry edited = node.peerCreates("edited", "first");

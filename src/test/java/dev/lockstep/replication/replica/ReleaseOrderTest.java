@@ -138,7 +138,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void directoryIsReplacedByASymlinkOnlyWhenTheTargetIsComplete() throws Exception {
+    void symlinkReplacesADirectoryOnlyAfterItsTargetHasArrived() throws Exception {
         solo.start();
         lackLargeFile();
         solo.peerCommits(List.of(

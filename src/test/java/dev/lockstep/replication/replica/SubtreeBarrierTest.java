@@ -172,7 +172,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void syncOfADirectoryWaitsForEditedFilesThatAPeerMovedThere() throws Exception {
+    void syncOfADirectoryWaitsForEditedFilesMovedInByAPeer() throws Exception {
         solo.holdCommits();
         solo.peerMoves("other", "jobs/work/other");
         CompletableFuture<Void> held = solo.holdProposals();

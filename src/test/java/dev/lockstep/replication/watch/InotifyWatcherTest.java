@@ -135,7 +135,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void watcherIgnoresRemovalsByLockstepButReportsAFileMovedBack() throws Exception {
+    void watcherIgnoresOwnDeletionsButReportsAFileThatReturns() throws Exception {
         for (String name : List.of("gone", "other")) {
             Files.createFile(folder.resolve(name));
             drain();

@@ -28,14 +28,14 @@ final class RecentPathsTest {
     }
 
     @Test
-    void renamedDirectoryIsFullyRescannedIfAParentWasJustScannedRecursively() {
+    void renamedDirectoryIsRescannedAfterARecentScanOfItsParent() {
         recent.add(look("a", true), 0);
 
         assertThat(recent.afterRename(FROM, TO)).isEmpty();
     }
 
     @Test
-    void renamedDirectoryIsFullyRescannedIfTheListOfRecentScansOverflows() {
+    void renamedDirectoryIsRescannedIfTooManyPathsWereJustScanned() {
         IntStream.rangeClosed(0, RecentPaths.PATHS_MAX).forEach(i -> recent.add(look("other/" + i, false), 0));
 
         assertThat(recent.afterRename(FROM, TO)).isEmpty();

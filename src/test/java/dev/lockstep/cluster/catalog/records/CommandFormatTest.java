@@ -39,7 +39,7 @@ final class CommandFormatTest {
     }
 
     @Test
-    void concurrentModeChangeOverrulesAConditionalEdit() {
+    void conditionalEditIsRejectedAfterAConcurrentChmod() {
         Entry seen = scene.file("a", "one");
         Change edit = edit(seen, "earlier");
         scene.propose(NODE1, Scene.mode(seen, 0600));

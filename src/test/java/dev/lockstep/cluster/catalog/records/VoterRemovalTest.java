@@ -43,7 +43,7 @@ final class VoterRemovalTest {
     }
 
     @Test
-    void outdatedVoterRemovalDoesNotBanTheNode() {
+    void staleRemovalCommandDoesNotBanTheNode() {
         var _ = catalog.apply(1, step(0, OF_A));
         var _ = catalog.apply(2, step(1, OF_B));
         var _ = catalog.apply(3, step(1, OF_A.at(VoterRemoval.Stage.DECIDED)));

@@ -135,7 +135,7 @@ final class CatalogStateMachineTest {
     }
 
     @Test
-    void logIsCompactedUpToThePreviousSnapshot() {
+    void logIsCompactedOnlyUpToThePreviousSnapshot() {
         machine.notifyTermIndexUpdated(1, 5);
         assertThat(cutAfterSnapshot(5)).isNegative();
         machine.notifyTermIndexUpdated(1, 10);

@@ -140,7 +140,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void joinOnlyMachineIsNotUsedAsAFounder() throws Exception {
+    void joinOnlyMachineDoesNotCountAsAFoundingMember() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Machine last = scene.machines.getLast();
             last.listed = new Bootstrap.Listed(last.listed.text(), last.listed.addresses(), true);

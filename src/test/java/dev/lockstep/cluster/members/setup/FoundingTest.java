@@ -292,7 +292,7 @@ final class FoundingTest {
     /// A member that joined after the cluster was created has no founding record of its own, but must still
     /// refuse to found a second cluster.
     @Test
-    void wipedFoundersCreateNoSecondClusterWhileANonFounderSurvives() throws Exception {
+    void wipedNodesCreateNoSecondClusterWhileALaterMemberSurvives() throws Exception {
         FoundingScene scene = founded();
         scene.wipeState("node3");
         scene.permitReplacement("node3");

@@ -30,7 +30,7 @@ final class FolderCheckTest {
     }
 
     @Test
-    void checkDoesNotModifyExistingFiles() throws IOException {
+    void folderCheckDoesNotModifyExistingFiles() throws IOException {
         Files.createDirectory(folder.resolve(".lockstep"));
         Files.writeString(Files.createDirectory(folder.resolve("shop")).resolve("orders.db-wal"), "");
         List<String> before = image();
@@ -41,7 +41,7 @@ final class FolderCheckTest {
     }
 
     @Test
-    void checkSkippedForLackOfPermissionsIsNotAProblem() {
+    void missingPermissionsForACheckAreNotReportedAsAProblem() {
         findings.unseen("user ann may not look into /srv/shared");
         assertThat(findings.hasProblems()).isFalse();
         assertThat(findings.toString())

@@ -253,7 +253,7 @@ final class ProvisionerTest {
         "/spec/csi, driver, nfs",
         "/metadata/annotations, pv.kubernetes.io/provisioned-by, somebody"
     })
-    void retainedBoundOrThirdPartyVolumeIsNotRemoved(String parent, String field, String value) throws Exception {
+    void volumeIsKeptIfRetainedOrBoundOrOwnedByAnotherDriver(String parent, String field, String value) throws Exception {
         provisionWithFile('a');
         deleteClaim();
         persistent().withObject(parent).put(field, value);

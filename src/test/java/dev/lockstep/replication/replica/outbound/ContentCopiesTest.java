@@ -67,7 +67,7 @@ final class ContentCopiesTest {
     }
 
     @Test
-    void copyOnTheVotersExpiresUnlessAProposalNeedsTheFile() {
+    void fileCopyOnTheVotersExpiresUnlessAProposalNeedsIt() {
         long[] nowNanos = {0};
         ContentCopies copies =
                 new ContentCopies(new SlowPeers(), solo.contents(), Runnable::run, () -> nowNanos[0], (_, _, _) -> {});

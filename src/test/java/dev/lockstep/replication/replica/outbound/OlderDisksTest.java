@@ -101,7 +101,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void restoreOptionOfResumeUpdatesTheFolderAndCommitsNothing() throws Exception {
+    void resumingWithRestoreUpdatesTheFolderAndCommitsNothing() throws Exception {
         restoreWhileStopped();
         long logIndex = solo.logIndex();
         solo.launch();
@@ -119,7 +119,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void restoreOptionOfResumeKeepsLocalEdits() throws Exception {
+    void resumingWithRestoreKeepsLocalEdits() throws Exception {
         restoreWhileStopped();
         Files.writeString(solo.folder.resolve("kept"), "edited here");
         Files.writeString(solo.folder.resolve("edited"), "edited on the old version");
@@ -207,7 +207,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void restoreOptionOfResumeKeepsANewFileBesideAnOutdatedFile() throws Exception {
+    void resumingWithRestoreKeepsNewLocalFiles() throws Exception {
         restoreWhileStopped();
         Files.move(solo.folder.resolve("deleted"), solo.folder.resolve("renamed here"));
         Files.writeString(solo.folder.resolve("renamed here/own"), "made here");
@@ -221,7 +221,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void rollbackOptionOfResumeReplicatesTheOlderFiles() throws Exception {
+    void resumingWithRollbackReplicatesTheOlderFiles() throws Exception {
         restoreWhileStopped();
         solo.launch();
         assertHalts();

@@ -110,7 +110,7 @@ final class AfterPowerLossTest {
     /// Comparing a large file with its revisions can take minutes. The service manager would kill a node that did
     /// not respond during that time.
     @Test
-    void filesAreComparedWithRevisionsOutsideTheControlLoop() throws Exception {
+    void recoveryComparesFilesOutsideTheControlLoop() throws Exception {
         FaultyRoot.Faults faults = new FaultyRoot.Faults();
         solo.seen = root -> FaultyRoot.of(root, faults);
         solo.start();

@@ -62,7 +62,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void allVersionsOfAnUnwritableFileAreSavedBeforeLogTruncation() throws Exception {
+    void versionsOfAnUnwritableFileAreSavedBeforeTheLogIsCompacted() throws Exception {
         solo.start();
         new ProcessBuilder("mkfifo", solo.folder.resolve("f").toString())
                 .start()
@@ -181,7 +181,7 @@ final class SyncPointsTest {
     /// After a failed sync to disk, the node has to exit and restart. A restart does not help while the disk is
     /// full, so the node exits only after syncs have succeeded again for ten minutes.
     @Test
-    void nodeWithAFailedSyncfsExitsOnlyOnceTheDiskHasSpaceAgain() throws Exception {
+    void nodeWaitsForFreeSpaceBeforeExitingAfterAFailedSyncfs() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         faults.set("syncfs", Errno.NO_SPACE);
