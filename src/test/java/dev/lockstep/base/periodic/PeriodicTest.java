@@ -50,7 +50,7 @@ final class PeriodicTest {
     }
 
     @Test
-    void loopStopsWhenTheTaskReturnsNoFurtherDelay() throws Exception {
+    void loopEndsWhenTheTaskDoesNotRequestAnotherRun() throws Exception {
         Periodic.Round twice = () -> {
             running.complete(Thread.currentThread());
             return rounds.incrementAndGet() < 2 ? Optional.of(Duration.ZERO) : Optional.empty();

@@ -41,7 +41,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void secondCreationOfAPathIsRefused() {
+    void conditionalCreationIsRefusedIfThePathAlreadyExists() {
         Change first = when(List.of(nothingAt("d/f")), scene.create("d/f", "one"));
         Change second = when(List.of(nothingAt("d/f")), scene.create("d/f", "two"));
         Change same = when(List.of(nothingAt("d/f")), scene.create("d/f", "one"));
@@ -84,7 +84,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void conflictCopyReplacesTheOriginalFileAtomically() {
+    void conflictCopyCanReplaceTheOriginalFileInOneAtomicChange() {
         Entry file = scene.file("f", "one");
         Entry copy = scene.file("f (conflict node2 1a2b3c4d)", "two");
         Change settle =
@@ -99,7 +99,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void allChangesAreRolledBackIfOneIsNotAccepted() {
+    void wholeConditionalChangeIsRolledBackIfOnePartIsRefused() {
         Entry file = scene.file("f", "one");
         scene.file("d/inner", "two");
         Entry directory = scene.at("d");
@@ -119,7 +119,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void invalidCombinationsOfChangesAreRejected() {
+    void conditionalChangeWithAnInvalidListOfPartsIsRejected() {
         Entry file = scene.file("f", "one");
         assertThatThrownBy(() -> when(List.of())).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> when(List.of(), scene.delete(file), scene.edit(file, "two")))

@@ -34,7 +34,7 @@ final class ConflictNameTest {
     }
 
     @Test
-    void conflictNameGetsANumberOnTheSecondAttempt() {
+    void secondCandidateForAConflictNameContainsTheNumberTwo() {
         assertThat(conflict(Name.of("a.txt"), 2)).hasToString("a (conflict node1.lan 2d711642 2).txt");
     }
 
@@ -49,7 +49,7 @@ final class ConflictNameTest {
     }
 
     @Test
-    void longNameIsTruncatedBeforeTheExtension() {
+    void overlongConflictNameIsShortenedButKeepsTheExtension() {
         Name name = conflict(Name.of("x".repeat(251) + ".txt"), 1);
 
         assertThat(name.bytes().size()).isEqualTo(255);

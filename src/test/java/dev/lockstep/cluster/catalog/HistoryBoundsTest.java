@@ -65,7 +65,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void historyLimitIsFixedUntilTheFolderSizeIsTracked() {
+    void historyLimitDoesNotGrowWithTheFolderUntilSizeTrackingBegins() {
         long moment = fillFolder();
         deleteFolder();
         assertThat(edited.catalog.<Long>read(Catalog.View::historyRecords)).isEqualTo(LIMITS.totalMax());
@@ -100,7 +100,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void historyShrinksOnlyAfterThePeakFolderSizeExpires() {
+    void historyOfDeletedFilesIsKeptUntilTheRecordedPeakFolderSizeExpires() {
         edited.beginPeriod();
         long moment = fillFolder();
         deleteFolder();
@@ -117,7 +117,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void duplicateCommandDoesNotResetPeakSizeTracking() {
+    void secondCommandToBeginTheSameSizeTrackingPeriodIsIgnored() {
         edited.beginPeriod();
         edited.apply(new HistoryCommand.BeginPeriod(1, 5, new FolderSize(9, 9)));
         assertThat(edited.catalog.<FolderSize>read(Catalog.View::largestSize)).isEqualTo(FolderSize.EMPTY);

@@ -90,7 +90,7 @@ final class HistoryTest {
     }
 
     @Test
-    void deletedFileIsFoundUnderTheMostRecentPath() {
+    void historyOfADeletedFileIsFoundUnderItsLastPath() {
         scene.file("d/a", "one");
         scene.outcome(NODE2, scene.delete(scene.at("d/a")));
         scene.outcome(NODE2, scene.delete(scene.at("d")));
@@ -146,7 +146,7 @@ final class HistoryTest {
     }
 
     @Test
-    void attributeChangesCreateNoHistoryRecord() {
+    void changingTheMtimeAddsNothingToTheHistory() {
         Entry file = scene.file("a", "one");
         scene.outcome(NODE1, Scene.mtime(file, 5));
         scene.directory("d");
@@ -169,7 +169,7 @@ final class HistoryTest {
     }
 
     @Test
-    void proposalTimeIsRecordedButDoesNotAffectTheEntry() {
+    void proposalTimeIsStoredInTheHistoryButNotInTheCatalogEntry() {
         Change create = scene.create("a", "one");
         Scene other = new Scene();
         scene.propose(new Proposal(new OperationId(NODE1, 1, 1), List.of(create), List.of(), 1_234_567, ""));
@@ -183,7 +183,7 @@ final class HistoryTest {
     // --- limits ---
 
     @Test
-    void perFileLimitEvictsTheOldestHistoryRecords() {
+    void oldestVersionsOfAFileAreEvictedIfTheFileHasTooManyVersions() {
         Scene bounded = bounded(new HistoryLimits(3, 100, 1_000));
         bounded.file("a", "0");
         for (int i = 1; i <= 20; i++) {
@@ -196,7 +196,7 @@ final class HistoryTest {
     }
 
     @Test
-    void historyKeepsOnlyTheMostRecentlyDeletedFilesOfAPath() {
+    void historyKeepsOnlyTheLatestDeletionsIfAPathIsDeletedRepeatedly() {
         Scene bounded = bounded(new HistoryLimits(100, 2, 1_000));
         Entry old = bounded.file("elsewhere", "old");
         for (int i = 0; i < 5; i++) {
@@ -254,7 +254,7 @@ final class HistoryTest {
     }
 
     @Test
-    void catalogRemembersIgnoredFilesUntilTheirHistoryExpires() {
+    void catalogRemembersThatAFileBecameIgnoredUntilItsHistoryIsEvicted() {
         Scene bounded = bounded(new HistoryLimits(100, 1, 100));
         bounded.file(".lockstepignore", "a");
         Entry first = bounded.file("a", "one");
@@ -273,7 +273,7 @@ final class HistoryTest {
     }
 
     @Test
-    void hundredThousandVersionsUseBoundedSpace() throws IOException {
+    void snapshotSizeStaysBoundedAfterAHundredThousandEditsOfOneFile() throws IOException {
         Entry file = scene.file("a", "0");
         for (int i = 1; i <= 100_000; i++) {
             scene.outcome(NODE1, scene.edit(file, "text " + i));
@@ -309,7 +309,7 @@ final class HistoryTest {
     }
 
     @Test
-    void oldVersionsAreListedInOrderOfReplacement() {
+    void oldVersionsAreListedInTheOrderInWhichTheyWereSuperseded() {
         scene.file("a", "one");
         scene.file("b", "one");
         edit(scene, "b", "two");

@@ -146,7 +146,7 @@ final class JournalTest {
     }
 
     @Test
-    void journalReportsAGapLeftByAnOlderRelease() throws IOException {
+    void journalStartsAfterTheCommitsThatAnOlderReleaseDidNotRecord() throws IOException {
         MemoryStore store = new MemoryStore();
         Scene scene = new Scene(new Catalog(store));
         scene.file("a", "one");

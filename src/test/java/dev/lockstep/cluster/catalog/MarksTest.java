@@ -97,7 +97,7 @@ final class MarksTest {
     }
 
     @Test
-    void discardedAndRevertedFileVersionsAppearOnlyInTheHistory() {
+    void discardedAndRevertedVersionsAreKeptInTheHistoryButNotInTheTree() {
         Entry old = scene.file("d/f", "one");
         long moment = scene.catalog.appliedIndex();
         Entry winner = edit("two");

@@ -30,7 +30,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void renameKeepsIdentityAndContentRevision() {
+    void renamedFileKeepsItsEntryIdAndContentRevision() {
         Entry seen = scene.file("a", "one");
 
         Applied applied = scene.propose(NODE2, scene.move(seen, "b"));
@@ -135,7 +135,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void cycleAmongTheParentsOfAMovedEntryIsDetected() {
+    void groupOfMovesIsRejectedIfAFileWouldEnterADirectoryCycle() {
         Entry a = scene.directory("a");
         Entry b = scene.directory("b");
         Entry c = scene.file("c", "one");
@@ -215,7 +215,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void moveSkipsDeletedEntriesAndStillMovesTheRest() {
+    void groupOfMovesSkipsADeletedFileAndMovesTheOtherFile() {
         Entry gone = scene.file("gone", "one");
         Entry here = scene.file("here", "two");
         scene.propose(NODE1, scene.delete(gone));
@@ -227,7 +227,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void laterOfTwoMovesWins() {
+    void laterMoveWinsIfTwoNodesMoveTheSameFile() {
         Entry seen = scene.file("a", "one");
         scene.propose(NODE1, scene.move(seen, "b"));
 

@@ -25,7 +25,7 @@ final class RulesTest {
     private final Scene scene = new Scene();
 
     @Test
-    void newEntryGetsTheRevisionOfTheCreatingCommit() {
+    void revisionOfANewEntryIsTheLogIndexOfItsCommit() {
         Applied applied = scene.propose(NODE1, scene.create("a.txt", "one"));
 
         Entry made = scene.at("a.txt");
@@ -91,7 +91,7 @@ final class RulesTest {
     }
 
     @Test
-    void fileGetsAConflictNameIfAParentDirectoryNeedsItsName() {
+    void fileGetsAConflictNameIfAnotherNodeUsesItsPathAsADirectory() {
         Change create = scene.create("x/f", "one");
         Entry leaf = scene.file("x", "leaf");
 
@@ -121,7 +121,7 @@ final class RulesTest {
     }
 
     @Test
-    void staleBaseRevisionYieldsConflictCopy() {
+    void editOfAnOutdatedRevisionBecomesAConflictCopy() {
         Entry seen = scene.file("a.txt", "one");
         scene.propose(NODE1, scene.edit(seen, "two"));
 
@@ -191,7 +191,7 @@ final class RulesTest {
     }
 
     @Test
-    void editWinsOverALaterConcurrentDeletion() {
+    void deletionIsRejectedIfAnotherNodeEditedTheFileFirst() {
         Entry seen = scene.file("a", "one");
         Change delete = scene.delete(seen);
         scene.propose(NODE1, scene.edit(seen, "two"));
@@ -201,7 +201,7 @@ final class RulesTest {
     }
 
     @Test
-    void moveWinsOverALaterConcurrentDeletion() {
+    void deletionIsRejectedIfAnotherNodeMovedTheFileFirst() {
         Entry seen = scene.file("a", "one");
         Change delete = scene.delete(seen);
         scene.propose(NODE1, scene.move(seen, "b"));
@@ -222,7 +222,7 @@ final class RulesTest {
     }
 
     @Test
-    void deletionCreatesNoDirectories() {
+    void deletingANonexistentPathDoesNotCreateItsParentDirectories() {
         Entry seen = scene.file("a", "one");
         Change delete = new Change.Delete(seen.id(), seen.revision(), scene.entryPath("x/y/a"));
 
@@ -231,7 +231,7 @@ final class RulesTest {
     }
 
     @Test
-    void forgettingAFileFailsIfTheIgnoreRulesChanged() {
+    void ignoredFileStaysInTheCatalogIfTheIgnoreRulesChangedConcurrently() {
         Entry rules = scene.file(".lockstepignore", "a");
         Entry seen = scene.file("a", "one");
 
@@ -244,7 +244,7 @@ final class RulesTest {
     }
 
     @Test
-    void forgettingAFileFailsWithoutAnIgnoreFile() {
+    void ignoredFileStaysInTheCatalogIfTheIgnoreFileWasRenamedConcurrently() {
         Entry seen = scene.file("a", "one");
         Entry rules = scene.file(".lockstepignore", "a");
         scene.outcome(NODE1, scene.move(rules, "rules"));
@@ -264,7 +264,7 @@ final class RulesTest {
     }
 
     @Test
-    void deletionReportsTheContentOfTheDeletedFile() {
+    void resultOfADeletionNamesTheContentOfTheDeletedFile() {
         Entry seen = scene.file("a", "one");
 
         Applied applied = scene.propose(NODE2, scene.delete(seen));
@@ -347,7 +347,7 @@ final class RulesTest {
     }
 
     @Test
-    void secondCreationUnderOneNameBecomesConflictCopy() {
+    void secondNewFileWithTheSameNameBecomesAConflictCopy() {
         scene.file("a", "one");
 
         Outcome outcome = scene.outcome(NODE2, scene.create("a", "two"));
@@ -358,7 +358,7 @@ final class RulesTest {
     }
 
     @Test
-    void symlinkAndFileUnderOneNameAreAConflict() {
+    void newSymlinkWithTheNameOfAnExistingFileBecomesAConflictCopy() {
         scene.file("a", "one");
 
         Outcome outcome = scene.outcome(NODE2, scene.createSymlink("a", "elsewhere"));
@@ -423,7 +423,7 @@ final class RulesTest {
     }
 
     @Test
-    void repeatedConflictCreatesOnlyOneCopy() {
+    void sameConflictingEditProposedTwiceCreatesOnlyOneConflictCopy() {
         Entry seen = scene.file("a", "one");
         scene.propose(NODE1, scene.edit(seen, "two"));
         Outcome first = scene.outcome(NODE2, scene.edit(seen, "three"));
@@ -465,7 +465,7 @@ final class RulesTest {
     }
 
     @Test
-    void laterOwnerChangeWinsWithoutAConflict() {
+    void laterOfTwoConcurrentChownsWinsAndCreatesNoConflictCopy() {
         Entry seen = scene.file("a", "one");
         Attributes before = seen.attributes();
         scene.propose(NODE1, scene.edit(seen, "two"));
@@ -479,7 +479,7 @@ final class RulesTest {
     }
 
     @Test
-    void settingUnchangedAttributesModifiesNoEntry() {
+    void chmodToTheCurrentModeChangesNothing() {
         Entry seen = scene.file("a", "one");
 
         assertThat(scene.propose(NODE1, Scene.mode(seen, 0644)).touched()).isEmpty();
@@ -505,7 +505,7 @@ final class RulesTest {
     }
 
     @Test
-    void commitReportsAnEntryThatWasCreatedAndImmediatelyDeleted() {
+    void fileCreatedAndDeletedInOneCommitIsReportedAsChanged() {
         EntryPath entryPath = scene.entryPath("a");
         EntryId first = new EntryId(1);
 

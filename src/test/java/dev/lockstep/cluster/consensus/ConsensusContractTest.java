@@ -185,7 +185,7 @@ public abstract class ConsensusContractTest {
 
     /// The large commands must also survive a restart, in which all nodes read their logs again.
     @Test
-    void logAcceptsCommandsOnlyUpToTheSizeLimit() throws IOException {
+    void logAcceptsACommandOfTheMaximumSizeAndRefusesALargerCommand() throws IOException {
         Member leader = leader();
         Member follower = followers().getFirst();
         List<String> taken = new ArrayList<>();
@@ -229,7 +229,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void readIndexCoversAllEarlierCommits() {
+    void readIndexOnEveryNodeIsAtLeastTheIndexOfTheLastCommit() {
         for (Member writer : cluster.founders()) {
             long logIndex = proposeUntilCommitted(writer, "of " + writer.node());
             for (Member reader : cluster.founders()) {
@@ -305,7 +305,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void replayedCommitsChangeNothingAfterAllNodesRestart() throws IOException {
+    void commitsReplayedAfterAClusterRestartAreNotAppliedTwice() throws IOException {
         proposeAll(one, commands("seen", 20));
         awaitSame(one, two, three);
         List<Commit> before = cluster.state(one).tape();

@@ -28,7 +28,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void serversAreRatedByRoundTripTimeToTheNearestMajority() {
+    void serverIsRatedByTheRoundTripTimeNeededToReachAMajority() {
         List<Duration> others = List.of(Duration.ofMillis(90), Duration.ofMillis(1), Duration.ofMillis(30));
 
         assertThat(LeaderChoice.reach(5, others)).contains(Duration.ofMillis(30));
@@ -37,7 +37,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void leadershipSettlesOnAServerNearTheMajority() {
+    void leadershipMovesToAServerWithLowLatencyToAMajorityAndStaysThere() {
         assertThat(afterEnoughRounds(BRANCH, Optional.empty())).contains(OFFICE1);
         assertThat(afterEnoughRounds(OFFICE1, Optional.empty())).isEmpty();
     }
@@ -49,7 +49,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void leadershipIsNotTransferredWhileTheChosenLeaderIsOffline() {
+    void currentLeaderStaysWhileTheManuallyChosenLeaderIsOffline() {
         reaches.remove(BRANCH);
 
         assertThat(afterEnoughRounds(OFFICE1, Optional.of(BRANCH))).isEmpty();

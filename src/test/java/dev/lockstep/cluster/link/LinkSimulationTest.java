@@ -101,7 +101,7 @@ final class LinkSimulationTest {
     }
 
     @Test
-    void packetLossDoesNotCollapseTheWindow() {
+    void linkStaysSaturatedDespiteOnePercentPacketLoss() {
         open(10_000, 30, 0.01);
         double _ = run(10);
 
@@ -109,7 +109,7 @@ final class LinkSimulationTest {
     }
 
     @Test
-    void windowAdaptsToFallingAndRisingBandwidth() {
+    void congestionWindowAdaptsToFallingAndRisingBandwidth() {
         open(100_000, 30, 0);
         double _ = run(5);
 
@@ -125,7 +125,7 @@ final class LinkSimulationTest {
 
     /// Log entries cannot be split, so a single message can be larger than the congestion window.
     @Test
-    void messagesLargerThanTheWindowAreSentOneAtATime() {
+    void messagesLargerThanTheCongestionWindowAreSentOneAtATime() {
         partBytes = 256 << 10;
         open(1_000, 100, 0);
         double _ = run(10);

@@ -25,7 +25,7 @@ final class NetworkLinksTest {
     }
 
     @Test
-    void oneShortRoundTripClassifiesAPeerAsLowLatency() {
+    void oneFastRoundTripIsEnoughToClassifyALinkAsLowLatency() {
         NetworkLink link = links.to(A);
         link.measured(Duration.ofMillis(200));
         assertThat(link.isFar()).isTrue();
@@ -37,7 +37,7 @@ final class NetworkLinksTest {
     }
 
     @Test
-    void sourcesAreOrderedByLowLatencyFirstThenByBandwidth() {
+    void downloadsPreferNearbyPeersAndThenPeersWithHigherBandwidth() {
         far(A, 100_000);
         far(B, 1_000_000);
 
@@ -73,7 +73,7 @@ final class NetworkLinksTest {
     }
 
     @Test
-    void rateLimitPacesTransfersAndCanBeLiftedImmediately() {
+    void rateLimitDelaysTransfersUntilTheLimitIsRemoved() {
         RateLimit limit = links.sending();
         limit.set(100_000);
         assertThat(limit.take(50_000)).isZero();

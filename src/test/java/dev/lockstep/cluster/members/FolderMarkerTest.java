@@ -55,7 +55,7 @@ final class FolderMarkerTest {
     }
 
     @Test
-    void markerCreatesNoFileInTheFolder() throws Exception {
+    void writingTheMarkerCreatesNoFileInTheFolder() throws Exception {
         assertThat(FolderMarker.read(folderPath)).isEmpty();
         assertThat(FolderMarker.isIn(folderPath)).isFalse();
         marker.write(new DurableFiles(), folderPath, hidden);
@@ -88,7 +88,7 @@ final class FolderMarkerTest {
 
     /// A crash while the marker file is converted may leave both the extended attribute and the file.
     @Test
-    void markerFileOfOlderVersionIsConvertedToAnAttribute() throws Exception {
+    void markerFileOfAnOlderReleaseIsConvertedToAnExtendedAttribute() throws Exception {
         String old = "# This folder is kept the same on several nodes by Lockstep. Do not remove this file.\n"
                 + "cluster " + marker.cluster() + "\nnode node1\nstore 00112233445566ff\n";
         for (String name : List.of(".lockstep", ".lockstep/marker")) {
@@ -108,7 +108,7 @@ final class FolderMarkerTest {
     }
 
     @Test
-    void lostMarkerIsRestoredOnlyInTheOriginalFolder() throws Exception {
+    void lostMarkerIsRestoredUnlessTheFolderWasMovedOrReplaced() throws Exception {
         marker.write(new DurableFiles(), folderPath, hidden);
         try (FolderRoot folder = NativeFolderRoot.open(folderPath);
                 FolderRoot state = NativeFolderRoot.open(hidden)) {

@@ -67,7 +67,7 @@ final class FormatsTest {
     }
 
     @Test
-    void changeFlagsAreOmittedUntilSupportedByEveryMember() {
+    void proposalsOmitTheFlagsOfAChangeUntilEveryMemberSupportsFlags() {
         Change marked = new Change.Put(
                 FILE,
                 Optional.empty(),
@@ -91,7 +91,7 @@ final class FormatsTest {
     }
 
     @Test
-    void largerProposalsRequireSupportFromEveryMember() {
+    void proposalsWithMoreThan64ChangesRequireSupportFromEveryMember() {
         formats.reported(WEB2.store(), 3);
         assertThat(formats.changesMax()).isEqualTo(64);
         assertThat(creations(64).at(1)).as("the format").isEqualTo((byte) 1);
@@ -128,7 +128,7 @@ final class FormatsTest {
     }
 
     @Test
-    void newMemberMustSupportEveryFormatThatMayBeProposed() {
+    void newMemberMustSupportEveryLogFormatThatTheClusterMayUse() {
         // The new member must support this format. WEB2 may already know that all current members can read
         // the format, and may use it at any time.
         assertThat(formats.required()).isEqualTo(CommandCodec.MANY_CHANGES);
@@ -140,7 +140,7 @@ final class FormatsTest {
     }
 
     @Test
-    void formatsAlreadyInUseStayAllowedIfAMemberVersionIsUnknown() {
+    void formatInUseStaysAllowedEvenIfTheVersionOfAMemberIsUnknown() {
         apply(create());
         apply(edit("two", 0600));
         assertThat(formats.mayPropose(2)).isTrue();

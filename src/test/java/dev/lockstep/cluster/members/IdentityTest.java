@@ -25,7 +25,7 @@ final class IdentityTest {
     private Path directory;
 
     @Test
-    void identitySurvivesWriteAndRead() throws IOException {
+    void identityIsUnchangedAfterBeingWrittenToDiskAndReadBack() throws IOException {
         for (Identity identity : List.of(identity(List.of(SELF), 0), identity(List.of(), 2))) {
             identity.write(new DurableFiles(), directory);
             assertThat(Identity.read(directory)).contains(identity);
@@ -35,7 +35,7 @@ final class IdentityTest {
     /// With a reused incarnation number, the cluster would mistake the changes of the replacement node for
     /// changes that the lost node proposed.
     @Test
-    void replacementNodeDoesNotReuseTheLostNodesStartCounter() {
+    void replacementNodeGetsHigherIncarnationNumbersThanTheLostNode() {
         assertThat(identity(List.of(SELF), 0).incarnation(1)).isEqualTo(1);
         for (int lost = 0; lost < 3; lost++) {
             long last = identity(List.of(), lost).incarnation(1_000_000);

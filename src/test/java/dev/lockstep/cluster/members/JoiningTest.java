@@ -76,7 +76,7 @@ class JoiningTest {
 
     /// The creation of a cluster is undone if the cluster's first node cannot start.
     @Test
-    void undoingClusterCreationRemovesTheStateButKeepsUserFiles() throws IOException, StartRefused {
+    void undoingClusterCreationRemovesTheStateDirectoryButKeepsUserFiles() throws IOException, StartRefused {
         Joining founding = new Joining(home(), HERE, HERE);
         try (founding) {
             founding.found();
@@ -145,7 +145,7 @@ class JoiningTest {
     }
 
     @Test
-    void printedTokenCanBeParsedAgain() {
+    void printedInvitationTokenCanBeParsedAgain() {
         Invitation made = Invitation.by(new StoreId("a".repeat(32)));
         assertThat(Invitation.parse(made.toString())).isEqualTo(made);
         assertThatThrownBy(() -> Invitation.parse("3f9c"))

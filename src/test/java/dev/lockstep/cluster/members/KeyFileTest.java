@@ -18,7 +18,7 @@ final class KeyFileTest {
     /// The state directory may be inside a directory that the service does not own, such as a user's home
     /// directory. The service then needs a Linux capability to read the key.
     @Test
-    void keyIsReadableWithDacOverrideCapability() throws Exception {
+    void anotherUserCanReadTheKeyWithCapDacOverride() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can give capabilities");
         NodeKey made = KeyFile.readOrMake(new DurableFiles(), state);
         Process service = new ProcessBuilder(

@@ -55,7 +55,7 @@ final class KeyRenewalTest {
 
     @ParameterizedTest
     @ValueSource(strings = {KeyFile.FILE, JoinTerms.FILE, Identity.FILE})
-    void keyRenewalSurvivesAKillAtAnyFileRename(String file) throws Exception {
+    void keyRenewalCompletesAfterACrashBeforeOrAfterAnyFileRename(String file) throws Exception {
         assertThat(KeyRenewal.recordRemoval(home.state())).isTrue();
         for (boolean isAfter : List.of(false, true)) {
             assertThatThrownBy(() -> LocalStore.open(home, killedAt(home.state().resolve(file), isAfter)))

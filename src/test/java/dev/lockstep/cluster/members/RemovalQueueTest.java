@@ -38,7 +38,7 @@ final class RemovalQueueTest {
     }
 
     @Test
-    void removalWaitsUntilThePreviousRemovalHasFinished() {
+    void removalOfAVoterIsDelayedUntilThePreviousRemovalHasFinished() {
         assertThat(obstacleOfB(leaving(A), THREE, true, Duration.ZERO)).contains("a is leaving");
         assertThat(obstacleOfB(leaving(A), WITHOUT_A, true, Duration.ZERO)).isEmpty();
         assertThat(obstacleOfB(leaving(A).at(VoterRemoval.Stage.GIVEN_UP), THREE, true, Duration.ZERO))
@@ -53,7 +53,7 @@ final class RemovalQueueTest {
     }
 
     @Test
-    void keyRenewalBlocksRemovalsUntilTheNodeIsAVoterAgain() {
+    void noVoterIsRemovedUntilANodeThatRenewsItsKeyCanVoteAgain() {
         MemberList catchingUp = new MemberList(3, List.of(B, C), List.of(RENEWED_A));
         MemberList voting = new MemberList(4, List.of(RENEWED_A, B, C), List.of());
         assertThat(obstacleOfB(RENEWAL, WITHOUT_A, false, Duration.ZERO)).contains("a is renewing its key");
@@ -63,7 +63,7 @@ final class RemovalQueueTest {
     }
 
     @Test
-    void unfinishedKeyRenewalBlocksRemovalsOnlyUntilATimeout() {
+    void unfinishedKeyRenewalStopsBlockingVoterRemovalsAfterATimeout() {
         assertThat(obstacleOfB(RENEWAL, WITHOUT_A, false, RemovalQueue.RETURN_MAX))
                 .isEmpty();
     }

@@ -52,7 +52,7 @@ final class CommandFormatTest {
     }
 
     @Test
-    void format2IsUsedOnlyWhenNecessary() {
+    void commandIsEncodedInFormat1UnlessItNeedsFormat2() {
         Change.Conditional edit = edit(scene.file("a", "one"), "two");
         assertThat(CommandCodec.formatOf(encoded(edit))).isEqualTo(2);
         assertThat(CommandCodec.decode(encoded(edit)).orElseThrow())

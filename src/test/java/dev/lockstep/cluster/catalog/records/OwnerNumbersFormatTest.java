@@ -28,7 +28,7 @@ final class OwnerNumbersFormatTest {
     private final Scene scene = new Scene();
 
     @Test
-    void numericOwnerModeSurvivesRestartsAndSnapshots(@TempDir Path directory) throws IOException {
+    void switchToNumericFileOwnersSurvivesRestartsAndSnapshots(@TempDir Path directory) throws IOException {
         MemoryStore store = new MemoryStore();
         Catalog catalog = new Catalog(store);
         assertThat(catalog.hasOwnerNumbers()).isFalse();

@@ -32,7 +32,7 @@ final class VoterRemovalTest {
     }
 
     @Test
-    void firstOfTwoConcurrentRemovalsIsRecorded() {
+    void onlyTheFirstOfTwoConcurrentVoterRemovalsIsRecorded() {
         var _ = catalog.apply(1, step(0, OF_A));
         var _ = catalog.apply(2, step(0, OF_B));
         assertThat(catalog.read(Catalog.View::removal)).contains(new VoterRemoval.Recorded(OF_A, 1));

@@ -28,7 +28,7 @@ final class OpenTablesTest {
     private Path home;
 
     @Test
-    void catalogDoesNotReopenTableFilesForReads() throws Exception {
+    void readingTheCatalogDoesNotReopenRocksDbTableFiles() throws Exception {
         RocksDB.loadLibrary();
         Generation catalog = Generation.create(home.resolve("catalog"));
         try {
@@ -44,7 +44,7 @@ final class OpenTablesTest {
     }
 
     @Test
-    void folderIndexDoesNotReopenTableFilesForReads() throws Exception {
+    void readingTheFolderIndexDoesNotReopenRocksDbTableFiles() throws Exception {
         try (RocksIndexStore index = RocksIndexStore.open(home.resolve("index"))) {
             for (int table = 0; table < TABLES; table++) {
                 index.write(List.of(new IndexStore.Write(key(table), key(table))));

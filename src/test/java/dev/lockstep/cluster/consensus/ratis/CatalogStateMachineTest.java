@@ -155,7 +155,7 @@ final class CatalogStateMachineTest {
     }
 
     @Test
-    void failedSnapshotIsRetriedAfterTheUsualNumberOfEntries() {
+    void failedSnapshotIsRetriedAfterTheRegularSnapshotInterval() {
         state.refuseSyncPoints();
         machine.notifyTermIndexUpdated(1, 5);
         machine.takeSnapshot();
@@ -200,14 +200,14 @@ final class CatalogStateMachineTest {
     }
 
     @Test
-    void unexpectedRatisShutdownFailsTheNode() {
+    void unexpectedShutdownOfRatisIsReportedAsAFailure() {
         machine.started(() -> new IOException("it stopped"));
         machine.close();
         assertThat(state.failures()).hasSize(1);
     }
 
     @Test
-    void requestedRatisShutdownDoesNotFailTheNode() {
+    void intentionalShutdownOfRatisIsNotReportedAsAFailure() {
         machine.started(() -> new IOException("it stopped"));
         machine.stopping();
         machine.close();

@@ -83,7 +83,7 @@ final class SilentPeersTest {
     }
 
     @Test
-    void peerIsProbedOnlyWhileUnresponsiveAndNeverConcurrently() {
+    void unresponsivePeerGetsOneProbeAtATimeUntilItResponds() {
         peers.ask();
         peers.ask();
         assertThat(questions).hasSize(1);

@@ -89,7 +89,7 @@ final class MemberUriTest {
     }
 
     @Test
-    void callersDoNotWaitForNameServers() {
+    void hostNameIsResolvedInTheBackground() {
         start();
         resolver.refresh();
         assertThat(asked).isZero();

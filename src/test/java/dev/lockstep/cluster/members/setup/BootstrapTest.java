@@ -121,7 +121,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void foundersNeedTheSameListOfMachines() throws Exception {
+    void noClusterIsCreatedIfMachinesAreGivenDifferentHostLists() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Machine last = scene.machines.getLast();
             last.listed = new Bootstrap.Listed("another list", last.listed.addresses());
@@ -130,7 +130,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void joinOnlyMachinesDoNotFoundACluster() throws Exception {
+    void noClusterIsCreatedIfAllMachinesUseTheJoinOnlyOption() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Bootstrap.Listed usual = scene.machines.getFirst().listed;
             Bootstrap.Listed joining = new Bootstrap.Listed(usual.text(), usual.addresses(), true);
@@ -140,7 +140,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void joinOnlyMachineDoesNotCountAsAFoundingMember() throws Exception {
+    void machineWithTheJoinOnlyOptionDoesNotCountAsAFoundingMember() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Machine last = scene.machines.getLast();
             last.listed = new Bootstrap.Listed(last.listed.text(), last.listed.addresses(), true);
@@ -149,7 +149,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void foundersNeedDifferentNames() throws Exception {
+    void noClusterIsCreatedIfTwoMachinesHaveTheSameName() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             scene.machines.getLast().name = new NodeId("web1");
             assertWaiting(scene, "two machines are called web1");
@@ -157,7 +157,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void machineWithTwoAddressesCountsOnce() throws Exception {
+    void machineListedTwiceCountsAsOneFoundingMember() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 2, 2)) {
             for (Machine machine : scene.machines) {
                 var two = machine.listed.addresses().get();

@@ -161,7 +161,7 @@ final class FoundingTest {
     // --- waiting ---
 
     @Test
-    void nodeWaitsForAllPeersAndNamesTheMissingPeers() throws Exception {
+    void newNodeReportsWhichPeersItIsStillWaitingFor() throws Exception {
         FoundingScene scene = scene(3);
         scene.step("node3");
         scene.step("node1");
@@ -211,7 +211,7 @@ final class FoundingTest {
     // --- lost state ---
 
     @Test
-    void memberRestartsWithoutAnyPeer() throws Exception {
+    void existingMemberCanRestartWhileAllPeersAreDown() throws Exception {
         FoundingScene scene = founded();
         ALL.forEach(scene::kill);
         assertThat(scene.step("node2")).isTrue();
@@ -292,7 +292,7 @@ final class FoundingTest {
     /// A member that joined after the cluster was created has no founding record of its own, but must still
     /// refuse to found a second cluster.
     @Test
-    void wipedNodesCreateNoSecondClusterWhileALaterMemberSurvives() throws Exception {
+    void wipedFoundersCreateNoSecondClusterIfAMemberThatJoinedLaterSurvives() throws Exception {
         FoundingScene scene = founded();
         scene.wipeState("node3");
         scene.permitReplacement("node3");
@@ -341,7 +341,7 @@ final class FoundingTest {
     }
 
     @Test
-    void folderMarkerOnOneNodePreventsClusterCreation() throws Exception {
+    void noClusterIsCreatedIfOneFolderHasTheMarkerOfAnEarlierCluster() throws Exception {
         FoundingScene scene = founded();
         FolderMarker marker = scene.marker("node3").orElseThrow();
         for (String node : ALL) {
@@ -360,7 +360,7 @@ final class FoundingTest {
     // --- the wrong folder or state ---
 
     @Test
-    void errorAboutAMissingMarkerShowsTheRestoreCommand() throws Exception {
+    void errorAboutAMissingFolderMarkerShowsHowToRestoreTheMarker() throws Exception {
         FoundingScene scene = founded();
         scene.wipeFolder("node2");
         String line = scene.refusal("node2");
@@ -407,7 +407,7 @@ final class FoundingTest {
     }
 
     @Test
-    void folderAndStateOfDifferentClustersAreRefused() throws Exception {
+    void nodeDoesNotStartIfFolderAndStateDirectoryBelongToDifferentClusters() throws Exception {
         FoundingScene scene = founded();
         NodeConfig mine = scene.config("node1");
         NodeConfig foreign = founded().config("node1");
@@ -432,7 +432,7 @@ final class FoundingTest {
     }
 
     @Test
-    void stateAndFolderOfAnotherClusterAreRefusedByThePeers() throws Exception {
+    void nodeDoesNotStartIfItsDataAndItsPeersBelongToDifferentClusters() throws Exception {
         FoundingScene scene = founded();
         NodeConfig mine = scene.config("node1");
         NodeConfig foreign = founded().config("node1");

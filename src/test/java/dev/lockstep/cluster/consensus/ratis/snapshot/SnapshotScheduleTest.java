@@ -18,7 +18,7 @@ final class SnapshotScheduleTest {
     }
 
     @Test
-    void newNodeTriggersOnlyOneSnapshotIfTheLogIsLong() {
+    void longLogCausesOneSnapshotForANewNodeDespiteRepeatedRequests() {
         pace.applied(2001);
         assertThat(pace.requestIfCheaper(4000)).isTrue();
         assertThat(pace.isDue(1, null)).isTrue();

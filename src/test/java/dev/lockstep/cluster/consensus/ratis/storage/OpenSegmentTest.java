@@ -82,7 +82,7 @@ final class OpenSegmentTest {
     }
 
     @Test
-    void recordCorruptedAfterWritingIsNotRemoved() throws IOException {
+    void fullyWrittenRecordWithAFlippedBitIsNotRemoved() throws IOException {
         byte[] segment = segment(record, record);
         segment[2100] ^= 1;
         Files.write(file, segment);
