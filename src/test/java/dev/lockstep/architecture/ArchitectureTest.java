@@ -79,7 +79,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void cliDependsOnNoServerSideTypesExceptRecords() {
+    void cliDependsOnNoServerSideTypesExceptJavaRecords() {
         assertThat(written()
                         .filter(type -> topPackageOf(type).equals("cli"))
                         .flatMap(type ->
@@ -131,7 +131,7 @@ class ArchitectureTest {
     /// `Periodic`. `MemberChanges` is exempt, because its repeating task ends when the membership change finishes
     /// or times out.
     @Test
-    void backgroundLoopsUseThePeriodicClass() {
+    void repeatingBackgroundTasksUseTheClassNamedPeriodic() {
         assertThat(written()
                         .filter(type -> type.getMethodCallsFromSelf().stream()
                                 .anyMatch(call -> call.getName().matches("schedule(AtFixedRate|WithFixedDelay)")))
@@ -142,7 +142,7 @@ class ArchitectureTest {
     /// Code should wait for futures through the class `Futures`. The other listed classes are exempt, because
     /// they need to turn a failed future into a result of their own.
     @Test
-    void onlyListedClassesCatchExecutionException() {
+    void executionExceptionIsCaughtOnlyByClassesOnAnAllowlist() {
         assertThat(written()
                         .filter(type -> type.getCodeUnits().stream()
                                 .flatMap(code -> code.getTryCatchBlocks().stream())

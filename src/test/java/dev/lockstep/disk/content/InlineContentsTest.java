@@ -23,7 +23,7 @@ final class InlineContentsTest {
 
     /// A client that has just written a file through the API must be able to read it back immediately.
     @Test
-    void contentIsReadableBeforeBeingWrittenToTheFolder(@TempDir Path directory) throws IOException {
+    void fileDataIsReadableFromMemoryBeforeBeingWrittenToDisk(@TempDir Path directory) throws IOException {
         try (StoreFixture scene = new StoreFixture(directory, UnaryOperator.identity())) {
             scene.store.inline().add(CONTENT.digest(), BYTES, 5);
 

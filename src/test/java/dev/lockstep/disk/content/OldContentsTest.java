@@ -68,7 +68,7 @@ final class OldContentsTest {
     /// call may mark a revision as never written (`wasPlaced` is false) only if its file was still in the staging
     /// directory.
     @Test
-    void historyMarksOnlyStagedFilesAsNeverWrittenToTheFolder() throws IOException {
+    void oldVersionIsFlaggedAsNeverWrittenIfItCameFromTheStagingDirectory() throws IOException {
         Digest placed = aPlacedContent();
         store.staged().moveToHistory(placed);
         assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && one.wasPlaced());
@@ -104,7 +104,7 @@ final class OldContentsTest {
     }
 
     @Test
-    void downloadForOneTimeUseLeavesNoFileBehind() throws IOException {
+    void temporaryDownloadLeavesNoFileInTheStagingDirectory() throws IOException {
         Content.File content =
                 new Content.File(Digest.of(content(0)), content(0).size());
         try (Receiver receiver = store.receive(content)) {

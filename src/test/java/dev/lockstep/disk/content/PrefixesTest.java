@@ -49,7 +49,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void removingTheLongestRevisionDeletesTheSharedHistoryFile() throws IOException {
+    void fileSharedBySeveralVersionsIsDeletedWhenTheLongestVersionIsRemoved() throws IOException {
         assertThat(scene.store.old().after(null, 10_000))
                 .extracting(OldContent::diskBytes)
                 .containsExactlyInAnyOrder(4096L, 0L, 0L);
@@ -64,7 +64,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void pruningKeepsAHistoryFileThatHasJustGrown() throws IOException {
+    void historyFileIsNotDeletedIfDataWasJustAppendedToIt() throws IOException {
         assertThat(scene.store.old().after(null, 10_000)).hasSize(3);
         Files.writeString(shared, "d", StandardOpenOption.APPEND);
 
@@ -74,7 +74,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void damagedSharedFileIsDetectedAndNotServed() throws IOException {
+    void versionsStoredInADamagedHistoryFileAreNotServed() throws IOException {
         Files.writeString(shared, "Xbc");
 
         assertThat(Verified.isWhole(scene.store, REVISIONS.getFirst())).isFalse();

@@ -43,7 +43,7 @@ final class ReceiverTest {
     /// A power loss can happen between any two steps. So the bytes must be synced before the rename, and the
     /// rename must be synced before `finish` returns.
     @Test
-    void receivedFileIsFsyncedBeforeTheRename() throws IOException {
+    void receivedFileIsFsyncedBeforeItIsRenamed() throws IOException {
         try (Receiver receiver = store.receive(CONTENT)) {
             receiver.write(BYTES.buffer());
             calls.clear();
@@ -74,7 +74,7 @@ final class ReceiverTest {
     /// Another thread may have renamed the file without syncing the directory yet. `syncIfPresent` must therefore
     /// sync the directory itself.
     @Test
-    void existingStagedFileIsFsyncedTogetherWithTheDirectory() throws IOException {
+    void fsyncingAnAlreadyStagedFileAlsoFsyncsItsDirectory() throws IOException {
         assertThat(store.staged().syncIfPresent(CONTENT.digest())).isFalse();
         store.stage(CONTENT.digest(), BYTES);
         calls.clear();

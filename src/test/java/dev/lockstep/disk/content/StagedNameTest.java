@@ -15,7 +15,7 @@ final class StagedNameTest {
     private static final String LINK = StagedName.print(new Content.Symlink(Bytes.utf8("a")));
 
     @Test
-    void everyKindOfNameSurvivesFormattingAndParsing() {
+    void everyKindOfStagedFileNameCanBeFormattedAndParsedBack() {
         StagedName.Unique unique = new StagedName.Unique(3, 17);
         assertReadBack(
                 StagedName.place(new EntryId(7), new Revision(12, 3), FILE, new Revision(400, 63), LINK, unique));

@@ -251,7 +251,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void onlyRegularFilesAreOpened() throws Exception {
+    void openingANamedPipeOrADirectoryForReadingFails() throws Exception {
         Path fifo = dir.resolve("fifo");
         assertThat(new ProcessBuilder("mkfifo", fifo.toString()).start().waitFor())
                 .isZero();
@@ -263,7 +263,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void modesIgnoreTheUmaskAndNeverIncludeSetuid() throws IOException {
+    void permissionsAreSetRegardlessOfTheUmaskAndNeverIncludeSetuid() throws IOException {
         root.mkdir(path("d"), 0777);
         assertThat(stamp("d").mode()).isEqualTo(0777);
         root.createExclusive(path("f"), 0666).close();
@@ -280,7 +280,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void chownFailsIfThePathLeadsToADifferentInode() throws IOException {
+    void chownFailsIfThePathDoesNotLeadToTheExpectedInode() throws IOException {
         create("f", "F");
         create("g", "G");
         root.symlink(Bytes.utf8("f"), path("l"));
@@ -412,7 +412,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void concurrentOpensDoNotBreakTheDetectionOfWriters() throws Exception {
+    void checkForOpenWritersWorksWhileAnotherThreadKeepsReopeningTheFile() throws Exception {
         create("f", "");
         try (FileHandle file = root.openRead(path("f"))) {
             assertThat(file.hasOpenWriters()).isFalse();
@@ -496,7 +496,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void closedRootAndClosedFileRejectFurtherCalls() throws IOException {
+    void folderAndFileHandlesCannotBeUsedAfterBeingClosed() throws IOException {
         FileHandle file = root.openRead(created("f"));
         root.close();
         root.close();

@@ -134,7 +134,7 @@ class SuspiciousRulesTest {
     }
 
     @Test
-    void lineThatNamesTwoExistingDirectoriesCausesAWarning() throws Exception {
+    void twoDirectoryNamesOnOneLineOfTheIgnoreFileCauseAWarning() throws Exception {
         make("build/", "dist/");
         assertThat(doubts("build dist\n"))
                 .singleElement()
@@ -144,7 +144,7 @@ class SuspiciousRulesTest {
 
     @ParameterizedTest
     @CsvSource({"M\u00fcll/, Mu\u0308ll/", "Mu\u0308ll/, M\u00fcll/"})
-    void ruleWithADifferentUnicodeNormalizationIsReported(String line, String path) throws Exception {
+    void ruleIsReportedIfItDiffersFromAFileNameInUnicodeNormalization(String line, String path) throws Exception {
         make("d/" + path);
         assertThat(doubts(line + "\n"))
                 .singleElement()
@@ -164,14 +164,14 @@ class SuspiciousRulesTest {
 
     /// The warning must not send escape sequences to the terminal, and must not hide the mistake in the rule.
     @Test
-    void warningKeepsBackslashesAndEscapesControlCharacters() throws Exception {
+    void ruleIsQuotedInAWarningWithControlCharactersEscapedAndBackslashesUnchanged() throws Exception {
         assertThat(doubts("./a\\ b\u001b1m\n"))
                 .containsExactly("line 1 matches nothing here: ./a\\ b\\x1b1m; write /a\\ b\\x1b1m"
                         + " (a leading / anchors a pattern at the top of the folder)");
     }
 
     @Test
-    void warningIsTentativeIfSearchingTheFolderTimesOut() throws Exception {
+    void warningAboutARuleIsWordedCautiouslyIfTheSearchForMatchesTimesOut() throws Exception {
         for (int i = 0; i < 1000; i++) {
             make("f" + i);
         }
@@ -183,7 +183,7 @@ class SuspiciousRulesTest {
 
     @ParameterizedTest
     @EnumSource
-    void rulesAreTheSameInEveryEncodingAndLineEnding(SavedForm form) throws IOException {
+    void validIgnoreFileCausesNoWarningRegardlessOfEncodingAndLineEndings(SavedForm form) throws IOException {
         Bytes saved = Bytes.wrap(form.of("# Logs\n*.log\n\nbuild/\n!keep.log\n"));
         IgnoreRules rules = IgnoreRules.parse(saved);
 

@@ -37,7 +37,7 @@ final class ApiSocketTest {
     }
 
     @Test
-    void noSocketIsUsedIfThePathIsTooLong() throws IOException {
+    void unixSocketIsNotUsedIfItsPathWouldBeTooLong() throws IOException {
         Path fits =
                 state.resolve("d".repeat(106 - ApiSocket.in(state).toString().length() - 1));
         Files.createDirectory(fits);

@@ -38,7 +38,7 @@ final class ExpectedMountsTest {
     }
 
     @Test
-    void unmountedDiskOfTheStateDirectoryIsReported() throws IOException {
+    void errorIsReportedIfTheDiskHoldingTheStateDirectoryIsNotMounted() throws IOException {
         setMounted(true);
         mounts.remember(home);
         assertThat(mounts.obstacle(home)).isEmpty();

@@ -90,7 +90,7 @@ final class RunningTimeTest {
     }
 
     @Test
-    void ageOfPreexistingFilesIsMeasuredFromTheNodesFirstStart() {
+    void ageOfAPreexistingFileIsCountedFromWhenTheNodeFirstStarted() {
         pass(DAY);
         assertAge(now() - DAY.multipliedBy(400).toNanos(), DAY);
     }

@@ -30,7 +30,7 @@ class ServiceNotifierTest {
     private Path directory;
 
     @Test
-    void severalLinesAreSentInOneMessage() throws Throwable {
+    void readinessAndStatusAreSentToSystemdInOneMessage() throws Throwable {
         try (Manager manager = new Manager(directory.resolve("notify"))) {
             new ServiceNotifier(directory.resolve("notify").toString()).send("READY=1", "STATUS=all is well");
             assertThat(manager.receive()).isEqualTo("READY=1\nSTATUS=all is well");

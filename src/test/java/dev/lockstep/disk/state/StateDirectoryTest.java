@@ -53,7 +53,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void stateDirectoryIsPrivateAndRecordsThePidAndApiAddress() throws Exception {
+    void stateDirectoryIsPrivateAndContainsThePidAndTheApiAddress() throws Exception {
         NodeConfig config = config("f", "s");
         try (StateDirectory state = open(config)) {
             assertThat(Files.getPosixFilePermissions(state.path()))
@@ -159,7 +159,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void enablingNumericOwnersRaisesTheFormatVersionPermanently() throws Exception {
+    void enablingNumericOwnersPermanentlyRaisesTheFormatVersionOfTheStateDirectory() throws Exception {
         NodeConfig config = config("f", "s");
         try (StateDirectory directory = open(config)) {
             assertThat(CheckedFile.read(config.state(), "format").orElseThrow()).startsWith("format 1\n");
@@ -189,7 +189,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void failedWriteReportsThePathAndKeepsTheOldContent() throws Exception {
+    void fileIsLeftUnchangedAndNamedInTheErrorIfWritingItFails() throws Exception {
         Path file = home.resolve("file");
         FILES.write(file, Bytes.utf8("old"));
         Files.createDirectories(home.resolve("file.new/occupied"));

@@ -126,7 +126,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void oldConflictCopyIsDeletedAfterBeingIdenticalForADay() {
+    void oldConflictCopyIsDeletedOnceItHasMatchedTheOriginalForADay() {
         edit("f", "one");
         String copy = conflict("f", "two");
         now = now.plus(Duration.ofDays(3));
@@ -243,7 +243,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void failedDeletionIsRetriedAfterTheNextCommit() {
+    void failedDeletionOfAConflictCopyIsRetriedAfterTheNextCommit() {
         isBusy = true;
         edit("f", "one");
         String copy = conflict("f", "two");
@@ -259,7 +259,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void noComparisonRunsIfThereAreNoConflictCopies() {
+    void noFilesAreComparedIfThereAreNoConflictCopies() {
         edit("f", "one");
         edit("f", "two");
         assertThat(tasks).isEmpty();

@@ -151,7 +151,7 @@ final class ErasureTest {
     }
 
     @Test
-    void otherPathsWithTheSameContentAreListedAndNotErased() {
+    void copiesOfAnErasedFileAtOtherPathsAreReportedButKept() {
         save("secret", "one", "two", "three", "clean");
         save("copy", "one");
         save("former", "two", "other");
@@ -160,7 +160,7 @@ final class ErasureTest {
     }
 
     @Test
-    void backupFileOfAnEditorIsErased() throws IOException {
+    void erasingAFileAlsoErasesTheDeletedBackupThatAnEditorMade() throws IOException {
         save("db.env", "password");
         edited.move("db.env", "db.env~", 2);
         save("db.env", "clean");
@@ -182,7 +182,7 @@ final class ErasureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"old/sub/secret", "new/sub/secret", "new"})
-    void erasureFindsADeletedFileUnderOldOrNewDirectoryName(String path) {
+    void deletedFileInARenamedDirectoryIsErasableByItsOldOrNewPath(String path) {
         save("old/sub/secret", "password");
         edited.delete("old/sub/secret", 2);
         edited.delete("old/sub", 2);
@@ -227,7 +227,7 @@ final class ErasureTest {
     }
 
     @Test
-    void confirmingAnEarlierErasureDoesNotCompleteALaterErasure() {
+    void lateConfirmationOfOneErasureDoesNotMarkTheNextErasureAsFinished() {
         save("file", "one", "two");
         erase("file");
         HistoryCommand early = progress().confirmationBy(MEMBER);
@@ -239,7 +239,7 @@ final class ErasureTest {
     }
 
     @Test
-    void erasureIsRepeatedIfAResentProposalContainsFileData() {
+    void erasureIsRepeatedIfARetriedProposalPutsFileDataBackIntoTheLog() {
         edited.node = new NodeId("away");
         save("file", "password", "clean");
         erase("file");

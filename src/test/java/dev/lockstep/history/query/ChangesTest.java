@@ -63,7 +63,7 @@ final class ChangesTest {
     }
 
     @Test
-    void oneWrongClockBarelyAffectsTheLookupByTime() {
+    void findingACommitByTimeStaysAccurateIfOneNodeHasAWrongClock() {
         for (int i = 1; i <= 100; i++) {
             edited.write("a", "text " + i, 10_000_000 + i * 1_000L + (i % 3 == 0 ? 3_600_000 : 0));
         }

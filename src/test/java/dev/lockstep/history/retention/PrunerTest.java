@@ -222,7 +222,7 @@ final class PrunerTest {
     }
 
     @Test
-    void expiredVersionsArePrunedRegardlessOfRetentionRank() throws IOException {
+    void versionsOlderThanTheAgeLimitArePrunedRegardlessOfPriority() throws IOException {
         change("file", 2);
         later = Duration.ofDays(2);
         pruner(ALL).reclaimSpace(0);
@@ -264,7 +264,7 @@ final class PrunerTest {
     /// The oldest file content must not be pruned, because the node still has to write it to the folder. The
     /// entry that needs it is at the end of the catalog.
     @Test
-    void largeHistoryIsPrunedWithoutLoadingAllFileNames() throws IOException {
+    void pruningALargeHistoryDoesNotLoadAllFileNamesAtOnce() throws IOException {
         int unranked = Pruner.PART_CONTENTS + 500;
         for (int i = 0; i < unranked; i++) {
             Files.createFile(directory.resolve("state/history/" + Edited.digest("unranked " + i)));
@@ -324,7 +324,7 @@ final class PrunerTest {
     }
 
     @Test
-    void sizeLimitGrowsByTheSizeOfTheFolder() throws IOException {
+    void sizeOfTheFolderIsAddedToTheSizeLimitOfTheHistory() throws IOException {
         edited.write("film", "f".repeat(8 * BLOCK), nextMillis());
         change("log", 20);
         pruner(new Retention(Duration.ofDays(1), 2 * BLOCK, 1_000, true, false)).reclaimSpace(0);
@@ -353,7 +353,7 @@ final class PrunerTest {
     }
 
     @Test
-    void deletedFolderIsPrunedToKeepATenthOfTheDiskFree() throws IOException {
+    void deletedFilesArePrunedFromHistoryToKeepATenthOfTheDiskFree() throws IOException {
         deleteWholeFolder(80);
         Files.write(directory.resolve("state/other"), new byte[15 * BLOCK]);
         disk.sizeBytes = 100 * BLOCK;
@@ -364,7 +364,7 @@ final class PrunerTest {
     }
 
     @Test
-    void warningAboutEarlyPruningSurvivesRestartsAndThenExpires() throws IOException {
+    void warningThatVersionsWerePrunedEarlySurvivesARestartButEventuallyExpires() throws IOException {
         deleteWholeFolder(10);
         Retention limited = new Retention(Duration.ofDays(1), 4 * BLOCK, 2, false, true);
         Pruner pruner = pruner(limited);
@@ -413,7 +413,7 @@ final class PrunerTest {
     }
 
     @Test
-    void newestOldVersionIsNotPrunedIfNoOtherServerHasACopy() throws IOException {
+    void previousVersionOfAFileIsKeptIfNoOtherServerHasACopy() throws IOException {
         isOnlyHolder = true;
         change("file", 20);
         disk.sizeBytes = 23 * BLOCK;
@@ -425,7 +425,7 @@ final class PrunerTest {
     }
 
     @Test
-    void nothingIsPrunedForAFileThatCanNeverFit() throws IOException {
+    void historyIsNotPrunedToMakeSpaceForAFileLargerThanTheDisk() throws IOException {
         change("file", 10);
         disk.sizeBytes = 20 * BLOCK;
         Bytes large = Bytes.utf8("n".repeat(21 * BLOCK));
@@ -457,7 +457,7 @@ final class PrunerTest {
     // --- copies ---
 
     @Test
-    void nodeWithAFullHistoryFetchesOnlyHigherPriorityVersions() throws IOException {
+    void nodeWithAFullHistoryDoesNotFetchVersionsThatItWouldPruneAgain() throws IOException {
         change("log", 50);
         edited.write("contract", "signed", nextMillis());
         edited.delete("contract", nextMillis());

@@ -48,7 +48,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void peersAreAskedAgainIfNoNodeReportedACopy() {
+    void peersAreAskedAgainForMissingFileDataIfNoneReportedHavingIt() {
         Shortfall shortfall = lacking(ONE, Optional.empty());
         assertThat(shortfall.due(0, 10)).containsExactly(DIGEST);
         shortfall.answered(DIGEST, held(List.of(), List.of(THREE)), false, 0);
@@ -86,7 +86,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void peersAreAskedAgainOnlyWhileCopiesAreMissing() {
+    void peersAreAskedMoreOftenIfACopyOfMissingDataMayStillExist() {
         assertThat(questions(held(List.of(), List.of())))
                 .as("no node has the content")
                 .isEqualTo(2);
@@ -99,14 +99,14 @@ final class ShortfallTest {
     }
 
     @Test
-    void onlyOneOfTwoServersMakesTheMissingCopy() {
+    void ifTwoServersLackUnderReplicatedDataOnlyOneFetchesIt() {
         List<Shortfall> lacking = List.of(answered(ONE, Optional.empty(), TWO), answered(THREE, Optional.empty(), TWO));
         assertThat(lacking).map(one -> one.mine(10).size()).containsExactlyInAnyOrder(0, 1);
         assertThat(lacking).map(Shortfall::few).containsExactlyInAnyOrder(0L, 1L);
     }
 
     @Test
-    void anotherServerMakesTheCopyIfTheDesignatedServerDoesNot() {
+    void anotherServerFetchesUnderReplicatedDataIfTheResponsibleServerFailsToDoSo() {
         for (NodeId self : List.of(ONE, THREE)) {
             Shortfall shortfall = lacking(self, Optional.empty());
             for (int attempt = 0; attempt < 5; attempt++) {

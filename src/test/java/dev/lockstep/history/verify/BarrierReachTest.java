@@ -64,7 +64,7 @@ final class BarrierReachTest {
     }
 
     @Test
-    void syncListsServersThatWereStillJoiningTheCluster() {
+    void serversThatWereStillJoiningTheClusterAreListedInTheSyncResult() {
         Member witness = member(3);
         Member promoted = member(4);
         Member learner = member(5);
@@ -82,7 +82,7 @@ final class BarrierReachTest {
     }
 
     @Test
-    void syncRetriesAServerThatIsStillStarting() throws InterruptedException {
+    void syncRequestIsRetriedIfAServerIsStillStarting() throws InterruptedException {
         assertThat(notPlaced(2, Duration.ofMinutes(1))).isEmpty();
         assertThat(calls).hasValue(3);
     }

@@ -36,7 +36,7 @@ final class CatalogComparisonTest {
     }
 
     @Test
-    void digestsAreKeptOnlyAtFixedLogIndexes() throws IOException {
+    void catalogDigestIsRecordedAtRegularIntervalsInTheLog() throws IOException {
         advance(EVERY - 1);
         advance(EVERY);
         advance(EVERY + 1);
@@ -53,7 +53,7 @@ final class CatalogComparisonTest {
     }
 
     @Test
-    void onlyTheNewestDigestsAreKept() throws IOException {
+    void oldestCatalogDigestsAreDroppedWhenTooManyAreStored() throws IOException {
         for (int i = 1; i <= CatalogComparison.KEPT_MAX + 3; i++) {
             advance(i * EVERY);
         }
@@ -82,14 +82,14 @@ final class CatalogComparisonTest {
 
     /// If only two nodes answer and they disagree, it is impossible to tell which catalog is correct.
     @Test
-    void nodeStopsOnACatalogMismatchWithoutAMajority() {
+    void nodeStopsIfTwoCatalogsDifferAndNoThirdNodeCanBreakTheTie() {
         advance(EVERY);
         assertThat(comparison.judge(Map.of(NODE2, other(EVERY)), 3)).isPresent();
         assertThat(comparison.judge(Map.of(NODE2, other(EVERY)), 2)).isPresent();
     }
 
     @Test
-    void digestFromAPeerThatIsAheadIsComparedLater() {
+    void digestFromAPeerThatIsAheadIsComparedOnceThisNodeCatchesUp() {
         advance(EVERY);
         assertThat(comparison.judge(Map.of(NODE2, other(2 * EVERY)), 3)).isEmpty();
         advance(2 * EVERY);

@@ -228,7 +228,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void persistentDifferenceIsRepairedOrReported() throws Exception {
+    void differenceBetweenFolderAndCatalogIsRepairedOrElseReported() throws Exception {
         runningTime = Duration.ofHours(2);
         differences.add("f1 is here twice");
         check.step();
@@ -244,7 +244,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void readingManySmallFilesIsAlsoThrottled() throws Exception {
+    void selfCheckIsThrottledEvenIfAllFilesAreSmall() throws Exception {
         runningTime = Duration.ofHours(2);
         work();
         assertThat(rested).isBetween(Duration.ofMillis(100), Duration.ofMillis(19 * nowNanos / 1_000_000));

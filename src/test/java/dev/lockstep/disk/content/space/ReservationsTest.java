@@ -80,7 +80,7 @@ final class ReservationsTest {
     }
 
     @Test
-    void errorMessageReportsALackOfInodes() throws IOException {
+    void downloadIsRefusedWithAnExplanationIfTooFewInodesAreFree() throws IOException {
         free = new FreeSpace(1L << 40, 1L << 39, 10, 1000);
         try (StoreFixture scene = scene()) {
             assertThatThrownBy(() -> scene.store.receive(of(MIB))).hasMessageContaining("inodes");
@@ -98,7 +98,7 @@ final class ReservationsTest {
     /// The sender may underestimate the disk space that a sparse file needs, because the sender's file system may
     /// compress files.
     @Test
-    void retryReservesMoreSpaceIfASparseFileWasLargerThanExpected() throws IOException {
+    void moreSpaceIsReservedOnRetryIfASparseFileWasLargerThanExpected() throws IOException {
         try (StoreFixture scene = scene()) {
             try (Receiver receiver = scene.store.receive(of(100 * MIB), () -> 6 * MIB)) {
                 receiver.write(ByteBuffer.wrap(random(6 * MIB)));

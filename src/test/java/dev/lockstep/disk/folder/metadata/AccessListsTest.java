@@ -49,7 +49,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void userAndGroupEntriesOfAnOverlongAclAreMerged() {
+    void namedUsersAndGroupsAreMergedIfAnAclHasTooManyEntries() {
         String many = IntStream.range(0, AccessList.RULES_MAX)
                 .mapToObj(one -> "g:" + (100 + one) + (one == 7 ? ":r" : ":rw"))
                 .collect(Collectors.joining(","));
