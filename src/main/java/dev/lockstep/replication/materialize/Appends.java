@@ -80,9 +80,9 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         return after != null && record(after, at) ? new StepResult.Done() : new StepResult.Changed(at.path());
     }
 
-    /// Returns whether the file may be changed in place. The file must have no other hard links, because their
-    /// content would change too. The file's mode and owner must stay the same, so that a set-user-ID program
-    /// never gets bytes from another source.
+    /// Returns whether the file may be changed in place. The file must have no other hard links, because
+    /// their content would change too. The file's mode and owner must stay the same. Otherwise, the node
+    /// could append another user's data to an executable file that has the set-user-ID bit.
     private static boolean mayAppend(Item item, IndexRecord record, Entry by) {
         return !record.revision().equals(Revision.NONE)
                 && item.stamp().links() == 1

@@ -21,9 +21,12 @@ public enum HoldReason {
     /// certain yet. The change waits until that queue has been drained. This reason also applies to a symlink
     /// that was switched again after its scan, until the symlink is scanned again.
     UNCONFIRMED(Effect.DELAYS, "was changed a moment ago"),
-    /// Files that may have been completed before this change have not been scanned yet. The change waits until
-    /// the scan has reached those files, or until a time limit of [OrderRules] expires. A committed file also
-    /// gets this reason, for up to 2 s, if the node may not have loaded all earlier commits yet.
+    /// The scan has not reached some files yet, and programs may have finished writing those files before
+    /// this change was made. The change waits until those files are scanned, or until a time limit of
+    /// [OrderRules] expires.
+    ///
+    /// A file from another node also waits for this reason, for up to 2 s, if this node may not know yet
+    /// which earlier files it still has to write to the folder.
     UNSCANNED(Effect.DELAYS, "waits until earlier changes are scanned"),
     /// The content is too large to be sent in the Raft log, and a majority of the voters does not have it yet.
     /// The change waits until a majority has stored the content on disk.

@@ -115,8 +115,10 @@ public final class ChangingFiles {
     /// Checks whether the file has changed since the last read attempt, and if so, counts that attempt as failed.
     /// Call this before the path is scanned.
     ///
-    /// @param sequence the sequence number of the oldest change hint for the path
-    /// @return the sequence number to use for the path from now on
+    /// @param sequence the sequence number of the oldest unhandled report that the path may have changed,
+    ///     such as an inotify event
+    /// @return the number that decides which `sync` barriers wait for the path. This is `sequence`, or a
+    ///     higher number if earlier barriers should stop waiting because the file changes too fast
     long review(RelativePath path, long sequence, long nowNanos) {
         Attempts file = find(path);
         if (file == null) {

@@ -69,7 +69,7 @@ final class ProposerTest {
     }
 
     @Test
-    void sessionNumberOfAnEarlierRunIsNotReused() {
+    void sessionNumberFromBeforeARestartIsNotReused() {
         assertThat(proposer.outdated(propose(Bytes.utf8("a change")).operation()))
                 .isEqualTo(Proposer.Consequence.SESSION_LOST);
         proposer.openSession(() -> 6);
@@ -99,7 +99,7 @@ final class ProposerTest {
 
     @ParameterizedTest
     @CsvSource({"0,4,4", "100000,5,10"})
-    void proposalWindowGrowsOnAHighLatencyLink(int window, int atOnce, int proposals) {
+    void moreProposalsMayBeInFlightOnAHighLatencyLink(int window, int atOnce, int proposals) {
         windowBytes = window;
         fill();
         assertThat(sent).hasSize(atOnce);

@@ -59,7 +59,7 @@ final class BarrierTest {
 
     /// A commit from before the restart may not have been written to the folder yet.
     @Test
-    void restartedNodeScansTheFolderBeforeReportingProgress() throws Exception {
+    void restartedNodeScansTheFolderBeforeReportingThatItIsUpToDate() throws Exception {
         solo.stop();
         Entry missing = solo.peerCreates("f", "committed before the kill");
         solo.launchAfterKill();
@@ -82,7 +82,7 @@ final class BarrierTest {
 
     /// A program keeps one file open for longer than a normal save takes.
     @Test
-    void syncReportsAnIncomingFileThatIsOpenForWriting() throws Exception {
+    void syncReportsARemoteEditAsBlockedWhileTheFileIsOpenForWriting() throws Exception {
         solo.peerCreates("open", "one");
         solo.awaitSettled();
         long before = solo.logIndex();

@@ -122,7 +122,7 @@ final class ChangingFilesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100_000, LARGE})
-    void syncSkipsAChangingFileAndWaitsForOtherFiles(int sizeBytes) throws IOException {
+    void syncSkipsAConstantlyChangingFileButWaitsForOtherFiles(int sizeBytes) throws IOException {
         start(sizeBytes);
         writeDuringReads();
         Files.writeString(solo.folder.resolve("page"), "new");
@@ -158,7 +158,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void syncOfADirectoryDoesNotReportFilesThatChangeElsewhere() throws IOException {
+    void syncOfOneDirectoryDoesNotReportUnstableFilesInOtherDirectories() throws IOException {
         start(LARGE);
         writeDuringReads();
         RelativePath directory = IMAGE.parent();
@@ -171,7 +171,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void changingFileIsReadAboutTwiceAMinute() throws IOException {
+    void constantlyChangingFileIsReadOnlyAboutTwiceAMinute() throws IOException {
         start(LARGE);
         writeDuringReads();
         awaitListed();
@@ -190,7 +190,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void fileIsCommittedSoonAfterTheLastWrite() throws IOException {
+    void unstableFileIsCommittedSoonAfterItStopsChanging() throws IOException {
         start(LARGE);
         writeDuringReads();
         awaitListed();
@@ -215,7 +215,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void deletionOfAChangingFileIsNotDelayed() throws IOException {
+    void deletionOfAConstantlyChangingFileIsNotDelayed() throws IOException {
         start(LARGE);
         writeDuringReads();
         awaitListed();

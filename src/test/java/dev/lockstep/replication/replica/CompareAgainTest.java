@@ -26,7 +26,7 @@ final class CompareAgainTest {
     private Path home;
 
     @Test
-    void duplicateOfAnIndexedFileIsProposedAsANewFile() throws Exception {
+    void repairProposesALocalDuplicateThatIsMissingFromTheCatalog() throws Exception {
         SoloFolder solo = new SoloFolder(home);
         Files.writeString(solo.folder.resolve("first"), "text");
         solo.start();

@@ -66,7 +66,7 @@ final class DeletedDirectoryTest {
     }
 
     @Test
-    void largeDirectoryIsRemovedByASingleRename() throws IOException {
+    void remotelyDeletedDirectoryIsMovedOutOfTheFolderInASingleRename() throws IOException {
         afterRename = () -> assertThat(directory).doesNotExist();
         peerDeletesAll();
         solo.awaitSettled();
@@ -106,7 +106,7 @@ final class DeletedDirectoryTest {
     }
 
     @Test
-    void fileOpenForWritingDelaysTheDirectoryDeletion() throws IOException {
+    void directoryIsNotRemovedWhileOneOfItsFilesIsOpenForWriting() throws IOException {
         try (var _ = FileChannel.open(directory.resolve("f7"), StandardOpenOption.WRITE)) {
             peerDeletesAll();
             solo.until(() -> solo.files().size() == 2);

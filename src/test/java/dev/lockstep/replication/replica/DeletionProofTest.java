@@ -107,7 +107,7 @@ class DeletionProofTest {
     /// The scan does not visit the files in a missing directory one by one. They still have to be included in the
     /// number of missing files.
     @Test
-    void filesInMissingDirectoriesCountTowardsHaltingDeletions() throws Exception {
+    void deletionsHaltIfMostFilesAreMissingBecauseTheirDirectoriesAreGone() throws Exception {
         makeFiles("a", 100);
         makeFiles("b", 100);
         makeFiles("c", 40);
@@ -134,7 +134,7 @@ class DeletionProofTest {
     /// An API request scans the requested path immediately, so the request can find the directory missing before
     /// the first scan does.
     @Test
-    void apiRequestAtStartupDoesNotBypassTheDeletionHalt() throws Exception {
+    void massDeletionIsHaltedEvenIfAnApiRequestFindsTheFilesMissingFirst() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -151,7 +151,7 @@ class DeletionProofTest {
     /// This simulates a restore from a backup that has created the directories but only a few of the files.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void deletionsHaltAtStartupEvenIfTheDirectoriesWereRecreated(boolean isOnPurpose) throws Exception {
+    void deletionsHaltIfMostFilesAreMissingFromRecreatedDirectoriesAtStartup(boolean isOnPurpose) throws Exception {
         solo.start();
         solo.peerMakesDirectory("d");
         solo.peerMakesDirectory("d/in");
@@ -201,7 +201,7 @@ class DeletionProofTest {
     /// A node without inotify watches scans every ten seconds. Such a scan finds the missing files again before
     /// their deletions are committed.
     @Test
-    void rescanDoesNotHaltConfirmedDeletionsAgain() throws Exception {
+    void deletionsThatTheUserHasConfirmedAreNotHaltedAgainByTheNextScan() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -216,7 +216,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsBelowTheThresholdAreNotHalted() throws Exception {
+    void deletionsAreNotHaltedIfTooFewFilesAreMissingToSuggestDataLoss() throws Exception {
         makeFiles("many", 250);
         solo.start();
         removeFiles("many", 120);
@@ -230,7 +230,7 @@ class DeletionProofTest {
     /// This simulates a scan that runs while a directory is being renamed, and finds neither the old nor the new
     /// name. The test requests no further scan, so the node has to scan again by itself.
     @Test
-    void deletionHaltEndsIfFilesWereMissingOnlyBriefly() throws Exception {
+    void nodeRescansAndResumesDeletionsByItselfIfFilesWereOnlyBrieflyMissing() throws Exception {
         makeFiles("d", 200);
         solo.start();
         Path aside = Files.move(solo.folder.resolve("d"), home.resolve("aside"));
@@ -242,7 +242,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionHaltEndsWhenTheMissingFilesReturn() throws Exception {
+    void deletionsAreNoLongerHaltedOnceTheMissingFilesReturn() throws Exception {
         makeFiles("d", 200);
         solo.start();
         Path aside = Files.move(solo.folder.resolve("d"), home.resolve("aside"));
@@ -254,7 +254,7 @@ class DeletionProofTest {
     /// The inotify queue may overflow while an administrator is restoring lost files. The node must not conclude
     /// that it merely missed the deletion events of the files that are still missing.
     @Test
-    void eventOverflowDoesNotEndADeletionHalt() throws Exception {
+    void deletionsStayHaltedAfterTheInotifyQueueOverflows() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -271,7 +271,7 @@ class DeletionProofTest {
     /// The test simulates an inotify overflow as soon as the scan finds the first file missing. There are many
     /// files, so the scan is still running then.
     @Test
-    void deletionsDetectedJustBeforeAnEventOverflowAreNotHalted() throws Exception {
+    void deletionsDetectedJustBeforeTheInotifyQueueOverflowsAreNotHalted() throws Exception {
         makeFiles("d", 1000);
         onceMissed("d/f0", () -> solo.replica().hint(new Hint.EverythingDirty("overflow")));
         solo.start();
@@ -284,7 +284,7 @@ class DeletionProofTest {
     /// The files were deleted while the node was stopped. An inotify overflow during the first scan therefore
     /// does not prove that a user deleted them on purpose.
     @Test
-    void eventOverflowDuringTheFirstScanDoesNotPreventAHalt() throws Exception {
+    void massDeletionFoundAtStartupIsHaltedEvenIfTheInotifyQueueOverflows() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -371,7 +371,7 @@ class DeletionProofTest {
 
     /// This simulates a large directory that is being deleted while the folder is scanned.
     @Test
-    void lateInotifyEventsEndADeletionHalt() throws Exception {
+    void haltedDeletionsAreResumedWhenLateInotifyEventsConfirmThem() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -382,7 +382,7 @@ class DeletionProofTest {
 
     /// This happens, for example, if a directory with 100,000 files is deleted during a periodic scan.
     @Test
-    void deletionsDetectedDuringAnEventOverflowAreNotHalted() throws Exception {
+    void massDeletionIsNotHaltedIfTheInotifyQueueOverflowsDuringTheScan() throws Exception {
         makeFiles("d", 200);
         // The scan reaches `d/f6` late. By then it has already noticed more than 100 of the 150 deletions.
         loseEventsOnceMissed("d/f6");
@@ -394,7 +394,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void eventOverflowInAWatchedFolderDoesNotHaltDeletions() throws Exception {
+    void massDeletionIsNotHaltedIfItsEventsWereLostInAnInotifyOverflow() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -410,7 +410,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void massDeletionWhileTheFolderIsUnwatchedIsHalted() throws Exception {
+    void massDeletionIsHaltedIfInotifyWasNotWatchingTheFolder() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -421,7 +421,7 @@ class DeletionProofTest {
 
     /// While deletions are halted, no deletion is proposed, even if inotify has reported it.
     @Test
-    void deletionHaltAlsoBlocksDeletionsReportedByInotify() throws Exception {
+    void whileDeletionsAreHaltedEvenADeletionReportedByInotifyIsNotCommitted() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -436,7 +436,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsHaltWhileTheFolderMarkerIsMissing() throws Exception {
+    void deletionsHaltWhileTheMarkerFileIsMissingFromTheFolder() throws Exception {
         makeFiles("d", 5);
         solo.start();
         Path marker = solo.folder.resolve(".lockstep");
@@ -451,7 +451,7 @@ class DeletionProofTest {
     /// While deletions are halted, the overwritten file stays in the catalog. The rename that reuses its name
     /// therefore has to wait too.
     @Test
-    void replacingAFileDuringADeletionHaltCausesNoConflict() throws Exception {
+    void replacingAFileWhileDeletionsAreHaltedCausesNoConflict() throws Exception {
         makeFiles("d", 5);
         solo.start();
         Path marker = solo.folder.resolve(".lockstep");
@@ -508,7 +508,7 @@ class DeletionProofTest {
     /// The marker file `.lockstep` disappears after the scan has found a file missing, but before the deletion is
     /// proposed.
     @Test
-    void folderMarkerIsCheckedAgainBeforeADeletionIsProposed() throws Exception {
+    void deletionIsNotProposedIfTheFoldersMarkerFileDisappearsAfterTheScan() throws Exception {
         makeFiles("d", 5);
         Path marker = solo.folder.resolve(".lockstep");
         Path aside = home.resolve("marker");

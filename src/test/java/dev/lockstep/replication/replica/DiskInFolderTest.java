@@ -86,7 +86,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void syncWaitsForDeletionsOutsideTheUnmountedDisk() throws Exception {
+    void syncStillCommitsDeletionsOnTheMainDiskWhileASecondDiskIsUnmounted() throws Exception {
         disk.unmount();
         awaitHalt(NOT_MOUNTED);
         for (int round = 0; round < 20; round++) {
@@ -109,7 +109,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void filesAreNotDeletedWhileADifferentDiskIsMounted() throws Exception {
+    void mountingADifferentDiskDoesNotDeleteTheFilesOfTheOriginalDisk() throws Exception {
         disk.unmount();
         disk.mount(2);
         Files.writeString(media.resolve("new"), "on the other disk");
@@ -141,7 +141,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void nodeWritesNothingIntoAnUnmountedMountPoint() throws Exception {
+    void nodeWritesNothingIntoAMountPointWhileItsDiskIsUnmounted() throws Exception {
         disk.unmount();
         awaitHalt(NOT_MOUNTED);
         solo.peerCreates("media/deep/new", "from elsewhere");
@@ -157,7 +157,7 @@ class DiskInFolderTest {
 
     /// Files cannot be renamed across disks, so the node stages them on the mounted disk itself.
     @Test
-    void remoteChangesAreWrittenToTheMountedDisk() throws Exception {
+    void remoteChangesAreWrittenToADiskMountedInsideTheFolder() throws Exception {
         solo.peerCreates("media/deep/new", "from elsewhere");
         solo.peerEdits("media/a", "edited elsewhere");
         solo.peerDeletes("media/b");
@@ -176,7 +176,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void remoteMovesBetweenTwoDisksAreApplied() throws Exception {
+    void remoteRenameIsAppliedEvenIfItMovesAFileBetweenTwoLocalDisks() throws Exception {
         solo.peerMoves("media/a", "a");
         solo.peerMoves("other", "media/other");
         solo.peerMoves("media/deep", "deep");
@@ -229,7 +229,7 @@ class DiskInFolderTest {
 
     /// This simulates a process that was killed after it had moved the old file to the disk's staging directory.
     @Test
-    void restartRecoversAnEditFromAMountedDisksStagingDirectory() throws Exception {
+    void editLeftInTheStagingDirectoryOfASecondDiskIsRecoveredAtRestart() throws Exception {
         solo.stop();
         Path hidden = Files.createDirectories(media.resolve(".lockstep"));
         StagedName name = StagedName.gone(
@@ -246,7 +246,7 @@ class DiskInFolderTest {
 
     /// An administrator has removed the disk on purpose.
     @Test
-    void filesOfARemovedDiskAreDeletedAfterDeletionsAreResumed() throws Exception {
+    void filesOfAnUnmountedDiskAreDeletedOnceTheUserConfirmsTheDeletions() throws Exception {
         disk.unmount();
         awaitHalt(NOT_MOUNTED);
         solo.replica().repairs().resumeDeletions();
@@ -258,7 +258,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void filesCopiedFromARemovedDiskKeepTheirIds() throws Exception {
+    void filesKeepTheirIdsIfTheirDiskIsReplacedByADirectoryOfCopies() throws Exception {
         EntryId before = solo.entry("media/a").id();
         long revision = solo.entry("media/a").revision().logIndex();
         disk.unmount();

@@ -13,7 +13,7 @@ final class EchoTest {
     private Path home;
 
     @Test
-    void filesReceivedFromOtherNodesAreNotProposedAgain() throws Exception {
+    void filesReceivedFromOtherNodesAreNotProposedAsLocalChanges() throws Exception {
         SoloFolder solo = new SoloFolder(home);
         try {
             solo.start();

@@ -83,7 +83,7 @@ final class FolderCatchUpTest {
     }
 
     @Test
-    void fileThatIsStillBeingFetchedDelaysCatchUp() {
+    void nodeHasNotCaughtUpWhileAFileIsStillBeingDownloaded() {
         peerCreatesLargeFile();
         startIndex = OptionalLong.of(solo.logIndex());
 
@@ -91,7 +91,7 @@ final class FolderCatchUpTest {
     }
 
     @Test
-    void commitsAfterStartupDoNotDelayCatchUp() {
+    void catchingUpDoesNotWaitForFilesCommittedAfterTheNodeStarted() {
         solo.peerCreates("page", "old");
         assertThat(isDone()).as("before the leader has answered").isFalse();
         startIndex = OptionalLong.of(solo.logIndex());
@@ -101,7 +101,7 @@ final class FolderCatchUpTest {
     }
 
     @Test
-    void fileThatCannotBeWrittenDoesNotDelayCatchUp() {
+    void catchingUpDoesNotWaitForAFileThatCannotBeWritten() {
         faults.set("renameOut", Errno.NO_SPACE);
         solo.peerCreates("page", "old");
         startIndex = OptionalLong.of(solo.logIndex());
@@ -111,7 +111,7 @@ final class FolderCatchUpTest {
     }
 
     @Test
-    void installingASnapshotRestartsCatchUp() {
+    void nodeHasToCatchUpAgainAfterInstallingARaftSnapshot() {
         startIndex = OptionalLong.of(solo.logIndex());
         assertThat(isDone()).isTrue();
 

@@ -48,7 +48,7 @@ final class FreshWritesTest {
     }
 
     @Test
-    void emptyFileBetweenTruncationAndRewriteIsNotProposed() throws Exception {
+    void fileThatIsTruncatedAndRewrittenIsNotProposedWhileItIsEmpty() throws Exception {
         solo.stop();
         int before = solo.proposals();
         isToEmpty.set(true);

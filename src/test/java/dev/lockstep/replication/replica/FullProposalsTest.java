@@ -109,7 +109,7 @@ final class FullProposalsTest {
     }
 
     @Test
-    void changesTooLargeForOneLogEntryAreProposedSeparately() {
+    void changesThatDoNotFitIntoOneLogEntryTogetherAreProposedSeparately() {
         CompletableFuture<Void> mayCommit = solo.holdProposals();
         List<CompletableFuture<Optional<Outcome>>> made =
                 IntStream.range(0, 12).mapToObj(number -> make("d" + number, 4)).toList();
@@ -120,7 +120,7 @@ final class FullProposalsTest {
 
     /// The proposal is large because each deletion contains the names of all directories above the deleted file.
     @Test
-    void deepDirectoriesWithLongNamesAreDeleted() throws IOException {
+    void deletionOfManyFilesWithVeryLongPathsIsCommitted() throws IOException {
         List<String> names =
                 IntStream.range(0, 15).mapToObj("%0250d"::formatted).toList();
         Path directory = Files.createDirectories(solo.folder.resolve(String.join("/", names)));

@@ -118,7 +118,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void localRewriteCausesNoConflictOnceTheFileWasClosed() throws Exception {
+    void reopeningAndRewritingAFileAfterARemoteAppendCausesNoConflict() throws Exception {
         try (FileChannel _ = open()) {
             peerAppends("ann\nbob\n");
         }
@@ -130,7 +130,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void replacingAFileWithALongerFileIsNotAnAppend() throws Exception {
+    void replacingAFileWithALongerFileIsNotTreatedAsAnAppend() throws Exception {
         Revision first = solo.entry("list").revision();
         Files.writeString(file, "bob\n", StandardOpenOption.APPEND);
         solo.awaitSettled();

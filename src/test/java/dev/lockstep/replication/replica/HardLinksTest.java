@@ -46,7 +46,7 @@ final class HardLinksTest {
     }
 
     @Test
-    void remoteChmodAffectsOnlyOneHardLink() throws Exception {
+    void remoteChmodOfOneHardLinkDoesNotAffectTheOtherLink() throws Exception {
         long before = solo.logIndex();
         solo.peerCommits(new Change.SetAttributes(
                 solo.entry("a").id(), OptionalInt.of(0755), OptionalLong.empty(), Optional.empty(), Optional.empty()));
@@ -62,7 +62,7 @@ final class HardLinksTest {
     }
 
     @Test
-    void remoteMtimeChangeAffectsOnlyOneHardLink() throws Exception {
+    void remoteMtimeChangeOfOneHardLinkDoesNotAffectTheOtherLink() throws Exception {
         long before = solo.logIndex();
         FileTime time = Files.getLastModifiedTime(other);
         FileTime then = FileTime.from(1_234_567_890_123_456_789L, TimeUnit.NANOSECONDS);
@@ -79,7 +79,7 @@ final class HardLinksTest {
     }
 
     @Test
-    void remoteEditOfOneHardLinkKeepsTheOtherLinkIndexed() throws Exception {
+    void otherHardLinkStaysInTheFolderIndexWhenOneLinkIsEditedRemotely() throws Exception {
         long before = solo.logIndex();
         solo.peerEdits("a", "new");
         solo.until(() -> isKnownAsItIs("b"));
@@ -90,7 +90,7 @@ final class HardLinksTest {
     }
 
     @Test
-    void remoteDeletionOfOneHardLinkKeepsTheOtherLinkIndexed() throws Exception {
+    void otherHardLinkStaysInTheFolderIndexWhenOneLinkIsDeletedRemotely() throws Exception {
         solo.peerDeletes("a");
         solo.until(() -> !Files.exists(one) && isKnownAsItIs("b"));
         solo.awaitSettled();

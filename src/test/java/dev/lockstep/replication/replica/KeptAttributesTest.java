@@ -51,7 +51,7 @@ final class KeptAttributesTest {
     }
 
     @Test
-    void remoteEditKeepsUserExtendedAttributes() throws Exception {
+    void extendedAttributesInTheUserNamespaceSurviveARemoteEdit() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         set("f", TAG, "invoice");
         set("f", "user.empty", "");
@@ -74,7 +74,7 @@ final class KeptAttributesTest {
     }
 
     @Test
-    void newFileInheritsOnlyTheSelinuxLabelFromItsDirectory() throws Exception {
+    void receivedFileInheritsItsDirectorysSelinuxLabelButNoOtherExtendedAttribute() throws Exception {
         Files.createDirectory(solo.folder.resolve("web"));
         label("web");
         set("web", TAG, "invoice");

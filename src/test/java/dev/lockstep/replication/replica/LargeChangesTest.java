@@ -60,7 +60,7 @@ final class LargeChangesTest {
     /// The files are rewritten with the same bytes, so the node reads them again but has nothing to propose.
     /// These bytes must not count towards the memory limit for proposals.
     @Test
-    void rereadingUnchangedFilesDoesNotBlockApiChanges() throws Exception {
+    void rereadingManyUnchangedFilesDoesNotBlockWritesThroughTheApi() throws Exception {
         for (int i = 0; i < 300; i++) {
             Files.writeString(solo.folder.resolve("f" + i), i + "x".repeat(20_000));
         }
@@ -88,7 +88,7 @@ final class LargeChangesTest {
     }
 
     @Test
-    void deepTreeIsDeleted() throws Exception {
+    void deletionOfADeeplyNestedDirectoryTreeIsCommitted() throws Exception {
         Path deep = solo.folder.resolve("0/1/2/3/4/5/6/7/8/9/10/11/12");
         Files.createDirectories(deep);
         Files.writeString(deep.resolve("f"), "deep down");
@@ -116,7 +116,7 @@ final class LargeChangesTest {
     /// If the deletion did not wait, the cluster would refuse it because of the new file, and the directory would
     /// reappear.
     @Test
-    void directoryDeletionWaitsUntilNewFilesInsideAreCommitted() throws Exception {
+    void directoryDeletedWhileANewFileInItIsBeingCommittedDoesNotReappear() throws Exception {
         Files.createDirectory(solo.folder.resolve("x"));
         solo.start();
         CompletableFuture<Void> mayCommit = solo.holdProposals();
@@ -132,7 +132,7 @@ final class LargeChangesTest {
     }
 
     @Test
-    void entriesMovedOutOfADeletedDirectoryKeepTheirIdentity() throws Exception {
+    void entriesKeepTheirIdsIfTheyAreMovedOutBeforeTheirDirectoryIsDeleted() throws Exception {
         make("from", 2500);
         Files.createDirectory(solo.folder.resolve("to"));
         solo.start();
@@ -150,7 +150,7 @@ final class LargeChangesTest {
     /// The old directory has to be emptied first. The rename that replaces it is proposed only after all those
     /// deletions.
     @Test
-    void directoryCanReplaceALargeDirectoryWithoutConflicts() throws Exception {
+    void replacingALargeDirectoryWithAnotherDirectoryCausesNoConflict() throws Exception {
         make("build", 150);
         make("build.new", 3);
         // Without these entries, more than half of all entries would be missing, and deletions would halt.
@@ -169,7 +169,7 @@ final class LargeChangesTest {
 
     /// The status has to explain why the deleted directory still exists.
     @Test
-    void deletedDirectoryThatContainsASocketIsKeptAndReported() throws Exception {
+    void remotelyDeletedDirectoryIsKeptAndReportedIfItContainsASocket() throws Exception {
         make("run", 1);
         solo.start();
         solo.awaitSettled();

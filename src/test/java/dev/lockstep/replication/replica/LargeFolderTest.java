@@ -59,7 +59,7 @@ final class LargeFolderTest {
     // --- from the catalog to the folder ---
 
     @Test
-    void newNodeFetchesEachFileOnceAndInBatches() throws Exception {
+    void newNodeFetchesFilesInBatchesAndFetchesNoFileTwice() throws Exception {
         solo.start();
         peer.installSnapshot(paths);
 
@@ -83,7 +83,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void newNodeWithIdenticalFilesFetchesAndProposesNothing() throws Exception {
+    void newNodeThatAlreadyHasAllFilesNeitherDownloadsNorProposesAnything() throws Exception {
         write(paths);
         solo.launchBehind();
         solo.turn();
@@ -139,7 +139,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void unwritableFilesDoNotBlockOtherFilesOrTheSyncCommand() throws Exception {
+    void unwritableFilesBlockNeitherOtherFilesNorTheSyncCommand() throws Exception {
         solo.peerMakesDirectory("open");
         solo.start();
         faults.set("mkdir", Errno.NO_SPACE);
@@ -155,7 +155,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void completionMarkerWaitsForEarlierFilesInItsDirectory() throws Exception {
+    void fileNamedDoneIsWrittenOnlyAfterTheEarlierFilesInItsDirectory() throws Exception {
         solo.start();
         peer.withheld.add(paths.getFirst());
         paths.forEach(peer::commit);
@@ -218,7 +218,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void changesInOneLargeDirectoryAreFound() throws Exception {
+    void scanFindsAddedEditedAndDeletedFilesInALargeDirectory() throws Exception {
         List<String> flat = PeerFiles.paths("flat", FILES, FILES);
         write(flat);
         solo.start();
@@ -235,7 +235,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void syncWaitsForAllDeletions() throws Exception {
+    void syncWaitsUntilAllLocalDeletionsAreCommitted() throws Exception {
         write(paths);
         solo.start();
         for (String path : paths) {
@@ -249,7 +249,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void allMissingFilesAreCountedAndRestored() throws Exception {
+    void allFilesOfALargeMissingDirectoryAreReportedAndCanBeRestored() throws Exception {
         solo.start();
         peer.installSnapshot(paths);
         solo.awaitSettled();
@@ -299,7 +299,7 @@ final class LargeFolderTest {
     // --- renames of directories ---
 
     @Test
-    void renamingADirectoryDoesNotScanItsContents() throws Exception {
+    void contentsOfARenamedDirectoryAreNotScannedAgain() throws Exception {
         write(paths);
         solo.start();
         solo.pass(Duration.ofSeconds(1));
@@ -342,7 +342,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void fileMovedOutOfAnIgnoredPathIsReplicated() throws Exception {
+    void fileIsReplicatedOnceItNoLongerMatchesAnIgnoreRuleAfterARename() throws Exception {
         Files.writeString(solo.folder.resolve(".lockstepignore"), "/uploads/000/cache\n");
         write(List.of("uploads/000/kept", "uploads/000/cache"));
         solo.start();
@@ -357,7 +357,7 @@ final class LargeFolderTest {
     // --- requests ---
 
     @Test
-    void cancelledSyncStartsNoScan() throws Exception {
+    void cancelledSyncDoesNotStartAScan() throws Exception {
         write(paths);
         solo.start();
         solo.pass(Duration.ofSeconds(1));

@@ -46,7 +46,7 @@ final class LateOutcomeTest {
     }
 
     @Test
-    void editCommittedAfterACleanRestartCausesNoConflict() throws Exception {
+    void editProposedBeforeACleanRestartAndCommittedAfterItCausesNoConflict() throws Exception {
         int before = solo.allProposals();
         solo.launch();
         awaitProposal(before);
@@ -56,7 +56,7 @@ final class LateOutcomeTest {
     }
 
     @Test
-    void editCommittedAfterACrashCausesNoConflict() throws Exception {
+    void editProposedBeforeACrashAndCommittedAfterItCausesNoConflict() throws Exception {
         int before = solo.allProposals();
         solo.launchAfterKill();
         solo.replica().caughtUp();
@@ -69,7 +69,7 @@ final class LateOutcomeTest {
     /// The catalog stores only a limited number of outcomes. Here the first proposal after the restart evicts the
     /// outcome of the edit, so the node never sees that outcome.
     @Test
-    void editWhoseCommitArrivesInARaftSnapshotCausesNoConflict() throws Exception {
+    void localEditCausesNoConflictIfItsCommitArrivesInARaftSnapshot() throws Exception {
         int before = solo.allProposals();
         solo.launch();
         awaitProposal(before);

@@ -46,7 +46,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void firstCommittedLockFileWinsWithoutAConflictCopy() throws Exception {
+    void lockFileThatIsCommittedFirstWinsAndNoConflictCopyIsCreated() throws Exception {
         openAtTheSameTime();
         solo.awaitSettled();
         assertThat(solo.files()).isEqualTo(Map.of(LOCK, "theirs"));
@@ -97,7 +97,7 @@ final class LockFilesTest {
     /// The cluster rejects this node's lock file while the node is down. After the restart, only the folder index
     /// shows that the proposal was sent.
     @Test
-    void rejectedLockFileIsReplacedEvenAfterARestart() throws Exception {
+    void rejectedLocalLockFileIsReplacedByTheRemoteOneEvenAfterARestart() throws Exception {
         CompletableFuture<Void> held = openButHold();
         solo.peerCreates(LOCK, "theirs");
         solo.stop();
@@ -111,7 +111,7 @@ final class LockFilesTest {
 
     /// CVS backup files have names that resemble lock files, but they contain a user's work.
     @Test
-    void fileThatOnlyResemblesALockFileBecomesAConflictCopy() throws Exception {
+    void conflictCopyIsCreatedForAFileWhoseNameMerelyResemblesALockFile() throws Exception {
         CompletableFuture<Void> held = solo.holdProposals();
         int before = solo.proposals();
         Files.writeString(solo.folder.resolve(".#notes.txt.1.4"), "ours");
@@ -178,7 +178,7 @@ final class LockFilesTest {
                 "storage/framework/views/.gitignore",
                 "__pycache__/notes.txt"
             })
-    void ordinaryFileWithAGeneratedLookingNameGetsAConflictCopy(String path) throws Exception {
+    void conflictCopyIsCreatedForAFileWhoseNameMerelyResemblesAGeneratedFile(String path) throws Exception {
         Files.createDirectories(solo.folder.resolve(path).getParent());
         solo.awaitSettled();
         saveAtTheSameTime(path, () -> Files.writeString(solo.folder.resolve(path), "ours"));
@@ -187,7 +187,7 @@ final class LockFilesTest {
 
     /// A swap file may contain the only copy of unsaved text.
     @Test
-    void discardedVimSwapFileAppearsInHistoryAndJournal() throws Exception {
+    void vimSwapFileThatLosesAConflictIsRecordedInHistoryAndJournal() throws Exception {
         RelativePath path = RelativePath.of(".notes.txt.swp");
         saveAtTheSameTime(".notes.txt.swp", () -> Files.writeString(solo.folder.resolve(".notes.txt.swp"), "ours"));
 

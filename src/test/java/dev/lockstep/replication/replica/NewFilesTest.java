@@ -77,7 +77,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void fileThatStaysOpenIsProposedWhenWritesPause() throws Exception {
+    void fileThatStaysOpenIsProposedWhenTheProgramPausesWriting() throws Exception {
         create();
         append("one ");
         await("one ");
@@ -86,7 +86,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void continuouslyWrittenFileIsProposedAfterTheMaximumDelay() throws Exception {
+    void continuouslyWrittenFileIsProposedAfterTheMaximumDebounceDelay() throws Exception {
         create();
         StringBuilder written = new StringBuilder();
         for (long passed = 0; passed < DirtyPaths.UNFINISHED_LONGEST_NANOS; passed += PAUSE_NANOS) {
@@ -111,7 +111,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void syncWithAScanDoesNotWaitForFilesToBeClosed() throws Exception {
+    void syncThatScansTheFolderDoesNotWaitForOpenFilesToBeClosed() throws Exception {
         create();
         append("one ");
         CompletableFuture<Void> passed = solo.replica().barrier(true);

@@ -59,19 +59,19 @@ class NoRenameFlagsTest {
     }
 
     @Test
-    void remoteChangesAreAppliedUsingHardLinks() throws Exception {
+    void remoteChangesAreAppliedWithHardLinksIfRenameFlagsAreUnsupported() throws Exception {
         changesOfOthersArePlaced();
         assertThat(faults.met()).isPositive();
     }
 
     @Test
-    void remoteChangesAreAppliedIfHardLinksAreNotPermitted() throws Exception {
+    void remoteChangesAreAppliedEvenIfRenameFlagsAndHardLinksAreUnavailable() throws Exception {
         faults.set("link", Errno.PERMISSION);
         changesOfOthersArePlaced();
     }
 
     @Test
-    void twoFilesCanSwapNames() throws Exception {
+    void twoFilesCanSwapNamesEvenIfRenameExchangeIsUnsupported() throws Exception {
         solo.peerMoves("moved", "third");
         solo.peerMoves("edited", "moved");
         solo.peerMoves("third", "edited");
@@ -81,7 +81,7 @@ class NoRenameFlagsTest {
 
     /// The program saves its file after the old file was moved away, and before the new file has taken the name.
     @Test
-    void fileSavedDuringANonAtomicReplacementIsKept() throws Exception {
+    void localEditIsKeptIfSavedWhileTheNodeReplacesTheFileNonAtomically() throws Exception {
         Path edited = solo.folder.resolve("edited");
         AtomicBoolean isSaved = new AtomicBoolean();
         faults.beforeLink = () -> {
@@ -98,7 +98,7 @@ class NoRenameFlagsTest {
 
     /// The node was killed after it had moved the old file away, and before it had placed the new file.
     @Test
-    void crashDuringANonAtomicReplacementDeletesNothing() throws Exception {
+    void fileSurvivesACrashWhileTheNodeReplacesItNonAtomically() throws Exception {
         Entry before = solo.entry("edited");
         solo.stop();
         StagedName name = StagedName.place(

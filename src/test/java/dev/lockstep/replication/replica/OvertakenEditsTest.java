@@ -45,7 +45,7 @@ final class OvertakenEditsTest {
     }
 
     @Test
-    void delayedLocalEditIdenticalToARemoteEditCausesNoConflict() throws Exception {
+    void delayedLocalEditCausesNoConflictIfARemoteEditWroteTheSameContent() throws Exception {
         edit("release 2");
         assertThat(solo.files()).containsOnlyKeys("page").containsValue("release 3");
     }

@@ -85,12 +85,12 @@ final class OwnersTest {
     }
 
     @Test
-    void locallyUnknownOwnerIsKeptInTheCatalog() throws Exception {
+    void ownerWhoDoesNotExistLocallyIsKeptInTheCatalog() throws Exception {
         assertWhatCannotBeSetIsKept(STRANGER, "does not exist here");
     }
 
     @Test
-    void deniedChownDoesNotChangeTheReplicatedOwner() throws Exception {
+    void ownerIsKeptInTheCatalogIfTheNodeLacksPermissionToChown() throws Exception {
         OrdinaryUser.own(home);
         OrdinaryUser.run(() -> {
             assertWhatCannotBeSetIsKept(WEB, "is not set here");
@@ -114,7 +114,7 @@ final class OwnersTest {
     }
 
     @Test
-    void fileKeepsItsOwnerIfARemoteEditNamesAnUnknownUser() throws Exception {
+    void fileKeepsItsLocalOwnerIfARemoteEditSetsAnUnknownOwner() throws Exception {
         assumeMayChown();
         solo.start();
         peerMakes("f", SoloFolder.file("one"), WEB, "one");
@@ -150,7 +150,7 @@ final class OwnersTest {
     }
 
     @Test
-    void statusWarnsIfAPrivateRootFileBecomesReadableByAnotherUser() throws Exception {
+    void statusWarnsIfAFilePrivateToRootBecomesReadableByAnotherUser() throws Exception {
         assumeMayChown();
         give("", WEB);
         solo.start();
@@ -187,7 +187,7 @@ final class OwnersTest {
     /// The owner's numeric id has no user name on the other node, but belongs to `www-data` on this node. The
     /// same id therefore means different users on the two nodes.
     @Test
-    void numericOwnerIsNotSetIfALocalUserHasThatId() throws Exception {
+    void remoteOwnersUidIsNotAppliedIfItBelongsToADifferentUserLocally() throws Exception {
         assumeMayChown();
         int web = (int) Files.getAttribute(give("", WEB), "unix:uid");
         give("", "root");
@@ -209,7 +209,7 @@ final class OwnersTest {
     /// Older releases did not replicate numeric owners. After an upgrade, the node must not propose an owner
     /// change for every existing file.
     @Test
-    void inheritedNumericOwnerIsProposedOnlyAfterAnExplicitChown() throws Exception {
+    void uidInheritedFromTheDirectoryIsNotProposedButAnExplicitChownIs() throws Exception {
         assumeMayChown();
         give("", NAMELESS);
         solo.start();
@@ -283,7 +283,7 @@ final class OwnersTest {
     // --- access control lists ---
 
     @Test
-    void remoteAclsAreAppliedExactlyAndNotProposedAgain() throws Exception {
+    void remoteAclsAreAppliedUnchangedAndAreNotProposedAsLocalChanges() throws Exception {
         assumeLists();
         solo.start();
         allow("", 0755, "d:u::rwx,d:g::rwx,d:u:1:rwx,d:m::rwx,d:o::rx");

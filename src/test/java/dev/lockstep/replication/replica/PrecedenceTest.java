@@ -68,7 +68,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void joinWithTheirsOptionBacksUpAndRevertsLocalFiles() throws Exception {
+    void joiningWithTheTheirsOptionRevertsLocalFilesAndKeepsBackups() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.THEIRS);
 
         node.startWithLog();
@@ -83,7 +83,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void joinWithOursOptionCommitsLocalFilesAsNewRevisions() throws Exception {
+    void joiningWithTheOursOptionCommitsLocalFilesAsNewRevisions() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.OURS);
         EntryId page = node.entry("site/page").id();
 
@@ -97,7 +97,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void overwritingAFileThatNoServerHasCausesNoConflict() throws Exception {
+    void overwritingAFileCausesNoConflictIfAllServersHaveLostItsContent() throws Exception {
         SoloFolder node = new SoloFolder(home);
         node.start();
         Entry edited = node.peerCreates("edited", "first");
@@ -121,7 +121,7 @@ final class PrecedenceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void readerNodeRevertsAllLocalChangesAndKeepsCopies(int seed) throws Exception {
+    void readerNodeRevertsAllLocalChangesAndKeepsCopiesOfTheChangedFiles(int seed) throws Exception {
         SoloFolder node = reader();
         Map<String, String> agreed = new TreeMap<>();
         for (String directory : List.of("a", "b", "a/c")) {
@@ -154,7 +154,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void unsentHistoryRecordsSurviveACrashAndAreSentOnce() throws Exception {
+    void unsentRecordsOfRevertedChangesSurviveACrashAndAreSentExactlyOnce() throws Exception {
         SoloFolder node = reader();
         var _ = node.holdAllProposals();
         int count = Proposal.CHANGES_MAX + 6;
@@ -182,7 +182,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void historyRecordCommittedJustBeforeACrashIsNotSentAgain() throws Exception {
+    void recordOfARevertedChangeIsNotResentIfCommittedJustBeforeACrash() throws Exception {
         SoloFolder node = reader();
         Files.writeString(node.folder.resolve("opens-the-session"), "first");
         node.awaitSettled();
@@ -206,7 +206,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void historyRecordsAreNotProposedWhileAMemberRunsAnOlderRelease() throws Exception {
+    void revertedChangesAreAddedToTheHistoryOnlyAfterAllMembersAreUpgraded() throws Exception {
         SoloFolder node = reader();
         node.hasOlderMember = true;
         Files.writeString(node.folder.resolve("upload"), "text");
@@ -222,7 +222,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void revertedAppendToALargeFileStoresOnlyTheAppendedBytes() throws Exception {
+    void onlyTheAppendedBytesAreBackedUpWhenAReaderNodeRevertsAnAppend() throws Exception {
         SoloFolder node = readerWithLog();
 
         for (String line : List.of("one", "two")) {
@@ -240,7 +240,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void revertedAppendsToAnOpenLogFileAreStoredInOneCopy() throws Exception {
+    void readerNodeKeepsASingleBackupForSeveralAppendsToAnOpenFile() throws Exception {
         SoloFolder node = readerWithLog();
 
         try (OutputStream log = Files.newOutputStream(node.folder.resolve("app.log"), StandardOpenOption.APPEND)) {
@@ -263,7 +263,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void revertedRewriteOfALargeFileIsStoredOnceInFull() throws Exception {
+    void readerNodeKeepsOneFullBackupWhenItRevertsALargeRewrittenFile() throws Exception {
         SoloFolder node = readerWithLog();
 
         Files.writeString(node.folder.resolve("app.log"), "new" + LARGE);

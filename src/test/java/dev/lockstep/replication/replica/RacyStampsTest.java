@@ -51,7 +51,7 @@ final class RacyStampsTest {
     }
 
     @Test
-    void editWithUnchangedStatDataIsDetectedThroughInotify() throws Exception {
+    void editThatLeavesStatDataUnchangedIsDetectedThroughInotify() throws Exception {
         editUnseenBy(() -> {
             hint();
             solo.until(() -> holds("one"));
@@ -61,7 +61,7 @@ final class RacyStampsTest {
     }
 
     @Test
-    void editWithUnchangedStatDataIsDetectedAfterRestart() throws Exception {
+    void editThatLeavesStatDataUnchangedIsDetectedAfterARestart() throws Exception {
         editUnseenBy(() -> {
             hint();
             solo.until(() -> holds("one"));

@@ -52,7 +52,7 @@ final class ReleaseOrderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"site.2", "./site.2/", "docs/../site.2", "FOLDER/site.2", "site.2/large"})
-    void symlinkWaitsForTheFilesInTheTargetDirectory(String target) throws Exception {
+    void symlinkIsSwitchedOnlyAfterTheFilesInItsNewTargetHaveArrived(String target) throws Exception {
         Files.createDirectory(solo.folder.resolve("docs"));
         Path link = Files.createSymbolicLink(solo.folder.resolve("site"), Path.of("site.1"));
         solo.start();
@@ -75,7 +75,7 @@ final class ReleaseOrderTest {
 
     /// The file is updated in an existing directory, as `rsync` would do.
     @Test
-    void symlinkWaitsForUpdatedTargetFilesExceptThoseOpenForWriting() throws Exception {
+    void symlinkWaitsUntilItsTargetFilesAreUpdatedUnlessTheyAreOpenForWriting() throws Exception {
         Path site = Files.createSymbolicLink(solo.folder.resolve("site"), Path.of("site.1"));
         solo.start();
         Entry page = solo.entry("site.2/f0");
@@ -103,7 +103,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void newSymlinkWaitsOnlyIfItsOwnTargetIsIncomplete() throws Exception {
+    void newSymlinkIsDelayedOnlyIfFilesInItsOwnTargetAreStillMissing() throws Exception {
         solo.start();
         lackLargeFile();
         Attributes attributes = new Attributes(0777, 1);
@@ -122,7 +122,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void directoriesSwapNamesOnlyWhenBothAreComplete() throws Exception {
+    void twoDirectoriesSwapNamesOnlyAfterAllTheirFilesHaveArrived() throws Exception {
         solo.start();
         lackLargeFile();
         solo.peerCommits(new Change.Move(List.of(
@@ -138,7 +138,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void symlinkReplacesADirectoryOnlyAfterItsTargetHasArrived() throws Exception {
+    void directoryIsReplacedByASymlinkOnlyAfterTheSymlinksTargetHasArrived() throws Exception {
         solo.start();
         lackLargeFile();
         solo.peerCommits(List.of(

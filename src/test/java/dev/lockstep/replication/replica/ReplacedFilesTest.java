@@ -79,7 +79,7 @@ final class ReplacedFilesTest {
     }
 
     @Test
-    void writingThroughAnotherHardLinkDoesNotChangeTheHistory() throws Exception {
+    void oldVersionInTheHistoryIsUnaffectedByWritesThroughAnotherHardLink() throws Exception {
         Path other = Files.createLink(home.resolve("other"), file);
         replaceByPeer("two");
         solo.awaitSettled();
@@ -90,7 +90,7 @@ final class ReplacedFilesTest {
 
     /// The program opens the file just as the node replaces it, and writes as soon as the open call returns.
     @Test
-    void dataWrittenWhileAFileIsBeingReplacedIsKept() throws Exception {
+    void dataThatAProgramWritesWhileTheNodeReplacesTheFileIsNotLost() throws Exception {
         solo.stop();
         ExecutorService programs = Executors.newSingleThreadExecutor();
         List<Future<?>> written = new ArrayList<>();
@@ -138,7 +138,7 @@ final class ReplacedFilesTest {
     /// Without a lease, each check for writers has to list the open files of all processes, which delays the
     /// control loop.
     @Test
-    void checksForWritersAreRateLimitedIfKernelLeasesAreUnavailable() throws Exception {
+    void searchingForWritingProcessesIsRateLimitedIfKernelLeasesAreUnavailable() throws Exception {
         solo.stop();
         List<Path> asked = new CopyOnWriteArrayList<>();
         solo.seen = root -> leasing(root, asked, false);

@@ -57,7 +57,7 @@ class ReturnedDirectoryTest {
     }
 
     @Test
-    void directoryMovedBackIsKeptWithItsFiles() throws Exception {
+    void directoryMovedOutOfTheFolderAndBackIsKeptWithItsFiles() throws Exception {
         held.complete(null);
         solo.awaitSettled();
         assertThat(solo.files()).containsOnlyKeys("d/f", "other");

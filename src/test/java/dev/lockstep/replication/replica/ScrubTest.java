@@ -117,7 +117,7 @@ class ScrubTest {
     /// Without an intact copy the file stays corrupt, but a later change of its mode must not turn the corruption
     /// into an edit.
     @Test
-    void corruptionIsNotProposedAsAnEditAfterAChmod() throws Exception {
+    void chmodOfACorruptFileDoesNotReplicateTheCorruptContent() throws Exception {
         Path file = corruptFile();
         var before = solo.entry("f");
         scrubUntilDamageIsFound();
@@ -144,7 +144,7 @@ class ScrubTest {
     }
 
     @Test
-    void repairContinuesAfterARestart() throws Exception {
+    void repairOfACorruptFileContinuesAfterARestart() throws Exception {
         Path file = damagedWithoutACopy();
         solo.stop();
         keep(LARGE);
@@ -167,7 +167,7 @@ class ScrubTest {
     }
 
     @Test
-    void intactFilesAreNotModified() throws Exception {
+    void scrubDoesNotModifyIntactFiles() throws Exception {
         Files.writeString(solo.folder.resolve("a"), "a");
         Files.writeString(solo.folder.resolve("empty"), "");
         Files.createDirectory(solo.folder.resolve("d"));

@@ -89,7 +89,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void syncOfADirectoryDoesNotCommitPartialUploadsElsewhere() throws Exception {
+    void syncOfOneDirectoryDoesNotCommitHalfWrittenFilesInOtherDirectories() throws Exception {
         try (OutputStream upload = Files.newOutputStream(solo.folder.resolve("other/upload"))) {
             upload.write('a');
             solo.replica().hint(new Hint.Dirty(RelativePath.of("other/upload"), Hint.Cause.CREATED));
@@ -140,7 +140,7 @@ final class SubtreeBarrierTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"jobs/work", "jobs/work/in"})
-    void syncWaitsForDeletionsInARecreatedDirectory(String path) throws Exception {
+    void syncWaitsForADeletionEvenIfTheParentDirectoryWasRecreated(String path) throws Exception {
         solo.stop();
         Files.move(solo.folder.resolve("jobs"), home.resolve("old"));
         Files.createDirectory(solo.folder.resolve("jobs"));
@@ -158,7 +158,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void syncWaitsForALocalEditOfARemotelyDeletedFile() throws Exception {
+    void syncWaitsUntilALocalEditOfARemotelyDeletedFileIsCommitted() throws Exception {
         CompletableFuture<Void> held = solo.holdProposals();
         save("jobs/work/in");
         solo.peerDeletes("jobs/work/in");
@@ -172,7 +172,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void syncOfADirectoryWaitsForEditedFilesMovedInByAPeer() throws Exception {
+    void syncWaitsForALocallyEditedFileThatAPeerMovedIntoTheDirectory() throws Exception {
         solo.holdCommits();
         solo.peerMoves("other", "jobs/work/other");
         CompletableFuture<Void> held = solo.holdProposals();

@@ -28,7 +28,7 @@ final class BurstTest {
     }
 
     @Test
-    void overflowingEventQueueStaysBoundedAndRequestsAFullScan() {
+    void eventQueueStopsGrowingAndTriggersAFullScanWhenItOverflows() {
         for (int file = 0; file < 5 * Hints.KEPT_MAX; file++) {
             hints.add(closed(file % 2 + "/" + file));
         }

@@ -15,21 +15,21 @@ final class DirtyPathsTest {
     private final DirtyPaths dirty = new DirtyPaths();
 
     @Test
-    void pathQueuedTwiceKeepsTheOldestEventNumber() {
+    void pathQueuedTwiceKeepsTheSequenceNumberOfItsOldestEvent() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.now(PATH, OLD, 0, Use.CLOSED);
         assertOldest();
     }
 
     @Test
-    void schedulingADelayedScanKeepsTheOldestEventNumber() {
+    void pathScheduledForALaterScanKeepsTheSequenceNumberOfItsOldestEvent() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.later(PATH, OLD, 0, 100, Use.NONE);
         assertOldest();
     }
 
     @Test
-    void debouncingAPathKeepsTheOldestEventNumber() {
+    void debouncedPathKeepsTheSequenceNumberOfItsOldestEvent() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.whenSettled(PATH, OLD, 0, Use.CLOSED);
         assertOldest();
@@ -38,7 +38,7 @@ final class DirtyPathsTest {
     /// Reading the file has failed, and a `sync` barrier is waiting for the retry. Later writes make the file
     /// look like an unfinished upload, which is normally scanned much later. The retry must not get that delay.
     @Test
-    void failedReadIsRetriedSoonEvenDuringAnUpload() {
+    void failedReadIsRetriedSoonEvenIfTheFileIsStillBeingWritten() {
         dirty.whenFinished(new DirtyPaths.DirtyPath(PATH, NEW, 0, 0, Use.OPEN), 0);
 
         dirty.whenSettled(PATH, OLD, 0, Use.NONE);

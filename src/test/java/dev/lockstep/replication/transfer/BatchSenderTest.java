@@ -244,7 +244,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void senderMakesALocalCopyIfAPeerCannotStoreTheFile() throws IOException {
+    void senderMakesAnExtraLocalCopyIfAPeerCannotStoreTheFile() throws IOException {
         start(3);
         Files.delete(home.resolve("node3/state/staged"));
         List<Content.File> contents = save(5);
@@ -256,7 +256,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void quorumWriteFailsIfTheFileChangesBeforeBeingSent() throws IOException {
+    void quorumWriteFailsIfTheFileIsModifiedBeforeItIsSent() throws IOException {
         afterPause = Runnable::run;
         start(3);
         List<Content.File> contents = save(3);

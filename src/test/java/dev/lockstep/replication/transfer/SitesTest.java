@@ -124,7 +124,7 @@ final class SitesTest {
     }
 
     @Test
-    void fileCrossesTheWanOnceToReachTwoRemoteServers() throws IOException {
+    void fileCrossesTheWanOnlyOnceToReachTwoServersAtAnotherSite() throws IOException {
         start("branch", "office1", "office2");
 
         fetchConcurrently(saveAndSpread("branch"), "office1", "office2");
@@ -142,7 +142,7 @@ final class SitesTest {
     }
 
     @Test
-    void quorumWriteAvoidsTheWanIfAMajorityIsLocal() throws IOException {
+    void quorumWriteAvoidsTheWanIfMostVotersAreAtTheSendersSite() throws IOException {
         start("branch1", "branch2", "office1", "office2", "office3");
 
         Content.File content = saveAndSpread("office1");
@@ -165,7 +165,7 @@ final class SitesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"office3", "branch"})
-    void downloadSwitchesToAnotherPeerIfOneDoesNotRespond(String returning) throws IOException {
+    void downloadContinuesFromAnotherPeerIfTheFirstPeerDoesNotRespond(String returning) throws IOException {
         start("office1", "office2", returning);
         silent.add(returning);
         Content.File content = saveAndSpread("office1");

@@ -16,7 +16,7 @@ final class WriteQuorumTest {
     }
 
     @Test
-    void senderSkipsItsLocalCopyIfBothPeersStoreTheFile() {
+    void senderMakesNoExtraLocalCopyIfBothPeersStoreTheFile() {
         WriteQuorum majority = ofThree();
         majority.answered(true, null);
         assertThat(majority.reached()).isNotDone();
@@ -38,7 +38,7 @@ final class WriteQuorumTest {
     }
 
     @Test
-    void quorumFailsOnlyAfterAllVotersHaveAnswered() {
+    void quorumWriteIsNotReportedAsFailedUntilAllVotersHaveAnswered() {
         WriteQuorum majority = ofThree();
         majority.answered(false, null);
         majority.answered(false, null);

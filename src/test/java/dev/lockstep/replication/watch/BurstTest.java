@@ -26,7 +26,7 @@ final class BurstTest {
     }
 
     @Test
-    void savingAFileFlushesTheBatchedDeletionEvents() {
+    void savingAFileEndsTheBatchingOfDeletionEvents() {
         assertThat(pauseAfter(BurstDetector.EVENTS - 1, Cause.DELETED, 3 * MILLISECOND))
                 .isZero();
         assertThat(pauseAfter(1, Cause.DELETED, 3 * MILLISECOND)).isEqualTo(BurstDetector.DELETING_PAUSE_NANOS);

@@ -88,7 +88,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void drainingEventsSucceedsDespiteALeftoverTemporaryFile() throws Exception {
+    void drainingEventsSucceedsEvenIfAnEarlierDrainLeftItsTemporaryFileBehind() throws Exception {
         Path left = Files.createFile(home.resolve("barrier/drain-1"));
         // `drain()` creates and deletes its temporary file only if events are pending, so repeat until that has
         // happened.
@@ -135,7 +135,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void watcherIgnoresOwnDeletionsButReportsAFileThatReturns() throws Exception {
+    void watcherIgnoresAFileRemovedByLockstepButReportsItsReappearance() throws Exception {
         for (String name : List.of("gone", "other")) {
             Files.createFile(folder.resolve(name));
             drain();
@@ -203,7 +203,7 @@ class InotifyWatcherTest {
 
     /// The test also starts a new watcher while the reserved directories already exist.
     @Test
-    void reservedDirectoriesAreNeitherWatchedNorReported() throws Exception {
+    void dotLockstepAndLostAndFoundDirectoriesAreNeitherWatchedNorReported() throws Exception {
         Files.createDirectories(folder.resolve(".lockstep/staged/d"));
         Files.createDirectories(folder.resolve("lost+found/d"));
         drain();
@@ -219,7 +219,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void newDirectoryIsWatchedBeforeBeingReported() throws Exception {
+    void newDirectoryIsAlreadyWatchedWhenItsCreationIsReported() throws Exception {
         Files.createDirectories(folder.resolve("a/b/c"));
         drain();
         assertThat(hints).contains(new Hint.DirtySubtree(at("a")));
@@ -246,7 +246,7 @@ class InotifyWatcherTest {
 
     /// `drain()` must not wait indefinitely for the events of an inotify instance that has failed.
     @Test
-    void drainingEventsAfterAReadErrorRequestsAFullRescan() throws Exception {
+    void fullRescanIsRequestedIfEventsAreDrainedAfterAReadError() throws Exception {
         replaceWithDevNull(instances.iterator().next());
         Files.writeString(folder.resolve("d/unseen"), "x");
         drain();
@@ -256,7 +256,7 @@ class InotifyWatcherTest {
     /// The test removes the watch of a directory. This simulates a disk being mounted on that directory, because
     /// a mount causes no inotify event.
     @Test
-    void missingWatchIsAddedWhenAScanListsTheDirectory() throws Exception {
+    void unwatchedDirectoryGetsAnInotifyWatchWhenAScanListsIt() throws Exception {
         int lastWatch = 5;
         removeWatch(instances.iterator().next(), lastWatch);
         Files.writeString(folder.resolve("d/e/f"), "x");

@@ -20,7 +20,7 @@ final class RecentPathsTest {
     }
 
     @Test
-    void recentScansAreRepeatedAfterTheirDirectoryIsRenamed() {
+    void recentlyScannedPathsAreScannedAgainAfterTheirDirectoryIsRenamed() {
         List.of(look("a", false), look("a/b", false), look("a/b/x/y", true), look("a/bb", true))
                 .forEach(look -> recent.add(look, 0));
 
@@ -28,14 +28,14 @@ final class RecentPathsTest {
     }
 
     @Test
-    void renamedDirectoryIsRescannedAfterARecentScanOfItsParent() {
+    void renamedDirectoryIsFullyRescannedIfItsParentWasJustScanned() {
         recent.add(look("a", true), 0);
 
         assertThat(recent.afterRename(FROM, TO)).isEmpty();
     }
 
     @Test
-    void renamedDirectoryIsRescannedIfTooManyPathsWereJustScanned() {
+    void renamedDirectoryIsFullyRescannedIfTheListOfRecentlyScannedPathsOverflowed() {
         IntStream.rangeClosed(0, RecentPaths.PATHS_MAX).forEach(i -> recent.add(look("other/" + i, false), 0));
 
         assertThat(recent.afterRename(FROM, TO)).isEmpty();

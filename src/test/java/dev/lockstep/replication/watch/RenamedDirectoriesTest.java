@@ -168,7 +168,7 @@ class RenamedDirectoriesTest {
     }
 
     @Test
-    void replacementDirectoryFromOutsideTheFolderIsWatched() throws Exception {
+    void directoryMovedIntoTheFolderToReplaceAnotherDirectoryIsWatched() throws Exception {
         make("folder/a/b/c", "outside/next/b/d");
         assertEveryDirectoryIsWatched();
         rename("folder/a", "outside/old", RenameMode.NO_REPLACE);

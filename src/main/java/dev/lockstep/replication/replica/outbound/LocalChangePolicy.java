@@ -111,10 +111,10 @@ public final class LocalChangePolicy implements TurnTaker {
         return precedence == Precedence.THEIRS;
     }
 
-    /// Rewrites a change so that it overwrites the catalog's version instead of causing a conflict. This happens
-    /// in two cases. With [Precedence#OURS], a new file becomes an edit of the entry with the same name. With any
-    /// other precedence, a locally saved file overwrites a catalog entry if no server has that entry's content
-    /// any more.
+    /// Rewrites a change so that it overwrites the catalog's version instead of causing a conflict. This
+    /// happens in two cases. With [Precedence#OURS], the creation of a file is proposed as an edit of the
+    /// catalog entry with the same name. With any other precedence, a file that was written on this node
+    /// overwrites a catalog entry if no server has that entry's content any more.
     Step.ProposedChange overTheirs(Step.ProposedChange proposed) {
         Entry theirs = precedence == Precedence.OURS ? namesake(proposed) : lostAt(proposed);
         return theirs != null && proposed.change().first() instanceof Change.Put put

@@ -67,7 +67,7 @@ final class ContentCopiesTest {
     }
 
     @Test
-    void fileCopyOnTheVotersExpiresUnlessAProposalNeedsIt() {
+    void copyOfAFileSentToTheVotersExpiresUnlessAProposalNeedsIt() {
         long[] nowNanos = {0};
         ContentCopies copies =
                 new ContentCopies(new SlowPeers(), solo.contents(), Runnable::run, () -> nowNanos[0], (_, _, _) -> {});
@@ -87,7 +87,7 @@ final class ContentCopiesTest {
     }
 
     @Test
-    void allCopiesBecomeInvalidWhenTheRaftSessionIsLost() {
+    void filesMustBeCopiedToTheVotersAgainAfterTheRaftSessionIsLost() {
         ContentCopies copies =
                 new ContentCopies(new SlowPeers(), solo.contents(), Runnable::run, () -> 0, (_, _, _) -> {});
         Content.File done = SoloFolder.file("content 0");
@@ -108,7 +108,7 @@ final class ContentCopiesTest {
     }
 
     @Test
-    void numberOfConcurrentCopiesIsLimited() {
+    void numberOfFilesBeingCopiedToTheVotersAtOnceIsLimited() {
         ContentCopies copies = new ContentCopies(
                 new SlowPeers(), solo.contents(), Runnable::run, () -> 0, (file, path, failure) -> ended.add(path));
         copies.sessionOpened();

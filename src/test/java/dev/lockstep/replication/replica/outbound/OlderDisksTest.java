@@ -101,7 +101,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void resumingWithRestoreUpdatesTheFolderAndCommitsNothing() throws Exception {
+    void resumingWithTheRestoreOptionUpdatesAnOutdatedFolderAndCommitsNothing() throws Exception {
         restoreWhileStopped();
         long logIndex = solo.logIndex();
         solo.launch();
@@ -140,7 +140,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void subdirectoriesMovedSinceTheBackupDoNotReappear() throws Exception {
+    void restoringABackupDoesNotBringBackTheOldPathsOfMovedDirectories() throws Exception {
         Files.createDirectories(solo.folder.resolve("tree/full"));
         Files.createDirectories(solo.folder.resolve("tree/empty"));
         Files.writeString(solo.folder.resolve("tree/full/file"), "new");
@@ -169,7 +169,7 @@ final class OlderDisksTest {
     /// These files are hard to recognize. The journal does not list the files inside a moved directory, and
     /// restoring a backup gives them new inodes.
     @Test
-    void filesMovedSinceTheBackupNeitherReappearNorOverwriteOtherFiles() throws Exception {
+    void movedFilesNeitherReappearNorOverwriteOtherFilesWhenABackupIsRestored() throws Exception {
         for (String path :
                 List.of("tree/deep/file", "tree/edited", "app/page", "app/style", "next/page", "next/style")) {
             Files.createDirectories(solo.folder.resolve(path).getParent());
@@ -207,7 +207,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void resumingWithRestoreKeepsNewLocalFiles() throws Exception {
+    void resumingWithTheRestoreOptionKeepsNewLocalFiles() throws Exception {
         restoreWhileStopped();
         Files.move(solo.folder.resolve("deleted"), solo.folder.resolve("renamed here"));
         Files.writeString(solo.folder.resolve("renamed here/own"), "made here");
@@ -221,7 +221,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void resumingWithRollbackReplicatesTheOlderFiles() throws Exception {
+    void resumingWithTheRollbackOptionReplicatesTheFilesFromTheBackup() throws Exception {
         restoreWhileStopped();
         solo.launch();
         assertHalts();
@@ -234,7 +234,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void restoredBackupIsUpdatedAutomaticallyIfTheFolderIndexIsLost() throws Exception {
+    void folderRestoredFromABackupCatchesUpAutomaticallyIfItsIndexIsLost() throws Exception {
         restoreWhileStopped();
         solo.records.clear(new byte[0]);
 
@@ -244,7 +244,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void editWhileTheNodeIsStoppedDoesNotHaltProposals() throws Exception {
+    void editMadeWhileTheNodeIsStoppedIsNotMistakenForARestoredBackup() throws Exception {
         solo.stopInOrder();
         Files.writeString(solo.folder.resolve("edited"), "old");
 

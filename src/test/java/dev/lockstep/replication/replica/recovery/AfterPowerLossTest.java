@@ -46,7 +46,7 @@ final class AfterPowerLossTest {
 
     /// File timestamps have a resolution of a few milliseconds, so two different files can have the same mtime.
     @Test
-    void editIsSavedToTheHistoryEvenIfAnotherFileHasTheSameMtime() throws Exception {
+    void recoveryBacksUpAnUncommittedEditEvenIfAnotherFileHasTheSameMtime() throws Exception {
         Path edited = solo.folder.resolve("edited");
         Path other = solo.folder.resolve("other");
         Files.writeString(edited, "before");
@@ -110,7 +110,7 @@ final class AfterPowerLossTest {
     /// Comparing a large file with its revisions can take minutes. The service manager would kill a node that did
     /// not respond during that time.
     @Test
-    void recoveryComparesFilesOutsideTheControlLoop() throws Exception {
+    void comparingFilesAfterAPowerLossDoesNotBlockTheControlLoop() throws Exception {
         FaultyRoot.Faults faults = new FaultyRoot.Faults();
         solo.seen = root -> FaultyRoot.of(root, faults);
         solo.start();
@@ -164,7 +164,7 @@ final class AfterPowerLossTest {
 
     @ParameterizedTest
     @CsvSource({"false, false, a/b/c", "true, false, z/b/c", "false, true, ''", "true, true, ''"})
-    void directoriesMissingFromTheIndexAreStillMovedAndDeleted(boolean isMoved, boolean isDeleted, String deepest)
+    void remoteChangesAreAppliedToDirectoriesMissingFromTheIndex(boolean isMoved, boolean isDeleted, String deepest)
             throws Exception {
         solo.start();
         List<String> paths = List.of("a", "a/b", "a/b/c");
@@ -192,7 +192,7 @@ final class AfterPowerLossTest {
     }
 
     @Test
-    void fileSavedByRenameAfterTheBootIsTreatedAsAnEdit(@TempDir Path other) throws Exception {
+    void fileReplacedAfterTheRebootIsTreatedAsAnEditRatherThanAsDamage(@TempDir Path other) throws Exception {
         SoloFolder node = new SoloFolder(other);
         Path file = Files.writeString(node.folder.resolve("f"), "before");
         node.start();
@@ -206,7 +206,7 @@ final class AfterPowerLossTest {
     }
 
     @Test
-    void lostOldVersionOfAnAppendedFileIsRecreated(@TempDir Path other) throws Exception {
+    void versionFromBeforeAnAppendIsRecreatedIfAPowerLossDestroyedIt(@TempDir Path other) throws Exception {
         SoloFolder node = new SoloFolder(other);
         node.start();
         // The content is too large for a log entry, so the node cannot restore it from the log.
@@ -225,7 +225,7 @@ final class AfterPowerLossTest {
     }
 
     @Test
-    void damagedGeneratedFileDoesNotUndoARemoteDeletion(@TempDir Path other) throws Exception {
+    void remotelyDeletedGeneratedFileStaysDeletedEvenIfAPowerLossDamagedIt(@TempDir Path other) throws Exception {
         SoloFolder node = new SoloFolder(other);
         node.start();
         node.peerCreates("Thumbs.db", "pictures");

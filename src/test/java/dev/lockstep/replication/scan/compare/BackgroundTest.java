@@ -18,7 +18,7 @@ final class BackgroundTest {
     private final List<String> taken = new ArrayList<>();
 
     @Test
-    void resultIsDeliveredInTheControlLoop() {
+    void resultOfABackgroundTaskIsDeliveredInTheControlLoop() {
         background.run(() -> "read", taken::add);
         workers.remove().run();
         assertThat(taken).as("results delivered in the worker thread").isEmpty();
