@@ -32,7 +32,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void guaranteesHoldForEverySeed() throws IOException, InterruptedException {
+    void replicationGuaranteesHoldInEveryRandomlyGeneratedRun() throws IOException, InterruptedException {
         Long one = Long.getLong("lockstep.seed");
         assertThat(Soak.run(one == null ? 1 : one, one == null ? COUNT : 1, Soak::script))
                 .isEmpty();
@@ -53,7 +53,7 @@ final class ClusterSimulationTest {
 
     /// Administrators run `sync` at random times, disks fill up, and the nodes run their background maintenance.
     @Test
-    void syncSucceedsOnlyAfterSavedFilesAreCommitted() throws IOException, InterruptedException {
+    void syncCommandDoesNotSucceedUntilAllLocalChangesAreCommitted() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED, seed -> Operators.addedTo(ScriptWriter.write(seed, Soak.OPTIONS))))
                 .isEmpty();
     }
@@ -61,7 +61,7 @@ final class ClusterSimulationTest {
     /// No program writes on the machine that runs `sync --from-all`. The test can therefore check the folder of
     /// that machine after every command.
     @Test
-    void syncFromAllFetchesTheFilesSavedOnOtherNodes() throws IOException, InterruptedException {
+    void syncCommandWithFromAllOptionFetchesFilesWrittenOnOtherNodes() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED, seed -> SyncFromAllRun.onIdleMachine(ScriptWriter.write(seed, Soak.OPTIONS))))
                 .isEmpty();
     }
@@ -123,14 +123,14 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void replicatedOwnerChangesAreNotMistakenForLocalEdits() throws IOException, InterruptedException {
+    void chownReceivedFromAnotherNodeIsNotMistakenForALocalEdit() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 5, seed -> SimulatedOwners.addedTo(ScriptWriter.ofOneWriter(seed))))
                 .isEmpty();
     }
 
     /// If no inotify event is lost, all folders must converge without a periodic rescan.
     @Test
-    void foldersConvergeWithoutRescansIfNoEventIsLost() throws IOException, InterruptedException {
+    void foldersConvergeWithoutRescansIfNoInotifyEventIsLost() throws IOException, InterruptedException {
         assertThat(Soak.run(1, DRAWN, Soak.OPTIONS.withRescans(false))).isEmpty();
     }
 
@@ -155,12 +155,12 @@ final class ClusterSimulationTest {
 
     /// A machine's folder is restored from an image, either alone or together with the state directory.
     @Test
-    void restoredDiskImageRevertsNoFilesInTheCluster() throws IOException, InterruptedException {
+    void restoredDiskImageOnOneNodeDoesNotRollBackFilesOnOtherNodes() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 2, VmFaults::restoreChangesNothing)).isEmpty();
     }
 
     @Test
-    void changesOnADisconnectedServerSurviveAPowerLoss() throws IOException, InterruptedException {
+    void editsMadeOnADisconnectedServerSurviveAPowerLoss() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 2, VmFaults::workOutlastsPowerLoss)).isEmpty();
     }
 

@@ -63,13 +63,13 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void rescanDoesNotChangeTheCommitOrderOfALargeFile() {
+    void largeFileIsCommittedInTheRightOrderDespiteARescan() {
         assertThat(Simulation.run(Routine.COPY.write(193), snapshots, null).violations())
                 .isEmpty();
     }
 
     @Test
-    void mtimePreservingEditIsDetectedDuringAnUncommittedRename() {
+    void editThatKeepsTheMtimeIsDetectedWhileTheFileHasAnUncommittedRename() {
         acts(700, 1, new UserStep.Open(1, at("~a"), UserStep.Opening.TRUNCATE), 0);
         acts(700, 1, new UserStep.Write(1, 5, 1), 5);
         acts(700, 1, new UserStep.Close(1), 0);
@@ -79,7 +79,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void mtimePreservingEditOfAJustReceivedFileIsDetected() {
+    void editThatKeepsTheMtimeIsDetectedRightAfterTheFileWasReceived() {
         acts(2663.087, 1, new UserStep.Sneak(at("a"), 2), 7);
         acts(2664.092, 3, new UserStep.Open(2, at("~a"), UserStep.Opening.TRUNCATE), 22);
         acts(2664.092, 3, new UserStep.Write(2, 3, 2), 28);
@@ -107,7 +107,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void parentDirectoryCanTakeOverTheFormerNameOfASubdirectory() {
+    void directoryCanBeRenamedToTheFormerPathOfItsSubdirectory() {
         happens(19.727, new Happening.Weather(true));
         acts(700, 2, new UserStep.MakeDirectories(at("c")), 16);
         acts(938.992, 1, new UserStep.MakeDirectories(at("c")), 0);
@@ -121,7 +121,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileSavedByRenameIsRepairedAfterAPowerLoss() {
+    void fileSavedWithAnAtomicRenameIsRepairedAfterAPowerLoss() {
         acts(1015.365, 1, new UserStep.Open(1, at("~a"), UserStep.Opening.TRUNCATE), 0);
         acts(1015.365, 1, new UserStep.Write(1, 1, 1), 0);
         acts(1555.592, 1, new UserStep.Rename(at("~a"), at("a"), RenameMode.REPLACE), 0);
@@ -159,7 +159,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void damagedFileIsVerifiedBeforeARemoteRenameIsApplied() {
+    void fileIsCheckedForDamageBeforeARenameFromAnotherNodeIsApplied() {
         acts(700, 2, new UserStep.Open(1, at("~c"), UserStep.Opening.TRUNCATE), 0);
         acts(700.826, 2, new UserStep.Write(1, 1, 2), 0);
         happens(1533.615, new Happening.PowerLost(1, 0));
@@ -182,7 +182,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void damagedFileIsNotReplicatedAfterARemoteMtimeChange() {
+    void damagedFileIsNotReplicatedAfterAnotherNodeChangesItsMtime() {
         happens(1527.656, new Happening.PowerLostEverywhere());
         happens(1577.656, new Happening.Started(1));
         happens(1577.656, new Happening.Started(3));
@@ -212,7 +212,7 @@ final class FoundBySimulationTest {
     /// A file `a` is moved into a new directory `a`. Each run kills node 3 at a different disk operation while
     /// the node applies this change.
     @Test
-    void crashWhileMovingAFileIntoASameNamedDirectoryLosesNothing() {
+    void crashWhileMovingAFileIntoADirectoryOfTheSameNameLosesNothing() {
         for (int step = 1; step < 60; step++) {
             lines.clear();
             acts(700, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
@@ -301,7 +301,7 @@ final class FoundBySimulationTest {
     /// second directory. The second directory needs the current name of a third directory. The third directory
     /// has to move into the new directory.
     @Test
-    void cycleOfDirectoryMovesIsResolved() {
+    void directoryMovesThatDependOnEachOtherInACycleDoNotDeadlock() {
         acts(700, 3, new UserStep.MakeDirectories(at("b")), 0);
         acts(700, 3, new UserStep.MakeDirectories(at("a")), 2);
         happens(1900, new Happening.Killed(3, 0));
@@ -341,7 +341,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileThatAMoveDroppedFromTheIndexIsRestored() {
+    void fileIsRestoredIfADirectoryMoveRemovedItFromTheFolderIndex() {
         acts(700, 2, new UserStep.MakeDirectories(at("a/c")), 7);
         happens(2654.566, new Happening.Weather(true));
         happens(3396.271, new Happening.LeaderChanges(1));
@@ -490,7 +490,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void movedDirectoryIsRecognizedAfterAPowerLoss() {
+    void movedDirectoryIsRecognizedAsTheSameDirectoryAfterAPowerLoss() {
         acts(4190.574, 2, new UserStep.MakeDirectories(at("c")), 0);
         happens(4832.897, new Happening.PowerLost(1, 0));
         acts(5550.298, 3, new UserStep.Open(2, at("c/c"), UserStep.Opening.TRUNCATE), 29);
@@ -512,7 +512,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void damagedFileIsNotReplicatedAfterARemoteDeletion() {
+    void damagedFileIsNotReplicatedAfterAnotherNodeDeletesItsDirectory() {
         acts(2142.987, 3, new UserStep.MakeDirectories(at("a/a")), 0);
         happens(2445.386, new Happening.PowerLost(1, 0));
         happens(2495.386, new Happening.Started(1));
@@ -530,7 +530,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryRenameUndoneByAPowerLossDuplicatesNoFile() {
+    void noFileIsDuplicatedWhenAPowerLossUndoesADirectoryRename() {
         acts(700, 2, new UserStep.MakeDirectories(at("b")), 2);
         acts(700, 2, new UserStep.Open(1, at("b/a"), UserStep.Opening.TRUNCATE), 1);
         acts(723.368, 2, new UserStep.Write(1, 1, 1), 17);
@@ -543,7 +543,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void damagedFileIsNotReplicatedAfterANameSwap() {
+    void damagedFileIsNotReplicatedAfterItSwapsNamesWithAnotherFile() {
         acts(711.344, 1, new UserStep.Open(1, at("c"), UserStep.Opening.APPEND), 5);
         acts(711.344, 1, new UserStep.Write(1, 1, 2), 0);
         acts(876.523, 2, new UserStep.Open(2, at("b"), UserStep.Opening.TRUNCATE), 0);
@@ -555,7 +555,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void oldAndNewDirectoryAreDistinguishedAfterAPowerLoss() {
+    void directoryThatReplacedItsParentIsNotMistakenForItAfterAPowerLoss() {
         acts(700, 3, new UserStep.MakeSymlink(at("a"), "b/a"), 0);
         acts(803.691, 4, new UserStep.RemoveTree(at("a")), 9);
         acts(819.749, 4, new UserStep.MakeDirectories(at("a/a")), 0);
@@ -569,7 +569,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void twoDirectoriesWithTheSameNameCauseNoEndlessIndexUpdates() {
+    void folderIndexIsNotUpdatedEndlesslyWhenTwoDirectoriesHaveTheSameName() {
         acts(700, 3, new UserStep.MakeDirectories(at("b")), 0);
         acts(700, 2, new UserStep.MakeDirectories(at("a/b")), 0);
         happens(4820.977, new Happening.CutOff(3));
@@ -590,7 +590,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void ignoreRulesApplyToTheNewPathOfAPendingMove() {
+    void ignoreRulesAreMatchedAgainstTheNewPathWhileAMoveIsPending() {
         acts(3975.618, 3, new UserStep.MakeDirectories(at("a/a/a/a")), 0);
         acts(6610.837, 3, new UserStep.Open(3, at("a/a/a/a/a"), UserStep.Opening.TRUNCATE), 0);
         acts(7399.835, 1, new UserStep.SaveRules("/a/*\n!/a/b\n"), 11);
@@ -622,7 +622,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void mtimeChangeOnAJustUpdatedFileIsReplicated() {
+    void mtimeThatIsSetRightAfterTheNodeUpdatesAFileIsReplicated() {
         acts(7984.636, 3, new UserStep.Open(9, at("b"), UserStep.Opening.TRUNCATE), 0);
         acts(17442.168, 1, new UserStep.Touch(at("b"), 2850678971L), 4);
         acts(17442.168, 5, new UserStep.ChangeMode(at("b"), 0755), 0);
@@ -630,7 +630,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void changeBlockedByAnIgnoredFileIsRetriedLater() {
+    void changeIsRetriedLaterIfAnIgnoredFileIsInTheWay() {
         acts(700.883, 4, new UserStep.MakeDirectories(at("a")), 8);
         acts(5165.299, 4, new UserStep.SaveRules("*~\nt\n"), 33);
         happens(7718.119, new Happening.Deaf(4));
@@ -641,7 +641,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void folderIsNotMarkedDurableUntilDamagedFilesAreRepaired() {
+    void folderIsNotRecordedAsSyncedToDiskUntilDamagedFilesAreRepaired() {
         acts(700, 5, new UserStep.Open(1, at("c"), UserStep.Opening.EXCLUSIVE), 0);
         acts(700, 3, new UserStep.MakeDirectories(at("c/b")), 0);
         acts(1165.157, 3, new UserStep.Open(2, at("c/b/~a"), UserStep.Opening.TRUNCATE), 0);
@@ -717,7 +717,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void remoteRenameDoesNotCarryDamagedContentToTheNewPath() {
+    void damagedContentDoesNotReachTheNewPathWhenAnotherNodeRenamesTheFile() {
         acts(700, 2, new UserStep.MakeDirectories(at("b")), 0);
         acts(5792.384, 3, new UserStep.Open(6, at("b/b"), UserStep.Opening.TRUNCATE), 0);
         acts(5792.384, 3, new UserStep.Write(6, 7, 1), 0);
@@ -747,7 +747,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void deletingADirectoryAlsoDeletesAChildWithANameConflict() {
+    void deletingADirectoryAlsoDeletesAChildThatHasANameConflict() {
         acts(700, 2, new UserStep.MakeDirectories(at("d/c")), 17);
         acts(700, 2, new UserStep.Open(1, at("d/c/c"), UserStep.Opening.EXISTING), 0);
         acts(700, 4, new UserStep.MakeDirectories(at("d")), 35);
@@ -762,7 +762,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void replacedDirectoryIsStillDeletedAfterACrash() {
+    void directoryReplacedByItsSubdirectoryIsDeletedEvenIfTheNodeCrashes() {
         acts(700.1724, 1, new UserStep.MakeDirectories(at("a/a")), 0);
         acts(4022.2, 1, new UserStep.Rename(at("a/a"), at("t"), RenameMode.REPLACE), 15);
         acts(6441.9164, 1, new UserStep.Rename(at("t"), at("a"), RenameMode.REPLACE), 8);
@@ -790,7 +790,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoriesAreSwappedEvenIfAChildWasDeletedAndRecreated() {
+    void swapOfTwoDirectoriesIsReplicatedEvenIfAChildWasDeletedAndRecreated() {
         acts(700, 2, new UserStep.MakeSymlink(at("b"), "b/a"), 0);
         acts(7146.524, 1, new UserStep.MakeDirectories(at("a")), 12);
         acts(7530.058, 2, new UserStep.Rename(at("b"), at("t"), RenameMode.REPLACE), 0);
@@ -829,7 +829,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void mtimeAloneDoesNotMakeAnFsyncedFileLookDamaged() {
+    void fsyncedFileIsNotTreatedAsDamagedJustBecauseOfItsMtime() {
         happens(247.253, new Happening.PowerLostEverywhere());
         happens(485.580, new Happening.Started(2));
         happens(485.580, new Happening.Started(3));
@@ -846,7 +846,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void mtimePreservingEditIsKeptAfterAPowerLoss() {
+    void editThatKeepsTheMtimeSurvivesAPowerLoss() {
         happens(720.480, new Happening.CutOff(4));
         acts(850.366, 2, new UserStep.MakeDirectories(at("c")), 0);
         acts(851.140, 2, new UserStep.Open(1, at("c/b"), UserStep.Opening.EXCLUSIVE), 0);
@@ -863,7 +863,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void deletedDirectoryDoesNotReappearUnderAnInternalName() {
+    void deletedDirectoryDoesNotReappearUnderATemporaryName() {
         acts(700.000, 1, new UserStep.MakeDirectories(at("c/b")), 0);
         acts(700.655, 1, new UserStep.Open(2, at("c/b/c"), UserStep.Opening.TRUNCATE), 0);
         acts(701.984, 3, new UserStep.MakeDirectories(at("a")), 0);
@@ -892,7 +892,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileCanReplaceADirectoryWhileTheParentIsBeingSwapped() {
+    void fileCanReplaceADirectoryWhileItsParentIsSwappedWithAnotherDirectory() {
         acts(700.000, 3, new UserStep.MakeDirectories(at("b/a")), 0);
         acts(700.000, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(700.338, 2, new UserStep.Open(2, at("a/a"), UserStep.Opening.TRUNCATE), 0);
@@ -942,7 +942,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsRestoredEvenIfTheIndexEntryOfTheParentIsStale() {
+    void fileIsRestoredEvenIfItsDirectoryHasAStaleFolderIndexEntry() {
         acts(700.000, 3, new UserStep.MakeDirectories(at("a")), 0);
         acts(700.000, 2, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 20);
         acts(700.000, 2, new UserStep.Write(2, 4, 2), 0);
@@ -984,7 +984,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void duplicateDirectoryIsEmptiedBeforeTheOriginalReturns() {
+    void duplicateOfADirectoryIsEmptiedBeforeTheOriginalReplacesIt() {
         acts(1263.773, 2, new UserStep.MakeDirectories(at(".#b")), 6);
         acts(3791.308, 3, new UserStep.MakeDirectories(at(".~lock.a#")), 0);
         happens(3822.958, new Happening.CutOff(2));
@@ -997,7 +997,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryThatBlocksAReplicatedPathIsRemovedAfterAPowerLoss() {
+    void directoryInTheWayOfAReplicatedFileIsRemovedAfterAPowerLoss() {
         acts(6387.892, 1, new UserStep.MakeDirectories(at("b")), 5);
         acts(6387.892, 3, new UserStep.Open(6, at("c"), UserStep.Opening.TRUNCATE), 0);
         acts(6389.659, 3, new UserStep.Rename(at("c"), at("t"), RenameMode.REPLACE), 0);
@@ -1029,7 +1029,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void readOnlyNodeRemovesADirectoryThatBlocksAReplicatedPath() {
+    void readOnlyNodeRemovesALocalDirectoryIfAReplicatedEntryNeedsItsPath() {
         acts(1241.998, 3, new UserStep.Open(1, at("b"), UserStep.Opening.TRUNCATE), 0);
         acts(1241.998, 3, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 0);
         acts(1242.501, 3, new UserStep.Close(2), 17);
@@ -1082,7 +1082,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void syncWaitsForFilesRenamedDuringPowerLossRecovery() {
+    void syncCommandWaitsForFilesRenamedDuringRecoveryFromAPowerLoss() {
         happens(417.730, new Happening.PowerLost(3, 18));
         happens(467.730, new Happening.Started(3));
         acts(700.000, 1, new UserStep.MakeDirectories(at("a/a")), 21);
@@ -1111,7 +1111,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void damagedFileAtAnOutdatedPathIsNotMistakenForAnEdit() {
+    void damagedFileStillAtItsOldPathIsNotMistakenForAnEdit() {
         acts(700.000, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
         acts(933.628, 3, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 2);
         acts(938.757, 3, new UserStep.Close(2), 0);
@@ -1130,7 +1130,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void syncWaitsForAnEditedFileAfterNestedDirectoryMoves() {
+    void syncCommandWaitsForAnEditedFileWhoseDirectoryWasMovedTwice() {
         acts(846.144, 1, new UserStep.MakeDirectories(at("a")), 0);
         acts(846.144, 1, new UserStep.Open(1, at("a/a"), UserStep.Opening.TRUNCATE), 0);
         acts(846.722, 1, new UserStep.Rename(at("a"), at("t"), RenameMode.NO_REPLACE), 12);
@@ -1176,7 +1176,7 @@ final class FoundBySimulationTest {
     /// A file is written on node 2, and then all machines lose power. Before nodes 1 and 3 restart, programs
     /// overwrite their copies of the file, so node 2 must still have the committed version.
     @Test
-    void nodeFsyncsALocallyWrittenFileBeforeTheCommit() {
+    void locallyWrittenFileIsFlushedToDiskBeforeItIsCommitted() {
         happens(288.794, new Happening.PowerLost(1, 6));
         acts(325.087, 2, new UserStep.Open(9000004, at("a"), UserStep.Opening.APPEND), 0);
         acts(325.087, 2, new UserStep.Write(9000004, 9000005, 4500), 0);
@@ -1196,7 +1196,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void revertedIgnoreRulesNoLongerApplyOnAReadOnlyNode() {
+    void localIgnoreRulesStopApplyingAfterAReadOnlyNodeRevertsThem() {
         acts(408.704, 3, new UserStep.SaveRules("b/\n"), 38);
         acts(1158.308, 3, new UserStep.MakeDirectories(at("b")), 0);
         assertHolds(new Setting(7009628, 3, 1000000, false, Long.MAX_VALUE, 2000000, true, true, false, true, true));
@@ -1205,7 +1205,7 @@ final class FoundBySimulationTest {
     /// The power loss removes the file's record from the folder index, and another node has renamed the file in
     /// the meantime.
     @Test
-    void damagedFileIsNotMistakenForAnEditAfterARemoteRename() {
+    void damagedFileIsNotMistakenForAnEditAfterAnotherNodeRenamesIt() {
         acts(700.000, 3, new UserStep.Open(1, at("c"), UserStep.Opening.TRUNCATE), 10);
         acts(700.000, 3, new UserStep.Write(1, 1, 1), 0);
         acts(700.000, 3, new UserStep.Close(1), 0);
@@ -1224,7 +1224,7 @@ final class FoundBySimulationTest {
     /// Node 3 has received a version, but cannot write the version to its folder. Meanwhile, programs overwrite
     /// that version on the other two nodes.
     @Test
-    void nodeKeepsAReceivedVersionWhileTheLocalFileIsOpen() {
+    void receivedVersionIsNotDiscardedWhileAnOpenFilePreventsWritingIt() {
         acts(8482.455, 2, new UserStep.MakeDirectories(at("a/a")), 0);
         happens(8482.455, new Happening.Syncs(3));
         happens(9538.512, new Happening.Syncs(2));
@@ -1278,7 +1278,7 @@ final class FoundBySimulationTest {
     /// Node 1 deletes a directory that node 3 has moved. The file in that directory remains on node 3, and is
     /// committed again.
     @Test
-    void syncFromAllWaitsForAFileWhoseDeletionWasOverridden() {
+    void syncCommandWithFromAllOptionWaitsForAFileThatSurvivedADeletion() {
         acts(3218.676, 1, new UserStep.MakeDirectories(at("b")), 0);
         acts(3219.115, 1, new UserStep.Open(2, at("b/a"), UserStep.Opening.TRUNCATE), 29);
         acts(4958.480, 3, new UserStep.MakeDirectories(at("a")), 24);
@@ -1305,7 +1305,7 @@ final class FoundBySimulationTest {
     /// Node 2 cannot detect open files, because it has no file leases. The node hard-links an old version into
     /// its history, and a program then overwrites that version through a file that is still open.
     @Test
-    void overwrittenHistoryCopyIsFetchedAgainFromAPeer() {
+    void oldVersionIsFetchedFromAPeerIfItsLocalCopyWasOverwritten() {
         acts(700.263, 3, new UserStep.MakeDirectories(at("a/a")), 10);
         acts(700.263, 3, new UserStep.MakeSymlink(at("a/a/a"), "b/a/2"), 14);
         acts(1347.117, 4, new UserStep.Rename(at("a/a"), at("a/a.1"), RenameMode.REPLACE), 0);
@@ -1324,7 +1324,7 @@ final class FoundBySimulationTest {
     /// One node creates a directory at a path to which another node has moved a directory. The new directory
     /// contains a symlink that points to the directory itself.
     @Test
-    void symlinkToTheParentDirectoryDoesNotDeadlockADirectoryMerge() {
+    void mergingTwoDirectoriesDoesNotDeadlockIfOneContainsASymlinkToItself() {
         acts(710.084, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(710.084, 1, new UserStep.MakeDirectories(at("b")), 0);
         happens(1237.557, new Happening.CutOff(1));
@@ -1357,7 +1357,7 @@ final class FoundBySimulationTest {
     /// the simulator must not report a violation. One node writes the file again after a power loss, and the
     /// [Ledger] must not count that write as a second copy.
     @Test
-    void versionDeletedOnAllServersSimultaneouslyMayBeLost() {
+    void simulatorAcceptsTheLossOfAFileThatAllServersDeleteSimultaneously() {
         happens(593.498, new Happening.PowerLost(1, 53));
         happens(643.498, new Happening.Started(1));
         happens(1918.014, new Happening.Gathers(2, 127211));

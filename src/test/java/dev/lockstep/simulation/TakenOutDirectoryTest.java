@@ -39,7 +39,7 @@ class TakenOutDirectoryTest {
     }
 
     @Test
-    void directoryMovedBackAndThenDeletedDoesNotReappear() {
+    void directoryDoesNotReappearIfDeletedAfterBeingMovedBackIntoTheFolder() {
         for (int seed = 0; seed < RUNS; seed++) {
             double backMillis = takeOutAndPutBack(seed);
             double deletedMillis = backMillis + new Random(seed).nextDouble() * MILLIS_MAX;

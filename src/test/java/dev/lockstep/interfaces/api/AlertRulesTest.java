@@ -39,14 +39,14 @@ final class AlertRulesTest {
     }
 
     @Test
-    void everyAlertRuleCoversAllFolders() throws IOException {
+    void everyAlertRuleChecksThePerFolderMetricsToo() throws IOException {
         assertThat(Files.readString(RULES).lines().filter(line -> line.contains("expr:")))
                 .allSatisfy(rule -> assertThat(found(METRIC, rule))
                         .allMatch(metric -> rule.contains(metric.replaceFirst("_(folder_)?", "_folder_"))));
     }
 
     @Test
-    void everyRuleHasATest() throws IOException {
+    void everyAlertRuleHasAPromtoolTest() throws IOException {
         String tests = Files.readString(Path.of("monitoring/alerts-test.yaml"));
         assertThat(ALERT.matcher(Files.readString(RULES)).results().map(rule -> rule.group(1)))
                 .isNotEmpty()

@@ -18,7 +18,7 @@ final class HelpTextsTest {
     }
 
     @Test
-    void helpListsEveryCommandWithExamples() {
+    void everyCommandIsListedInTheHelpAndHasExamples() {
         CommandLine program = LockstepCommand.withAllCommands();
 
         assertThat(below(program))

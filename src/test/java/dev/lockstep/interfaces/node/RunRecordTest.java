@@ -65,7 +65,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void killedProcessNeedsNoRecovery() throws Exception {
+    void noRecoveryIsNeededIfTheProcessWasKilledButTheMachineKeptRunning() throws Exception {
         assertThat(next("one", before).isRecovering()).isFalse();
     }
 
@@ -83,14 +83,14 @@ final class RunRecordTest {
     }
 
     @Test
-    void uncleanRebootStartsRecoveryFromTheLastDiskSync() throws Exception {
+    void recoveryAfterAnUncleanRebootStartsAtTheLastLogIndexSyncedToDisk() throws Exception {
         RunRecord after = next("two", before);
         assertThat(after.isRecovering()).isTrue();
         assertThat(after.syncedIndex()).isEqualTo(7);
     }
 
     @Test
-    void lateDiskSyncDoesNotMarkACleanShutdownAsUnclean() throws Exception {
+    void shutdownStillCountsAsCleanIfADiskSyncIsRecordedAfterwards() throws Exception {
         assertThat(next("two", before.ended().synced(8, 80)).isRecovering()).isFalse();
     }
 
@@ -100,7 +100,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void changedMountOrDeviceStartsRecovery() throws Exception {
+    void recoveryStartsIfTheFolderIsOnADifferentMountOrDevice() throws Exception {
         RunRecord.MountId place = before.folder();
         for (RunRecord.MountId other : new RunRecord.MountId[] {
             new RunRecord.MountId(place.device() + "1", place.mount()),
@@ -112,7 +112,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void mountIdFromAnotherNamespaceDoesNotStartRecovery() throws Exception {
+    void restartingInAnotherMountNamespaceDoesNotTriggerRecovery() throws Exception {
         RunRecord.MountId other = new RunRecord.MountId(before.folder().device(), "mnt:[1]/99");
         RunRecord moved = new RunRecord(before.boot(), other, before.state(), false, false, 7, 70);
         assertThat(next("one", moved).isRecovering()).isFalse();
@@ -191,7 +191,7 @@ final class RunRecordTest {
 
     /// A machine without a battery-backed clock boots with the time of its last shutdown.
     @Test
-    void lostWritesAreNotMistakenForEditsIfTheClockIsBehind() throws Exception {
+    void powerLossDamageIsNotMistakenForEditsIfTheClockIsBehind() throws Exception {
         before.write(new DurableFiles(), config.state());
         Path written = Files.createDirectories(config.state().resolve("index")).resolve("000004.log");
         long lastMillis = 1_800_000_000_000L;
@@ -206,7 +206,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void editsAfterBootAreNotMistakenForLostWrites() throws Exception {
+    void editsMadeAfterBootAreNotMistakenForPowerLossDamage() throws Exception {
         before.write(new DurableFiles(), config.state());
         assertThat(lossMillis(1_800_000_000_000L)).isEqualTo(1_800_000_000_000L);
         assertThat(lossMillis(1_800_000_000_000L))
@@ -216,7 +216,7 @@ final class RunRecordTest {
 
     /// Changes that a user makes after the node has exited are edits, not lost writes.
     @Test
-    void writesAfterADiskFailureAreNotTreatedAsLost() throws Exception {
+    void editsMadeAfterADiskFailureAreNotMistakenForDamage() throws Exception {
         before.doubted().write(new DurableFiles(), config.state());
         FileTime failed = FileTime.fromMillis(before.syncedMillis() + 5_000);
         Files.setLastModifiedTime(config.state().resolve("run"), failed);

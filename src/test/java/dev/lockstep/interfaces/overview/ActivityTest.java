@@ -32,7 +32,7 @@ final class ActivityTest {
     }
 
     @Test
-    void numberOfLinesIsLimitedWhenManyDirectoriesChange() {
+    void activityListStaysShortWhenFilesChangeInManyDirectories() {
         List<Happening> deep = new ArrayList<>();
         List<Happening> wide = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {

@@ -41,7 +41,7 @@ final class OfferedPlaceTest {
     }
 
     @Test
-    void directoriesAddedOnOtherServersAreSuggestedToANewServer() {
+    void newServerIsOfferedTheDirectoriesThatOtherServersAddedWithThePlaceCommand() {
         assertThat(offeredTo("new"))
                 .containsExactly(
                         new OfferedPlace("/etc/nginx/sites", "sites", List.of("web1", "off")),
@@ -50,12 +50,12 @@ final class OfferedPlaceTest {
     }
 
     @Test
-    void directoryIsNotSuggestedIfTheNameIsAlreadyUsed() {
+    void serverIsNotOfferedADirectoryWhoseNameItAlreadyUses() {
         assertThat(offeredTo("web2")).extracting(OfferedPlace::name).containsExactly("aliases");
     }
 
     @Test
-    void noDirectoriesAreSuggestedToAWitness() {
+    void witnessIsNotOfferedAnyDirectoriesToReplicate() {
         assertThat(offeredTo("witness")).isEmpty();
     }
 }

@@ -67,7 +67,7 @@ final class VerdictTest {
     }
 
     @Test
-    void offlineReadersDoNotRaiseAnAlarm() {
+    void offlineReadOnlyNodesDoNotRaiseAnAlarm() {
         well("web1", "web2", "web3", "kiosk1");
         change(VerdictTest::withoutVote);
         silent("kiosk2", 20_000 * MINUTE);
@@ -98,7 +98,7 @@ final class VerdictTest {
     }
 
     @Test
-    void pendingChangesWithoutDataTransferAreReportedAsAStall() {
+    void stallIsReportedIfChangesArePendingButNoDataIsTransferred() {
         well("web1", "web2");
         member(
                 "branch",
@@ -121,7 +121,7 @@ final class VerdictTest {
     }
 
     @Test
-    void newNodeWithoutAMemberListIsReportedAsJoining() {
+    void newNodeThatKnowsNoOtherMembersYetIsReportedAsJoining() {
         well("web1");
         change(VerdictTest::withoutVote);
 
@@ -241,7 +241,7 @@ final class VerdictTest {
     }
 
     @Test
-    void lostFilesAreNotAlsoReportedAsUnwritable() {
+    void filesLostOnAllServersAreNotAlsoReportedAsUnwritable() {
         member(
                 "web1",
                 Speed.NONE,
@@ -263,7 +263,7 @@ final class VerdictTest {
     }
 
     @Test
-    void healthyClusterReportsSizeAndFaultTolerance() {
+    void summaryOfAHealthyClusterShowsTheFolderSizeAndFaultTolerance() {
         well("web1", "web2", "build", "studio", "vault");
         Verdict verdict = verdict();
         assertThat(verdict.kind()).isEqualTo("well");
@@ -378,7 +378,7 @@ final class VerdictTest {
     }
 
     @Test
-    void adviceForMissingFilesOffersThreeRemedies() {
+    void adviceForMissingFilesSuggestsCheckingTheMountAndRestoringOrDeletingThem() {
         well("web1", "web2");
         member(
                 "studio",
@@ -401,7 +401,7 @@ final class VerdictTest {
     }
 
     @Test
-    void adviceForUnmountedDiskOffersRemountOrDeletion() {
+    void adviceForAnUnmountedDiskIsToCheckTheMountOrConfirmTheDeletions() {
         well("web1", "web2");
         String reason = "the disk of photos is not mounted; to delete on all nodes what is missing there: "
                 + "lockstep resume --deletions";
@@ -484,7 +484,7 @@ final class VerdictTest {
     }
 
     @Test
-    void smallLagIsReportedOnlyWhenPersistent() {
+    void smallReplicationLagIsNotReportedUntilItLastsSeveralSeconds() {
         well("web1", "web2");
         member(
                 "studio",
@@ -500,7 +500,7 @@ final class VerdictTest {
     /// written to its folder, (2) a local change is not yet committed, (3) a large file is still being read, or
     /// (4) its status report is late.
     @Test
-    void foldersAreReportedAsEqualOnlyWhenAllMembersConfirm() {
+    void foldersAreNotReportedAsIdenticalWhileAnyMemberIsBusyOrUnresponsive() {
         well("web1", "web2");
         List<Consumer<Wire.NodeReport.Builder>> differences = List.of(
                 report -> report.setPlacedIndex(COMMITTED - 1),
@@ -555,7 +555,7 @@ final class VerdictTest {
     }
 
     @Test
-    void adviceForOneOrTwoNodesIsToAddAServer() {
+    void adviceForAClusterOfOneOrTwoNodesIsToAddAServer() {
         well("web1");
         assertThat(verdict().title()).isEqualTo("web1 is the only node.");
         well("web2");
@@ -565,7 +565,7 @@ final class VerdictTest {
     }
 
     @Test
-    void mostUrgentProblemBecomesTheTitle() {
+    void titleOfTheHealthSummaryShowsTheMostUrgentProblem() {
         well("web1");
         member("web2", Speed.NONE, report -> report.setToPlace(7).setRefused(7).setIsDiskFull(true));
         silent("build", 3 * MINUTE);
@@ -611,7 +611,7 @@ final class VerdictTest {
     }
 
     @Test
-    void unfinishedScanIsReportedEvenWithFewPendingChanges() {
+    void unfinishedScanIsReportedEvenIfOnlyAFewChangesArePending() {
         well("web1", "web2");
         member("web3", Speed.NONE, report -> report.setPending(17).setIsFindingMore(true));
         change(last -> new MemberFacts(

@@ -58,7 +58,7 @@ final class VolumesTest {
     }
 
     @Test
-    void mountOnRemovedMemberDoesNotPreventVolumeRemoval() throws IOException {
+    void volumeCanBeRemovedIfItIsStillMountedOnAFormerClusterMember() throws IOException {
         mount(false);
         cluster.members.remove("web2");
         here.remove(NAME);
@@ -66,7 +66,7 @@ final class VolumesTest {
     }
 
     @Test
-    void mountWithoutQuorumSucceedsOnlyIfStaleFilesAreAllowed() throws IOException {
+    void mountingFailsDuringQuorumLossUnlessStaleFilesAreAllowed() throws IOException {
         cluster.hasMajority = false;
         assertThatThrownBy(() -> mount(true))
                 .as("the volume's directory is not on this machine")
@@ -131,7 +131,7 @@ final class VolumesTest {
     }
 
     @Test
-    void stalledRemovalDoesNotDeleteRecreatedVolume() throws IOException {
+    void delayedRemovalDoesNotDeleteANewVolumeWithTheSameName() throws IOException {
         Operation again = () -> {
             here.remove(NAME);
             here.create(NAME, Map.of());
@@ -145,7 +145,7 @@ final class VolumesTest {
     }
 
     @Test
-    void slowCleanupKeepsTheMountOfARestartedContainer() throws IOException {
+    void volumeRemainsInUseIfRemountedWhileTheUnmountIsBeingRecorded() throws IOException {
         mount(false);
         there.release(NAME, "id");
         for (int point = 0; interleave(point, there::reconcile, () -> mount(false)); point++) {
@@ -164,7 +164,7 @@ final class VolumesTest {
     }
 
     @Test
-    void restoreIsRefusedIfVolumesWouldBeNested() throws IOException {
+    void restoringAVolumeIsRefusedIfItWouldContainAnotherVolume() throws IOException {
         here.remove(NAME);
         here.create(new VolumeName("uploads/claim"), Map.of());
         assertThatThrownBy(() -> here.restore(NAME)).hasMessageContaining("with the volume uploads/claim");

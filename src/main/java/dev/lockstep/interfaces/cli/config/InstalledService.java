@@ -34,8 +34,9 @@ public final class InstalledService {
     private static final int REFUSED = 77;
     private static final long ASK_AGAIN_MILLIS = 200;
 
-    /// How long to wait for systemd to report the service as active, once the node's API responds. The service
-    /// becomes active when the node has caught up with the cluster, and this time is enough for a small folder.
+    /// How long to wait for systemd to report the service as active, once the node's API responds.
+    /// The service becomes active when the node has caught up with the cluster. This timeout is long enough
+    /// for a node with a small folder to catch up.
     private static final long CATCH_UP_SECONDS = 5;
 
     private static final Path SYSTEMD_RUNS = Path.of("/run/systemd/system");

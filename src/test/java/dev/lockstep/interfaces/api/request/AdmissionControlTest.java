@@ -23,7 +23,7 @@ final class AdmissionControlTest {
     }
 
     @Test
-    void unprivilegedUsersCannotUseAllRequestCapacity() throws Exception {
+    void partOfTheRequestCapacityIsReservedForPrivilegedUsers() throws Exception {
         assertThat(fill(true)).isEqualTo(192);
         assertThat(fill(false)).isEqualTo(64);
         load.share(true).reserve(1_000);

@@ -29,7 +29,7 @@ final class FieldsTest {
     }
 
     @Test
-    void nestedFieldsMustBeAllowedIndividually() {
+    void nestedFieldIsMaskedIfTheAllowlistContainsOnlyItsParent() {
         assertThat(shown(
                         "bare rows{node} counts{*} last",
                         "{'bare':[{'a':1}],'rows':[{'node':'a','b':2}],'counts':{'a':1},'last':['a','a']}"))
@@ -37,7 +37,7 @@ final class FieldsTest {
     }
 
     @Test
-    void emptyBracesInTheAllowlistMaskAllListItems() {
+    void listItemsAreMaskedIfTheAllowlistEntryHasEmptyBraces() {
         assertThat(shown("some{} none{}", "{'some':['a','b'],'none':[]}")).isEqualTo("{'some':['-'],'none':[]}");
     }
 }

@@ -115,7 +115,7 @@ final class RecordJsonTest {
     }
 
     @Test
-    void mapFieldsSurviveAJsonRoundTrip() {
+    void recordContainingMapsSurvivesAJsonRoundTrip() {
         Responses.Preview plan =
                 new Responses.Preview(1, 2, null, 3, 4, 5, 6, 7, 8, Map.of("back", 9), Map.of("back", List.of("a/")));
 

@@ -101,7 +101,7 @@ final class HttpCallTest {
     }
 
     @Test
-    void bodyWithoutLengthEndsWhenTheConnectionCloses() throws Exception {
+    void bodyIsReadUntilTheConnectionClosesIfContentLengthIsMissing() throws Exception {
         CompletableFuture<String> request = answer("HTTP/1.1 200 OK\r\n\r\nall of it");
         assertThat(client().get("/").text()).isEqualTo("all of it");
         assertThat(request.get()).startsWith("GET ");

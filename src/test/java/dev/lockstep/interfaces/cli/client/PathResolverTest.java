@@ -107,7 +107,7 @@ class PathResolverTest {
         "node2/docs, a/b, a/b",
         "other/docs, c, c",
     })
-    void pathIsRelativeToTheWorkingDirectoryOrFolderRoot(String current, String typed, String path) throws Exception {
+    void pathMayBeRelativeToWorkingDirectoryOrFolderRoot(String current, String typed, String path) throws Exception {
         Files.createDirectories(home.resolve("elsewhere"));
         assertThat(PathResolver.find(typed.replace("HOME", home.toString()), home.resolve(current), client))
                 .isEqualTo(path);

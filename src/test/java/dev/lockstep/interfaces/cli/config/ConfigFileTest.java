@@ -22,7 +22,7 @@ class ConfigFileTest {
     private Path directory;
 
     @Test
-    void newFileContainsTheValuesAndExplanatoryComments() throws IOException, InvalidConfiguration {
+    void newConfigFileContainsTheGivenSettingsAndExplanatoryComments() throws IOException, InvalidConfiguration {
         Path path = directory.resolve("new/lockstep.toml");
         new ConfigFile(path, Map.of("id", "server1", "folder", "/srv/a \"b\" \\c")).write();
 
@@ -43,7 +43,7 @@ class ConfigFileTest {
     }
 
     @Test
-    void fullDiskLeavesTheFileUnchanged() throws Exception {
+    void configFileIsUnchangedIfSavingFailsOnAFullDisk() throws Exception {
         assumeTrue(isDone("mount", "-t", "tmpfs", "-o", "size=4k", "tmpfs", directory), "mounting is not permitted");
         try {
             String fillsTheDisk = "id = \"old\"\n#" + "x".repeat(4083) + "\n";

@@ -74,7 +74,7 @@ class SettingsTest {
     @ParameterizedTest
     @CsvSource({"UTF-8, ''", "UTF-8, \ufeff", "UTF-16LE, \ufeff", "UTF-16BE, \ufeff", "UTF-16LE, ''", "windows-1252, ''"
     })
-    void fileIsReadInCommonEncodingsAndLineEndings(String charset, String mark) throws Exception {
+    void configFileMayUseAnyCommonEncodingAndLineEnding(String charset, String mark) throws Exception {
         for (String lineEnd : new String[] {"\n", "\r\n", "\r"}) {
             Files.write(file, (mark + right()).replace("\n", lineEnd).getBytes(Charset.forName(charset)));
             NodeConfig config = config("--config", file.toString());
@@ -89,7 +89,7 @@ class SettingsTest {
     /// If the file is not UTF-8, the intended path is uncertain, because the same bytes mean different letters in
     /// different code pages.
     @Test
-    void latin1FileIsRejectedIfAnAccentedPathDoesNotExist() throws Exception {
+    void latin1ConfigFileIsRejectedIfItsNonAsciiFolderPathDoesNotExist() throws Exception {
         Files.write(file, right().replace("B\u00fcro", "M\u00fcll").getBytes(StandardCharsets.ISO_8859_1));
         assertThatThrownBy(() -> config("--config", file.toString()))
                 .isInstanceOf(InvalidConfiguration.class)
@@ -126,7 +126,7 @@ class SettingsTest {
     }
 
     @Test
-    void historyLimitsCanBeUnlimitedOrGrowWithTheFolder() throws Exception {
+    void historyAgeCanBeUnlimitedAndHistorySizeCanDependOnTheFolderSize() throws Exception {
         assertThat(withLine("history-age = \"0d\"").tuned().retention().age()).isEqualTo(Retention.UNLIMITED_AGE);
         assertThat(withLine("history-bytes = \"folder\"").tuned().retention()).isEqualTo(Retention.DEFAULT);
         assertThat(withLine("history-bytes = \"20G\"").tuned().retention().isAsFolder())
@@ -243,7 +243,7 @@ class SettingsTest {
 
     /// The service must be able to read a TLS key that root has created and that only root may read.
     @Test
-    void dacOverrideCapabilityMakesThePrivateKeyReadable() throws Exception {
+    void processWithCapDacOverrideCanReadATlsKeyOwnedByRoot() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can grant capabilities");
         Path closed = Files.writeString(home.resolve("web.key"), "no certificate");
         Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("rw-------"));

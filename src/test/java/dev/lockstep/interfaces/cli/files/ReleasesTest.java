@@ -67,7 +67,7 @@ final class ReleasesTest {
     }
 
     @Test
-    void directoryReplacedByPublishingIsKeptAsAnEarlierRelease() throws Exception {
+    void publishingOverAnExistingDirectoryKeepsThatDirectoryAsAnEarlierRelease() throws Exception {
         Files.writeString(Files.createDirectory(site).resolve("old"), "old");
         publish("new");
         assertThat(site.resolve("css/a.css")).hasContent("new");
@@ -87,7 +87,7 @@ final class ReleasesTest {
     }
 
     @Test
-    void refusedReleaseLeavesNoFilesBehind() throws Exception {
+    void publishingWithAnInvalidSourceOrTargetFailsAndChangesNothing() throws Exception {
         publish("one");
         List<String> before = names();
         assertThatThrownBy(() -> releases.copy(home.resolve("nowhere"))).hasMessageContaining("is not a directory");

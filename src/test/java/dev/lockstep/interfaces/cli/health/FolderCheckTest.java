@@ -41,7 +41,7 @@ final class FolderCheckTest {
     }
 
     @Test
-    void missingPermissionsForACheckAreNotReportedAsAProblem() {
+    void checkThatIsSkippedForLackOfPermissionsIsNotReportedAsAProblem() {
         findings.unseen("user ann may not look into /srv/shared");
         assertThat(findings.hasProblems()).isFalse();
         assertThat(findings.toString())

@@ -46,7 +46,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void wideStatusTableKeepsTheColumnsOfTheFirstRelease() {
+    void wideStatusTableHasTheSameColumnsAsInTheFirstLockstepRelease() {
         ClusterView cluster = cluster("""
                 {"node": "web1", "role": "leader", "placed": 7, "why": "in step", "note": null, "behind": 1,
                  "pending": 2, "toPlace": 3, "entries": 4, "address": "10.0.0.1:8001"}""");
@@ -58,7 +58,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void shortNodeStateIsNotWrapped() {
+    void shortTextInTheStateColumnStaysOnOneLine() {
         assertThat(StatusText.of(cluster(node(1, "7", "at work", "2 changes left")), Map.of()))
                 .endsWith("\nNODE                             ROLE      PLACED  STATE\n" + LONG_NAME
                         + "1  follower       7  at work (2 changes left)\n");
@@ -92,7 +92,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void statusShowsChangesThatAReadOnlyNodeReverted() {
+    void statusShowsHowManyLocalChangesAReadOnlyNodeHasReverted() {
         assertThat(checked("""
                 , "undone": {"changes": 0, "lastWritten": null, "files": 0, "bytes": 0, "unsent": 0, "isLarge": false}
                 """)).isEmpty();

@@ -83,7 +83,7 @@ final class HookTest {
     }
 
     @Test
-    void invalidFileIsRejectedWithAdviceOnTheFix() throws Exception {
+    void errorForAnInvalidHooksFileExplainsTheMistake() throws Exception {
         Map<String, String> mistakes = Map.of(
                 "run = \"true\"", "must be inside a hook's section",
                 "[a]\npaths = [\"x\"]", "the command is missing",
@@ -109,7 +109,7 @@ final class HookTest {
     }
 
     @Test
-    void hookCommandReceivesTheChangesAndObeysTheTimeout() throws Exception {
+    void hookCommandReceivesTheListOfChangesAndIsStoppedOnTimeout() throws Exception {
         var change = JsonMapper.shared().readTree("{\"path\":\"a\"}");
         Hook says = new Hook(
                 "says",
@@ -166,7 +166,7 @@ final class HookTest {
     }
 
     @Test
-    void noBreakSpaceInACommandCausesAWarning() throws Exception {
+    void nonBreakingSpaceInACommandCausesAWarning() throws Exception {
         assertThat(read(file("[a]\nrun = \"nginx\u00a0-t\""))).hasSize(1);
         assertThat(warnings).singleElement().asString().contains("the run command contains a no-break space (U+00A0)");
     }

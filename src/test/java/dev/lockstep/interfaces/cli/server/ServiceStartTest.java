@@ -20,7 +20,7 @@ final class ServiceStartTest {
     }
 
     @Test
-    void serviceReportsReadyAfterTenSecondsWithoutAQuorum() {
+    void serviceBecomesReadyAfterTenSecondsEvenIfThereIsNoQuorum() {
         seconds = 9;
         assertThat(start.isOver(false, false)).isFalse();
         seconds = 10;

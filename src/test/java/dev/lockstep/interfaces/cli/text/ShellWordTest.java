@@ -20,7 +20,7 @@ final class ShellWordTest {
                 "\033[31ma\nb\t1",
                 "a\u202eb\u00a0\u009b"
             })
-    void bashReadsAQuotedWordAsTheOriginalText(String text) throws Exception {
+    void quotedTextIsUnchangedAfterBashParsesIt(String text) throws Exception {
         String word = ShellWord.of(text);
         Process shell = new ProcessBuilder("bash").redirectErrorStream(true).start();
         try (OutputStream typed = shell.getOutputStream()) {

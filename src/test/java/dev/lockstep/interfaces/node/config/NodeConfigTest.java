@@ -107,7 +107,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void peerListWithDuplicatesOrWithoutTheLocalNodeIsRefused() throws Exception {
+    void peerListIsRefusedIfItHasDuplicatesOrOmitsTheLocalNode() throws Exception {
         assertThat(refusalOfPeers("node2=127.0.0.1:8002")).contains("does not list this node, node1", "node2", "--id");
         assertThatThrownBy(() -> Peers.parse("node1=127.0.0.1:8001,node1=127.0.0.1:8002"))
                 .hasMessageContaining("lists node1 twice");
@@ -121,7 +121,7 @@ final class NodeConfigTest {
                 "node1=127.0.0.1:9001",
                 "node1=localhost:9001"
             })
-    void addressThatIsUsedTwiceIsRefused(String peers) throws Exception {
+    void sameAddressForTwoPeersOrForAPeerAndHttpIsRefused(String peers) throws Exception {
         assertThat(refusalOfPeers(peers)).containsAnyOf("to two nodes", "is also the address of a peer");
     }
 
@@ -143,7 +143,7 @@ final class NodeConfigTest {
                 "localhost.example.com",
                 "fe80::1"
             })
-    void nonLoopbackPeerOrHttpAddressIsRefused(String host) throws Exception {
+    void nonLoopbackAddressIsRefusedForPeersAndForHttp(String host) throws Exception {
         Address address = new Address(host, 8001);
         assertThat(refusalOfPeers("node1=" + address)).contains(host, "lockstep init");
         NodeConfig http =
@@ -152,7 +152,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void nestingOfFolderAndStateDirectoryIsRefused() throws Exception {
+    void folderAndStateDirectoryMustNotContainEachOther() throws Exception {
         Path folder = home.resolve("f");
         assertThat(refusal(config(folder, folder))).contains("are both " + folder);
         assertThat(refusal(config(folder, folder.resolve("s")))).contains("is inside the folder", "--state");
@@ -178,7 +178,7 @@ final class NodeConfigTest {
 
     /// If the parent directory is missing too, the path is probably misspelt.
     @Test
-    void folderInMissingDirectoryIsRefused() throws Exception {
+    void folderIsRefusedIfItsParentDirectoryDoesNotExist() throws Exception {
         assertThat(refusal(config(home.resolve("shraed/docs"), home.resolve("s"))))
                 .contains("would be in " + home.resolve("shraed"), "mkdir -p");
     }
@@ -201,7 +201,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void stateDirectoryNamedDotLockstepIsNotMistakenForAFolderMarker() throws Exception {
+    void stateDirectoryMayBeNamedDotLockstep() throws Exception {
         Path state = Files.createDirectories(home.resolve(".lockstep"));
         Files.createDirectory(state.resolve("raft"));
         Files.writeString(state.resolve("marker"), "the copy of a marker");
@@ -215,7 +215,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void localeWithoutUtf8FileNamesIsRefused() throws Exception {
+    void localeThatDoesNotEncodeFileNamesAsUtf8IsRefused() throws Exception {
         NodeConfig config = config(home.resolve("f"), home.resolve("s"));
         assertThatThrownBy(() -> config.check(new Machine(Path.of("/proc"), "ANSI_X3.4-1968")))
                 .isInstanceOf(InvalidConfiguration.class)

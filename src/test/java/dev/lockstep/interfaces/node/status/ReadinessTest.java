@@ -10,13 +10,13 @@ final class ReadinessTest {
     private final Readiness readiness = new Readiness(() -> TimeUnit.SECONDS.toNanos(seconds));
 
     @Test
-    void nodeInTwoVoterClusterStaysReadyWithoutLeader() {
+    void nodeInATwoVoterClusterStaysReadyWhenThereIsNoLeader() {
         seconds = 1_000_000;
         assertThat(readiness.isReady(true, false, true)).isTrue();
     }
 
     @Test
-    void loneNodeOfTwoVoterClusterBecomesReadyAfterTenSeconds() {
+    void nodeThatStartsAloneInATwoVoterClusterBecomesReadyAfterTenSeconds() {
         assertThat(readiness.isReady(false, false, true)).isFalse();
         seconds = 10;
         assertThat(readiness.isReady(false, false, true)).isTrue();
@@ -24,7 +24,7 @@ final class ReadinessTest {
     }
 
     @Test
-    void nodeInThreeVoterClusterSoonBecomesUnreadyWithoutLeader() {
+    void nodeInAThreeVoterClusterBecomesUnreadySoonAfterTheLeaderIsLost() {
         assertThat(readiness.isReady(true, true, false)).isTrue();
         seconds = 2;
         assertThat(readiness.isReady(true, false, false)).isTrue();

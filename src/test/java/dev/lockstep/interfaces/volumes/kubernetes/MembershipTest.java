@@ -89,7 +89,7 @@ final class MembershipTest {
     }
 
     @Test
-    void exactlyOneMachineCreatesTheClusterOnceAllPodsRun() throws Exception {
+    void exactlyOneMachineCreatesTheClusterWhenAllPodsAreRunning() throws Exception {
         List<Machine> all = three();
         settle(all.subList(0, 2));
         assertThat(all.getFirst().round()).get().asString().contains("2 of 3");
@@ -107,7 +107,7 @@ final class MembershipTest {
     }
 
     @Test
-    void firstPodWaitsForPodsThatAreNotCreatedYet() throws Exception {
+    void firstPodDoesNotCreateTheClusterUntilAllExpectedPodsExist() throws Exception {
         Machine first = new Machine(1);
         for (int wanted : new int[] {0, 2}) {
             want(wanted);
@@ -139,7 +139,7 @@ final class MembershipTest {
     }
 
     @Test
-    void deletingTheSecretDoesNotCauseASecondCluster() throws Exception {
+    void noSecondClusterIsCreatedAfterTheKubernetesSecretIsDeleted() throws Exception {
         List<Machine> old = members();
         server.delete(SECRET);
         want(4);
@@ -203,7 +203,7 @@ final class MembershipTest {
     }
 
     @Test
-    void nonVoterBlocksRollingUpdateUntilClusterHasThreeVoters() throws Exception {
+    void rollingUpdateWaitsForANonVotingNodeUntilTheClusterHasThreeVoters() throws Exception {
         OneNode node = new OneNode(home);
         node.colleagues.addAll(List.of(new Colleague("m2", true, false), new Colleague("m4", false, true)));
         RolloutGate gate = new RolloutGate(node, "m4");
@@ -215,7 +215,7 @@ final class MembershipTest {
     }
 
     @Test
-    void rollingUpdateIgnoresCommitsMadeAfterTheNodeBecameReady() throws Exception {
+    void rollingUpdateDoesNotWaitForChangesCommittedAfterTheNodeCaughtUp() throws Exception {
         OneNode node = new OneNode(home);
         RolloutGate gate = new RolloutGate(node, "m1");
         node.condition = new Condition(true, false, 0);

@@ -128,7 +128,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void onlyPendingClaimsForLockstepAreProvisioned() throws Exception {
+    void claimIsNotProvisionedUnlessItIsPendingAndRequestsALockstepVolume() throws Exception {
         claim("a", 'a').withObject("/metadata/annotations").put("volume.kubernetes.io/storage-provisioner", "nfs");
         claim("b", 'b').withObject("/spec").put("volumeName", "bound");
         claim("c", 'c').withObject("/metadata").put("deletionTimestamp", now.toString());
@@ -253,7 +253,7 @@ final class ProvisionerTest {
         "/spec/csi, driver, nfs",
         "/metadata/annotations, pv.kubernetes.io/provisioned-by, somebody"
     })
-    void volumeIsKeptIfRetainedOrBoundOrOwnedByAnotherDriver(String parent, String field, String value) throws Exception {
+    void retainedOrBoundOrForeignVolumeIsNotDeleted(String parent, String field, String value) throws Exception {
         provisionWithFile('a');
         deleteClaim();
         persistent().withObject(parent).put(field, value);
