@@ -86,7 +86,7 @@ final class ManualTest {
     }
 
     @Test
-    void classesAndTestsNamedInTheRatisPageExist() throws IOException {
+    void ratisPageMentionsOnlyExistingClassesAndTests() throws IOException {
         List<Path> sources = files("src", 10, ".java");
         assertThat(TYPE.matcher(Files.readString(Path.of("docs/inside/ratis.md")))
                         .results())

@@ -79,7 +79,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void cliDependsOnNoServerSideTypesExceptJavaRecords() {
+    void cliDoesNotDependOnServerLogic() {
         assertThat(written()
                         .filter(type -> topPackageOf(type).equals("cli"))
                         .flatMap(type ->
@@ -117,7 +117,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void kubernetesPackageUsesOnlyGrpcAndNettyFromRatis() {
+    void kubernetesPackageUsesRatisOnlyForGrpcAndNetty() {
         assertThat(written()
                         .filter(type -> type.getPackageName().equals(ROOT + "interfaces.volumes.kubernetes"))
                         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
@@ -131,7 +131,7 @@ class ArchitectureTest {
     /// `Periodic`. `MemberChanges` is exempt, because its repeating task ends when the membership change finishes
     /// or times out.
     @Test
-    void repeatingBackgroundTasksUseTheClassNamedPeriodic() {
+    void backgroundLoopsUseThePeriodicClass() {
         assertThat(written()
                         .filter(type -> type.getMethodCallsFromSelf().stream()
                                 .anyMatch(call -> call.getName().matches("schedule(AtFixedRate|WithFixedDelay)")))

@@ -39,7 +39,7 @@ final class LicencesTest {
     }
 
     @Test
-    void librariesWithAnUnknownLicenceOrAMissingNoticeAreReported() throws Exception {
+    void unknownLicencesAndMissingNoticesAreReported() throws Exception {
         write("src/dist/licences/libraries.txt", """
                 example:good:*  | MIT
                 example:bare:*  | MIT

@@ -40,7 +40,7 @@ final class SummaryTest {
     }
 
     @Test
-    void testThatPassesOnRetryCountsAsPassedAndIsListed() throws Exception {
+    void flakyTestIsListedButCountsAsPassed() throws Exception {
         Summary summary = with("<flakyFailure message='too late'/>");
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         summary.print(new PrintStream(printed, true, StandardCharsets.UTF_8));

@@ -56,7 +56,7 @@ final class BoundsIT {
 
     /// The longest of these paths is too long to be passed to a system call in one piece.
     @Test
-    void pathsAroundTheLengthLimitAreReplicated() throws Exception {
+    void veryLongPathsAreReplicated() throws Exception {
         Area area = SHARED.area();
         String name = "x".repeat(Name.BYTES_MAX);
         int room = Limits.PATH_BYTES_MAX - area.name().length() - 1;

@@ -134,7 +134,7 @@ final class ContainerIT {
     }
 
     @Test
-    void containerExitsAfterAnErrorThatARestartMayFix() throws Exception {
+    void containerExitsAfterAPossiblyTransientError() throws Exception {
         String late = home.resolve("disk/shared").toString();
         Process container = start("node", "--folder", late, "--listen", "127.0.0.1:1");
         assertThat(container.waitFor()).as(output()).isEqualTo(1);
@@ -242,7 +242,7 @@ final class ContainerIT {
 
     /// If only the folder is mounted, Docker creates an anonymous volume for `/srv`.
     @Test
-    void mountingOnlyTheFolderProducesAWarning() throws Exception {
+    void initWarnsIfOnlyTheFolderIsMounted() throws Exception {
         String anonymous = "volumes/" + "5e".repeat(32) + "/_data";
         String mounts =
                 "mkdir -p %s/shared; mount --bind %1$s srv; mount --bind volume srv/shared".formatted(anonymous);

@@ -90,7 +90,7 @@ final class DocumentationIT {
     }
 
     @Test
-    void documentedCommandsForLocalAndRemoteApiAccessWork() throws Exception {
+    void documentedApiAccessCommandsWork() throws Exception {
         assumeInstalled("curl");
         assumeInstalled("openssl");
         List<String> blocks = blocks("docs/api.md");

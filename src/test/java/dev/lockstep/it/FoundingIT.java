@@ -84,7 +84,7 @@ final class FoundingIT {
     }
 
     @Test
-    void nodeWithALostStateDirectoryRejoinsOnlyAfterMembersReplace() throws Exception {
+    void nodeMustBeReplacedAfterLosingItsStateDirectory() throws Exception {
         LocalCluster cluster = SHARED.cluster();
         Node first = cluster.node(1);
         Files.writeString(first.folder().resolve("f"), "from before");

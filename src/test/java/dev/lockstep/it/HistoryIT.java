@@ -262,7 +262,7 @@ final class HistoryIT {
     /// Programs overwrite a file in place on two of the three nodes, so only one node still has the old revision.
     /// The cluster must then copy the old revision until a majority of the nodes has it again.
     @Test
-    void revisionOnOnlyOneNodeIsCopiedToAMajority() throws Exception {
+    void underReplicatedRevisionIsCopiedToAMajority() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";
         Node away = cluster.followers().get(0);
@@ -290,7 +290,7 @@ final class HistoryIT {
 
     /// If programs overwrite a file on all nodes simultaneously, no node keeps the old revision.
     @Test
-    void revisionOverwrittenOnAllNodesIsReportedAsGone() throws Exception {
+    void lostRevisionIsReportedAsGone() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";
         area.write(cluster.node(1), "file", large(21));
@@ -353,7 +353,7 @@ final class HistoryIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"%c0%ae%c0%ae/x", "..%5cx", "x.", "%ff", "a;b", "a+b", "never"})
-    void missingFilesWithUnusualNamesAreReportedAsNotFound(String path) throws Exception {
+    void apiReturns404ForMissingFilesWithUnusualNames(String path) throws Exception {
         assertThat(cluster.node(1).httpApi().raw("GET", "/v1/files/" + path)).startsWith("HTTP/1.1 404");
         assertThat(cluster.node(1).httpApi().raw("POST", "/v1/restore/" + path)).startsWith("HTTP/1.1 404");
     }
@@ -372,7 +372,7 @@ final class HistoryIT {
     }
 
     @Test
-    void withoutAQuorumOnlyLocalReadsAreAnswered() throws Exception {
+    void onlyLocalReadsSucceedWithoutAQuorum() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";
         write(area, 1, "file", "first");

@@ -148,7 +148,7 @@ final class IgnoreIT {
     /// The file `.lockstepordered` has Windows line endings. One pattern starts with `./`, which gitignore syntax
     /// does not support.
     @Test
-    void orderedDirectoryPatternWithoutMatchesIsReported() throws Exception {
+    void statusReportsUnmatchedPatternsInTheLockstepOrderedFile() throws Exception {
         Path list = cluster.node(1).folder().resolve(".lockstepordered");
         Files.writeString(list, "!/\r\n./packages/\r\n");
         try {
@@ -257,7 +257,7 @@ final class IgnoreIT {
     /// A node that was down receives the new rules together with the changes that other nodes made under those
     /// rules.
     @Test
-    void restartedNodeKeepsFilesThatBecameIgnoredDuringTheDowntime() throws Exception {
+    void restartedNodeKeepsNewlyIgnoredFiles() throws Exception {
         Area area = SHARED.area();
         rules(cluster.node(1), "");
         area.write(cluster.node(1), "kept.data", "shared");

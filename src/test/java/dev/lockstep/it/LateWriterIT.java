@@ -66,7 +66,7 @@ final class LateWriterIT {
     }
 
     @Test
-    void writeToARemotelyReplacedFileBecomesAConflictCopy() throws Exception {
+    void lateWriteBecomesAConflictCopy() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base\n");
         area.awaitSameAndKept(SOON);
@@ -86,7 +86,7 @@ final class LateWriterIT {
     }
 
     @Test
-    void mmapWriteToARemotelyReplacedFileBecomesAConflictCopy() throws Exception {
+    void lateMmapWriteBecomesAConflictCopy() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.db", "base");
         area.awaitSameAndKept(SOON);
@@ -129,7 +129,7 @@ final class LateWriterIT {
     }
 
     @Test
-    void writesToAnOpenFileDuringNodeDowntimeAreKept() throws Exception {
+    void lateWritesAreKeptAcrossANodeCrash() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base\n");
         area.awaitSameAndKept(SOON);
@@ -152,7 +152,7 @@ final class LateWriterIT {
     /// The node runs without the capabilities CAP_LEASE and CAP_SYS_PTRACE, as is the default in a container. The
     /// node therefore cannot detect that another user's file is open.
     @Test
-    void writeToARemotelyReplacedFileIsKeptWithoutFileLeases() throws Exception {
+    void writeToAReplacedFileSurvivesWithoutKernelLeases() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can give files away");
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base\n");
@@ -210,7 +210,7 @@ final class LateWriterIT {
 
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
-    void everyLineOfAContinuouslyAppendingProgramReachesEveryNode() throws Exception {
+    void appendedLinesReachEveryNodeDespiteRemoteChanges() throws Exception {
         Area area = SHARED.area();
         // The file is too large for its content to be included in the Raft log.
         area.write(cluster.node(1), "f.log", "base\n".repeat(10_000));

@@ -65,7 +65,7 @@ final class LoadsIT {
     }
 
     @Test
-    void binaryFilesEmptyFilesSparseFilesAndHardLinksAreReplicated() throws Exception {
+    void replicationHandlesBinaryEmptySparseAndHardLinkedFiles() throws Exception {
         byte[] all = new byte[256];
         for (int i = 0; i < all.length; i++) {
             all[i] = (byte) i;
@@ -118,7 +118,7 @@ final class LoadsIT {
     /// All nodes are killed simultaneously. In even rounds, the kill happens during a burst of changes. In odd
     /// rounds, the kill happens right after a `sync` has returned.
     @Test
-    void filesOnAMajorityOfNodesSurviveKillingAllNodes() throws Exception {
+    void replicatedFilesSurviveWhenAllNodesAreKilled() throws Exception {
         Area many = SHARED.area();
         List<String> paths = writeManyFiles(many);
         many.awaitSameAndKept(PATIENCE);

@@ -97,7 +97,7 @@ final class MissingFolderIT {
     }
 
     @Test
-    void restoringTheMissingFilesImmediatelyEndsTheDeletionHalt() throws Exception {
+    void deletionHaltEndsWhenARestoreIsRequested() throws Exception {
         Node first = cluster.node(1);
         first.term();
         Shell.in(first.folder(), "rm -r d");

@@ -25,7 +25,7 @@ final class NamesIT {
 
     /// A replication tool could mistake these names for its own internal files.
     @Test
-    void filesNamedLikeInternalFilesAreReplicatedNormally() throws Exception {
+    void userFilesMayHaveTheNamesOfInternalFiles() throws Exception {
         Area area = SHARED.area();
         List<String> files = List.of(
                 "raft-notes.txt",

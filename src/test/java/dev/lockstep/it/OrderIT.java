@@ -44,7 +44,7 @@ final class OrderIT {
     /// The video segment is large and needs a separate transfer, while the small playlist is included in the Raft
     /// log.
     @Test
-    void playlistArrivesAfterTheVideoSegmentWrittenEarlier() throws Exception {
+    void playlistArrivesAfterItsVideoSegment() throws Exception {
         Area area = SHARED.area();
         for (int i = 0; i < 10; i++) {
             area.write(SHARED.cluster().node(1), i + ".ts", new SelfDescribing("n1", i, 2_000_000).bytes());
@@ -125,7 +125,7 @@ final class OrderIT {
     }
 
     @Test
-    void blockedFileDelaysOnlyFilesInTheSameOrderedDirectory() throws Exception {
+    void blockedFileDoesNotDelayFilesOutsideItsOrderedDirectory() throws Exception {
         Area area = SHARED.area();
         LocalCluster cluster = SHARED.cluster();
         Files.createDirectories(area.on(1).resolve("app/.git"));

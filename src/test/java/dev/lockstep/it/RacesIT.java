@@ -224,7 +224,7 @@ final class RacesIT {
     /// A directory tree is renamed while tar is unpacking it. The test then deletes the leftover files, and
     /// unpacks the archive again.
     @Test
-    void treeRenamedDuringUnpackingIsEventuallyComplete() throws Exception {
+    void nodesConvergeIfADirectoryIsRenamedDuringTarExtraction() throws Exception {
         Area area = SHARED.area();
         Shell.in(cluster.home(), """
                 mkdir -p packed/tree && cd packed/tree

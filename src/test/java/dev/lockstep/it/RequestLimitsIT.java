@@ -149,7 +149,7 @@ final class RequestLimitsIT {
     }
 
     @Test
-    void unreadListAndSearchResponsesDoNotExhaustTheHeap() throws Exception {
+    void stalledClientsDoNotExhaustTheHeapWithLargeResponses() throws Exception {
         Path many = Files.createDirectories(node().folder().resolve("many"));
         for (int i = 0; i < 2_000; i++) {
             Files.createFile(many.resolve("x".repeat(240) + i));

@@ -175,7 +175,7 @@ final class SavesIT {
 
     /// Some programs rename a file with link(2) followed by unlink(2).
     @Test
-    void fileRenamedByLinkAndUnlinkArrivesUnderTheNewName() throws Exception {
+    void linkAndUnlinkReplicateLikeARename() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         for (int i = 0; i < 20; i++) {

@@ -117,7 +117,7 @@ final class ScriptsIT {
     }
 
     @Test
-    void otherProgramOnARequiredPortIsReportedAndNotKilled() throws Exception {
+    void portConflictIsReportedWithoutKillingTheOtherProgram() throws Exception {
         try (ServerSocket owner = new ServerSocket()) {
             owner.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), base + 1001));
             Shell.Ended started = start();

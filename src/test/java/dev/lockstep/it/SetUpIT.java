@@ -69,7 +69,7 @@ final class SetUpIT {
     }
 
     @Test
-    void joinCommandForAReplacedReaderKeepsTheRoleOptions() throws Exception {
+    void joinCommandKeepsTheRoleOfAReplacedReader() throws Exception {
         one.start(init(one));
         two.start(two.joining(one.invite(), "--reader", "--writes"));
         Await.byCommand(
@@ -235,7 +235,7 @@ final class SetUpIT {
     }
 
     @Test
-    void misspeltPathFailsInsteadOfSelectingAnotherNode() throws Exception {
+    void commandsFailOnAMisspeltPath() throws Exception {
         one.start(init(one));
         String wrong = one.folder().resolveSibling("wrong").toString();
         for (String[] command : new String[][] {

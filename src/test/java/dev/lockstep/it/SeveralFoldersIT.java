@@ -95,7 +95,7 @@ final class SeveralFoldersIT {
     }
 
     @Test
-    void firstFolderCanBeStoppedStartedAndRemovedIndependently() throws Exception {
+    void firstFolderCanBeManagedWithoutAffectingTheSecond() throws Exception {
         Process node = startBoth();
         Files.writeString(shared.resolve("before"), "before");
 

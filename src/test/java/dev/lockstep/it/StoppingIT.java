@@ -29,7 +29,7 @@ final class StoppingIT {
     private Path home;
 
     @Test
-    void nodeThatWaitsForClusterCreationStopsQuickly() throws Exception {
+    void nodeStopsQuicklyWhileWaitingForClusterCreation() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3)) {
             Node first = cluster.node(1);
             first.start();

@@ -92,7 +92,7 @@ final class StorageErrorsIT {
 
     /// The folder and the Raft log are on the same disk, which becomes full.
     @Test
-    void fullDiskHarmsNoFileAndNoOtherNode() throws Exception {
+    void clusterSurvivesAFullDiskOnOneNode() throws Exception {
         found(Disk.ext4(home, "small", 96));
         Path filler = disk.root().resolve("filler");
         Shell.run(disk.root(), List.of("dd", "if=/dev/zero", "of=" + filler, "bs=64k", "count=4000"), SOON);
@@ -173,7 +173,7 @@ final class StorageErrorsIT {
     }
 
     @Test
-    void runningOutOfFileDescriptorsHarmsNoFileAndNoOtherNode() throws Exception {
+    void clusterSurvivesFileDescriptorExhaustionOnOneNode() throws Exception {
         found(Disk.ext4(home, "plain", 256));
         victim.limitDescriptors(60);
         goesOnWithoutTheVictim(600, 400);
@@ -187,7 +187,7 @@ final class StorageErrorsIT {
     /// Only the immutable file is delayed, and `status` lists this file. The node updates the file as soon as the
     /// immutable flag is removed.
     @Test
-    void unwritableFileBlocksNoOtherFileAndRecoversAutomatically() throws Exception {
+    void unwritableFileDoesNotBlockOtherFiles() throws Exception {
         foundInThisJvm(Disk.ext4(home, "plain", 256));
         Path fixed = area.on(victim).resolve("old-1");
         Shell.in(disk.root(), "chattr +i '" + fixed + "'");
@@ -237,7 +237,7 @@ final class StorageErrorsIT {
     /// The holes of a sparse file must not use disk space on any node, including the node where the file was
     /// created.
     @Test
-    void sparseFileLargerThanTheDiskArrives() throws Exception {
+    void sparseFileMayBeLargerThanTheDisk() throws Exception {
         foundInThisJvm(Disk.ext4(home, "small", Effort.of(256, 2048)));
         int megabytes = Effort.of(512, 20 << 10);
         for (Node origin : List.of(other, victim)) {

@@ -92,7 +92,7 @@ final class TreesIT {
     }
 
     @Test
-    void editRightAfterADirectoryMoveArrivesUnderTheNewName() throws Exception {
+    void editIsReplicatedRightAfterADirectoryMove() throws Exception {
         Area area = SHARED.area();
         Files.createDirectory(area.on(1).resolve("old"));
         List<String> paths = new ArrayList<>(List.of("new"));

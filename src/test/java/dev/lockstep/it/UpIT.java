@@ -90,7 +90,7 @@ final class UpIT {
     }
 
     @Test
-    void serversCanJoinRejoinAfterReinstallationAndLeave() throws Exception {
+    void serversCanJoinAndRejoinAndLeave() throws Exception {
         Server one = servers.server(1);
         Server two = servers.server(2);
         Server three = servers.server(3);
@@ -130,7 +130,7 @@ final class UpIT {
     }
 
     @Test
-    void memberWithoutAUsableSecretRunsButAdmitsNoServers() throws Exception {
+    void memberAdmitsNoServersWithoutAValidSecret() throws Exception {
         Server member = servers.server(1);
         Server newcomer = servers.server(2);
         Path own = Files.copy(secret, servers.home().resolve("own"));

@@ -113,7 +113,7 @@ final class WatchIT {
     /// Almost all files are deleted while the event queue has overflowed. The node must not halt these deletions,
     /// because the deletions happened while the node was running and watching the folder.
     @Test
-    void massDeletionDuringAnEventQueueOverflowIsReplicated() throws Exception {
+    void massDeletionIsReplicatedDespiteAnInotifyOverflow() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), "mkdir d && cd d && for i in $(seq 0 199); do echo $i > f$i; done");
         cluster.awaitSame(SOON);
@@ -274,7 +274,7 @@ final class WatchIT {
 
     /// A tree is moved into the folder, and more files are created in it immediately afterwards.
     @Test
-    void filesCreatedInANewlyMovedTreeAreNotMissed() throws Exception {
+    void watcherDetectsNewFilesRightAfterADirectoryMove() throws Exception {
         Area area = SHARED.area();
         Path outside = Files.createDirectory(cluster.home().resolve("outside-" + area.name()));
         for (int round = 0; round < 20; round++) {

@@ -61,7 +61,7 @@ final class ClusterSimulationTest {
     /// No program writes on the machine that runs `sync --from-all`. The test can therefore check the folder of
     /// that machine after every command.
     @Test
-    void syncCommandWithFromAllOptionFetchesFilesWrittenOnOtherNodes() throws IOException, InterruptedException {
+    void syncFromAllFetchesFilesWrittenOnOtherNodes() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED, seed -> SyncFromAllRun.onIdleMachine(ScriptWriter.write(seed, Soak.OPTIONS))))
                 .isEmpty();
     }
@@ -104,7 +104,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void localEditsRevertedOnAReadOnlyNodeRemainInTheHistory() throws IOException, InterruptedException {
+    void readOnlyNodeKeepsRevertedEditsInTheHistory() throws IOException, InterruptedException {
         assertThat(Soak.run(
                         1,
                         DRAWN,
@@ -123,7 +123,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void chownReceivedFromAnotherNodeIsNotMistakenForALocalEdit() throws IOException, InterruptedException {
+    void remoteChownIsNotMistakenForALocalEdit() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 5, seed -> SimulatedOwners.addedTo(ScriptWriter.ofOneWriter(seed))))
                 .isEmpty();
     }

@@ -40,7 +40,7 @@ class DeletedEverywhereTest {
     }
 
     @Test
-    void newFileIsKeptEvenIfAllServersHaveJustDeletedItsDirectory() {
+    void newFileSurvivesDeletionOfItsDirectoryOnAllServers() {
         for (int seed = 0; seed < SEEDS; seed++) {
             double deletedAtMillis = createAndDelete(seed);
             create(deletedAtMillis + random.nextDouble() * 100, 1 + random.nextInt(MACHINES), "new");

@@ -71,7 +71,7 @@ final class FolderShapeTest {
     /// entry.
     @ParameterizedTest
     @ValueSource(ints = {1_000, 24_000, 32_768, 32_776})
-    void treeOfManySmallFilesMovedIntoTheFolderIsReplicated(int sizeBytes) {
+    void largeTreeIsReplicatedAfterBeingMovedIntoTheFolder(int sizeBytes) {
         List<Script.Line> lines = new ArrayList<>();
         for (int i = 0; i < DIRECTORIES * FILES_EACH; i++) {
             RelativePath path = RelativePath.of("d" + i / FILES_EACH + "/" + i + ".jpg");

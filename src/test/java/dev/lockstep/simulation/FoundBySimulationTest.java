@@ -63,13 +63,13 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void largeFileIsCommittedInTheRightOrderDespiteARescan() {
+    void rescanDoesNotCommitALargeFileOutOfOrder() {
         assertThat(Simulation.run(Routine.COPY.write(193), snapshots, null).violations())
                 .isEmpty();
     }
 
     @Test
-    void editThatKeepsTheMtimeIsDetectedWhileTheFileHasAnUncommittedRename() {
+    void editIsDetectedAfterARenameDespiteAnUnchangedMtime() {
         acts(700, 1, new UserStep.Open(1, at("~a"), UserStep.Opening.TRUNCATE), 0);
         acts(700, 1, new UserStep.Write(1, 5, 1), 5);
         acts(700, 1, new UserStep.Close(1), 0);
@@ -79,7 +79,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void editThatKeepsTheMtimeIsDetectedRightAfterTheFileWasReceived() {
+    void editIsDetectedEvenIfTheMtimeIsUnchanged() {
         acts(2663.087, 1, new UserStep.Sneak(at("a"), 2), 7);
         acts(2664.092, 3, new UserStep.Open(2, at("~a"), UserStep.Opening.TRUNCATE), 22);
         acts(2664.092, 3, new UserStep.Write(2, 3, 2), 28);
@@ -99,7 +99,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileSwappedWithANewDirectoryIsNotMistakenForTheDirectory() {
+    void fileCanSwapNamesWithANewDirectory() {
         acts(2571.699, 1, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 6);
         acts(17033.491, 2, new UserStep.Rename(at("c"), at("a"), RenameMode.EXCHANGE), 2);
         acts(17033.491, 3, new UserStep.MakeDirectories(at("c/a")), 0);
@@ -121,7 +121,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileSavedWithAnAtomicRenameIsRepairedAfterAPowerLoss() {
+    void atomicallySavedFileIsRepairedAfterAPowerLoss() {
         acts(1015.365, 1, new UserStep.Open(1, at("~a"), UserStep.Opening.TRUNCATE), 0);
         acts(1015.365, 1, new UserStep.Write(1, 1, 1), 0);
         acts(1555.592, 1, new UserStep.Rename(at("~a"), at("a"), RenameMode.REPLACE), 0);
@@ -159,7 +159,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsCheckedForDamageBeforeARenameFromAnotherNodeIsApplied() {
+    void damageCheckRunsBeforeARemoteRenameIsApplied() {
         acts(700, 2, new UserStep.Open(1, at("~c"), UserStep.Opening.TRUNCATE), 0);
         acts(700.826, 2, new UserStep.Write(1, 1, 2), 0);
         happens(1533.615, new Happening.PowerLost(1, 0));
@@ -182,7 +182,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void damagedFileIsNotReplicatedAfterAnotherNodeChangesItsMtime() {
+    void remoteTouchDoesNotReplicateADamagedFile() {
         happens(1527.656, new Happening.PowerLostEverywhere());
         happens(1577.656, new Happening.Started(1));
         happens(1577.656, new Happening.Started(3));
@@ -212,7 +212,7 @@ final class FoundBySimulationTest {
     /// A file `a` is moved into a new directory `a`. Each run kills node 3 at a different disk operation while
     /// the node applies this change.
     @Test
-    void crashWhileMovingAFileIntoADirectoryOfTheSameNameLosesNothing() {
+    void fileSurvivesACrashWhileADirectoryTakesItsName() {
         for (int step = 1; step < 60; step++) {
             lines.clear();
             acts(700, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
@@ -246,7 +246,7 @@ final class FoundBySimulationTest {
     /// node applies this change.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void crashWhileAChildReplacesItsParentDirectoryLosesNothing(boolean isDirectory) {
+    void replacingAParentDirectoryIsCrashSafe(boolean isDirectory) {
         for (int step = 1; step < 60; step++) {
             lines.clear();
             aNodeIsAwayWhile(at("a/b/x"), isDirectory);
@@ -260,7 +260,7 @@ final class FoundBySimulationTest {
     /// The directory `a` becomes `a/old` inside a new directory `a`. A program on node 2 saves a file in `a`
     /// while that node is carrying out the move.
     @Test
-    void fileSavedDuringAMoveOfTheParentDirectoryIsReplicated() {
+    void directoryMoveDoesNotLoseAConcurrentlySavedFile() {
         for (int operation = 1; operation < 90; operation += Effort.of(4, 1, 1)) {
             lines.clear();
             acts(700, 1, new UserStep.MakeDirectories(at("a")), 0);
@@ -301,7 +301,7 @@ final class FoundBySimulationTest {
     /// second directory. The second directory needs the current name of a third directory. The third directory
     /// has to move into the new directory.
     @Test
-    void directoryMovesThatDependOnEachOtherInACycleDoNotDeadlock() {
+    void cyclicDirectoryMovesDoNotDeadlock() {
         acts(700, 3, new UserStep.MakeDirectories(at("b")), 0);
         acts(700, 3, new UserStep.MakeDirectories(at("a")), 2);
         happens(1900, new Happening.Killed(3, 0));
@@ -341,7 +341,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsRestoredIfADirectoryMoveRemovedItFromTheFolderIndex() {
+    void fileIsNotLostDuringConcurrentDirectoryMoves() {
         acts(700, 2, new UserStep.MakeDirectories(at("a/c")), 7);
         happens(2654.566, new Happening.Weather(true));
         happens(3396.271, new Happening.LeaderChanges(1));
@@ -372,7 +372,7 @@ final class FoundBySimulationTest {
 
     /// With seed 149, a node endlessly retried a change to an entry inside an ignored directory.
     @Test
-    void regressionSeedWithIgnoreRulesPasses() {
+    void changeInAnIgnoredDirectoryIsNotRetriedForever() {
         Script script =
                 ScriptWriter.write(149, BEFORE_GATHERING.withGathering(true).withRules(true));
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
@@ -437,7 +437,7 @@ final class FoundBySimulationTest {
                 600677, 620727, 622178, 622456, 623616, 623722, 624347, 624794, 631990, 632392, 632578, 632836, 633389,
                 634561, 651263
             })
-    void regressionSeedsWithNestedMovesAndPowerLossesPass(long seed) {
+    void nestedMovesSurvivePowerLosses(long seed) {
         Script script =
                 ScriptWriter.write(seed, BEFORE_GATHERING.withGathering(true).withPowerLosses(true));
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
@@ -450,7 +450,7 @@ final class FoundBySimulationTest {
     /// - 2760434: An empty file reappeared after a program had replaced it with a directory.
     @ParameterizedTest
     @ValueSource(longs = {2760045, 2760434})
-    void regressionSeedsWithDefaultOptionsAndPowerLossesPass(long seed) {
+    void powerLossRegressionSeedsPassWithDefaultOptions(long seed) {
         Script script = ScriptWriter.write(seed, Soak.OPTIONS.withPowerLosses(true));
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
     }
@@ -462,7 +462,7 @@ final class FoundBySimulationTest {
     ///   down.
     @ParameterizedTest
     @ValueSource(longs = {100540, 207119, 101788})
-    void regressionSeedsWithDefaultOptionsPass(long seed) {
+    void regressionSeedsPassWithDefaultOptions(long seed) {
         Script script = ScriptWriter.write(seed, Soak.OPTIONS);
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
     }
@@ -475,13 +475,13 @@ final class FoundBySimulationTest {
     /// - 7896, 11706: A mode was set on a directory that had just been created.
     @ParameterizedTest
     @ValueSource(longs = {34, 658, 1393, 1918, 4712, 5644, 7346, 7492, 7896, 9348, 11706, 12807, 13761})
-    void regressionSeedsWithBasicOperationsPass(long seed) {
+    void basicOperationsPassWithTheRegressionSeeds(long seed) {
         Script script = ScriptWriter.write(seed, BEFORE_GATHERING);
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
     }
 
     @Test
-    void directoryRenamedAndQuicklyRenamedBackIsNotLost() {
+    void directorySurvivesBeingRenamedBackAndForth() {
         acts(700, 3, new UserStep.MakeDirectories(at("b")), 0);
         acts(1049.959, 3, new UserStep.MakeDirectories(at("c")), 0);
         acts(2917.846, 5, new UserStep.Rename(at("b"), at("c"), RenameMode.REPLACE), 0);
@@ -555,7 +555,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryThatReplacedItsParentIsNotMistakenForItAfterAPowerLoss() {
+    void subdirectoryReplacesItsParentDespiteAPowerLoss() {
         acts(700, 3, new UserStep.MakeSymlink(at("a"), "b/a"), 0);
         acts(803.691, 4, new UserStep.RemoveTree(at("a")), 9);
         acts(819.749, 4, new UserStep.MakeDirectories(at("a/a")), 0);
@@ -569,7 +569,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void folderIndexIsNotUpdatedEndlesslyWhenTwoDirectoriesHaveTheSameName() {
+    void directoryNameConflictCausesNoEndlessIndexUpdates() {
         acts(700, 3, new UserStep.MakeDirectories(at("b")), 0);
         acts(700, 2, new UserStep.MakeDirectories(at("a/b")), 0);
         happens(4820.977, new Happening.CutOff(3));
@@ -579,7 +579,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void conflictCopyOfAReplicatedFileIsNeverIgnored() {
+    void conflictCopyIsReplicatedEvenIfAnIgnoreRuleMatches() {
         acts(700, 3, new UserStep.MakeDirectories(at("a")), 2);
         acts(1060.696, 3, new UserStep.Open(1, at("a/b"), UserStep.Opening.TRUNCATE), 0);
         acts(1061.068, 3, new UserStep.Write(1, 1, 2), 0);
@@ -590,7 +590,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void ignoreRulesAreMatchedAgainstTheNewPathWhileAMoveIsPending() {
+    void ignoreRulesUseTheNewPathDuringAMove() {
         acts(3975.618, 3, new UserStep.MakeDirectories(at("a/a/a/a")), 0);
         acts(6610.837, 3, new UserStep.Open(3, at("a/a/a/a/a"), UserStep.Opening.TRUNCATE), 0);
         acts(7399.835, 1, new UserStep.SaveRules("/a/*\n!/a/b\n"), 11);
@@ -601,7 +601,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void ignoreRulesSavedTwiceWithTheSameTimestampTakeEffect() {
+    void newIgnoreRulesApplyEvenIfTheTimestampIsUnchanged() {
         acts(1005.037, 2, new UserStep.SaveRules("b/\n"), 26);
         acts(1036.811, 2, new UserStep.SaveRules("b/\n"), 6);
         acts(1056.699, 2, new UserStep.SaveRules("/c\n"), 2);
@@ -610,7 +610,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void moveToANewlyIgnoredNameIsTreatedAsADeletion() {
+    void movingToAnIgnoredPathCountsAsADeletion() {
         acts(700, 2, new UserStep.MakeDirectories(at("b")), 1);
         acts(701, 2, new UserStep.MakeDirectories(at("a/a")), 0);
         acts(1541.203, 2, new UserStep.Rename(at("b"), at("a/a/b"), RenameMode.NO_REPLACE), 1);
@@ -622,7 +622,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void mtimeThatIsSetRightAfterTheNodeUpdatesAFileIsReplicated() {
+    void mtimeChangeIsReplicatedDespiteAConcurrentRemoteChmod() {
         acts(7984.636, 3, new UserStep.Open(9, at("b"), UserStep.Opening.TRUNCATE), 0);
         acts(17442.168, 1, new UserStep.Touch(at("b"), 2850678971L), 4);
         acts(17442.168, 5, new UserStep.ChangeMode(at("b"), 0755), 0);
@@ -641,7 +641,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void folderIsNotRecordedAsSyncedToDiskUntilDamagedFilesAreRepaired() {
+    void checkpointWaitsUntilDamagedFilesAreRepaired() {
         acts(700, 5, new UserStep.Open(1, at("c"), UserStep.Opening.EXCLUSIVE), 0);
         acts(700, 3, new UserStep.MakeDirectories(at("c/b")), 0);
         acts(1165.157, 3, new UserStep.Open(2, at("c/b/~a"), UserStep.Opening.TRUNCATE), 0);
@@ -672,7 +672,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryCycleInTheFolderIndexIsRemovedAfterAPowerLoss() {
+    void powerLossLeavesNoCycleInTheFolderIndex() {
         acts(700, 2, new UserStep.MakeDirectories(at("a/a")), 2);
         acts(4241.908, 1, new UserStep.Rename(at("a"), at("t"), RenameMode.NO_REPLACE), 0);
         acts(4241.908, 1, new UserStep.MakeDirectories(at("a/a")), 0);
@@ -683,7 +683,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void contentRolledBackByASecondPowerLossIsTreatedAsDamage() {
+    void damageIsDetectedAfterASecondPowerLoss() {
         acts(827.012, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(827.012, 1, new UserStep.Rename(at("a"), at("c"), RenameMode.REPLACE), 6);
         acts(827.907, 2, new UserStep.Open(1, at("a/c"), UserStep.Opening.APPEND), 0);
@@ -717,7 +717,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void damagedContentDoesNotReachTheNewPathWhenAnotherNodeRenamesTheFile() {
+    void remoteRenameDoesNotSpreadDamagedContent() {
         acts(700, 2, new UserStep.MakeDirectories(at("b")), 0);
         acts(5792.384, 3, new UserStep.Open(6, at("b/b"), UserStep.Opening.TRUNCATE), 0);
         acts(5792.384, 3, new UserStep.Write(6, 7, 1), 0);
@@ -747,7 +747,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void deletingADirectoryAlsoDeletesAChildThatHasANameConflict() {
+    void directoryCanBeDeletedDespiteANameConflictInside() {
         acts(700, 2, new UserStep.MakeDirectories(at("d/c")), 17);
         acts(700, 2, new UserStep.Open(1, at("d/c/c"), UserStep.Opening.EXISTING), 0);
         acts(700, 4, new UserStep.MakeDirectories(at("d")), 35);
@@ -762,7 +762,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryReplacedByItsSubdirectoryIsDeletedEvenIfTheNodeCrashes() {
+    void subdirectoryReplacesItsParentDespiteACrash() {
         acts(700.1724, 1, new UserStep.MakeDirectories(at("a/a")), 0);
         acts(4022.2, 1, new UserStep.Rename(at("a/a"), at("t"), RenameMode.REPLACE), 15);
         acts(6441.9164, 1, new UserStep.Rename(at("t"), at("a"), RenameMode.REPLACE), 8);
@@ -771,7 +771,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileWithAReusedInodeNumberIsNotMistakenForTheDeletedFile() {
+    void newFileIsRecognizedDespiteInodeReuse() {
         acts(700, 3, new UserStep.MakeDirectories(at("a")), 8);
         acts(700, 1, new UserStep.MakeDirectories(at("d/b")), 15);
         acts(2996.5459, 3, new UserStep.Open(1, at("c"), UserStep.Opening.TRUNCATE), 0);
@@ -790,7 +790,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void swapOfTwoDirectoriesIsReplicatedEvenIfAChildWasDeletedAndRecreated() {
+    void directorySwapIsReplicatedDespiteARecreatedChild() {
         acts(700, 2, new UserStep.MakeSymlink(at("b"), "b/a"), 0);
         acts(7146.524, 1, new UserStep.MakeDirectories(at("a")), 12);
         acts(7530.058, 2, new UserStep.Rename(at("b"), at("t"), RenameMode.REPLACE), 0);
@@ -804,7 +804,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryReplacesItsParentEvenIfAChildWasDeletedAndRecreated() {
+    void directoryCanReplaceItsParentAfterAChildIsRecreated() {
         acts(700, 3, new UserStep.MakeDirectories(at("a/a")), 10);
         acts(700.834, 3, new UserStep.Open(1, at("a/a/a"), UserStep.Opening.TRUNCATE), 0);
         acts(700.834, 3, new UserStep.Write(1, 2, 2), 0);
@@ -829,7 +829,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fsyncedFileIsNotTreatedAsDamagedJustBecauseOfItsMtime() {
+    void mtimeAloneDoesNotMarkAnFsyncedFileAsDamaged() {
         happens(247.253, new Happening.PowerLostEverywhere());
         happens(485.580, new Happening.Started(2));
         happens(485.580, new Happening.Started(3));
@@ -892,7 +892,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileCanReplaceADirectoryWhileItsParentIsSwappedWithAnotherDirectory() {
+    void fileCanReplaceASubdirectoryDuringADirectorySwap() {
         acts(700.000, 3, new UserStep.MakeDirectories(at("b/a")), 0);
         acts(700.000, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(700.338, 2, new UserStep.Open(2, at("a/a"), UserStep.Opening.TRUNCATE), 0);
@@ -910,7 +910,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileCanReplaceANestedDirectoryWhileAnAncestorIsReplaced() {
+    void nodesConvergeWhenFilesReplaceNestedDirectories() {
         happens(624.515, new Happening.Deaf(2));
         acts(700.000, 2, new UserStep.MakeDirectories(at(".~lock.a#/.~lock.a#/.~lock.a#/.~lock.a#")), 0);
         acts(1350.781, 1, new UserStep.Open(2, at(".~lock.a#"), UserStep.Opening.TRUNCATE), 0);
@@ -942,7 +942,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsRestoredEvenIfItsDirectoryHasAStaleFolderIndexEntry() {
+    void fileIsRestoredDespiteAStaleIndexEntry() {
         acts(700.000, 3, new UserStep.MakeDirectories(at("a")), 0);
         acts(700.000, 2, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 20);
         acts(700.000, 2, new UserStep.Write(2, 4, 2), 0);
@@ -970,7 +970,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void symlinkThatWasMadeJustBeforeAPowerLossIsKept() {
+    void newSymlinkSurvivesAPowerLoss() {
         acts(700.000, 1, new UserStep.Open(1, at("~b"), UserStep.Opening.TRUNCATE), 0);
         acts(700.734, 1, new UserStep.Write(1, 1, 1), 0);
         acts(700.772, 1, new UserStep.Rename(at("~b"), at("b"), RenameMode.REPLACE), 0);
@@ -984,7 +984,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void duplicateOfADirectoryIsEmptiedBeforeTheOriginalReplacesIt() {
+    void duplicateDirectoryIsEmptiedBeforeItIsReplaced() {
         acts(1263.773, 2, new UserStep.MakeDirectories(at(".#b")), 6);
         acts(3791.308, 3, new UserStep.MakeDirectories(at(".~lock.a#")), 0);
         happens(3822.958, new Happening.CutOff(2));
@@ -997,7 +997,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryInTheWayOfAReplicatedFileIsRemovedAfterAPowerLoss() {
+    void fileCanReplaceADirectoryDespiteAPowerLoss() {
         acts(6387.892, 1, new UserStep.MakeDirectories(at("b")), 5);
         acts(6387.892, 3, new UserStep.Open(6, at("c"), UserStep.Opening.TRUNCATE), 0);
         acts(6389.659, 3, new UserStep.Rename(at("c"), at("t"), RenameMode.REPLACE), 0);
@@ -1029,7 +1029,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void readOnlyNodeRemovesALocalDirectoryIfAReplicatedEntryNeedsItsPath() {
+    void readOnlyNodeRemovesAConflictingLocalDirectory() {
         acts(1241.998, 3, new UserStep.Open(1, at("b"), UserStep.Opening.TRUNCATE), 0);
         acts(1241.998, 3, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 0);
         acts(1242.501, 3, new UserStep.Close(2), 17);
@@ -1082,7 +1082,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void syncCommandWaitsForFilesRenamedDuringRecoveryFromAPowerLoss() {
+    void syncWaitsForRenamedFilesAfterAPowerLoss() {
         happens(417.730, new Happening.PowerLost(3, 18));
         happens(467.730, new Happening.Started(3));
         acts(700.000, 1, new UserStep.MakeDirectories(at("a/a")), 21);
@@ -1103,7 +1103,7 @@ final class FoundBySimulationTest {
     /// The damaged file contains zeros, but its size and timestamps still match the folder index. When the node
     /// searches the folder index for an intact copy, it therefore finds the damaged file itself.
     @Test
-    void damagedFileWithUnchangedStatDataIsNotMistakenForAnEdit() {
+    void silentCorruptionIsNotMistakenForAnEdit() {
         acts(1508.858, 3, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 3);
         acts(1508.858, 3, new UserStep.Write(1, 1, 4500), 19);
         happens(3942.009, new Happening.DiskFails(3));
@@ -1111,7 +1111,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void damagedFileStillAtItsOldPathIsNotMistakenForAnEdit() {
+    void powerLossDamageIsNotReplicatedAfterARename() {
         acts(700.000, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
         acts(933.628, 3, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 2);
         acts(938.757, 3, new UserStep.Close(2), 0);
@@ -1130,7 +1130,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void syncCommandWaitsForAnEditedFileWhoseDirectoryWasMovedTwice() {
+    void syncWaitsForAnEditInAMovedDirectory() {
         acts(846.144, 1, new UserStep.MakeDirectories(at("a")), 0);
         acts(846.144, 1, new UserStep.Open(1, at("a/a"), UserStep.Opening.TRUNCATE), 0);
         acts(846.722, 1, new UserStep.Rename(at("a"), at("t"), RenameMode.NO_REPLACE), 12);
@@ -1196,7 +1196,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void localIgnoreRulesStopApplyingAfterAReadOnlyNodeRevertsThem() {
+    void readOnlyNodeStopsApplyingRevertedIgnoreRules() {
         acts(408.704, 3, new UserStep.SaveRules("b/\n"), 38);
         acts(1158.308, 3, new UserStep.MakeDirectories(at("b")), 0);
         assertHolds(new Setting(7009628, 3, 1000000, false, Long.MAX_VALUE, 2000000, true, true, false, true, true));
@@ -1205,7 +1205,7 @@ final class FoundBySimulationTest {
     /// The power loss removes the file's record from the folder index, and another node has renamed the file in
     /// the meantime.
     @Test
-    void damagedFileIsNotMistakenForAnEditAfterAnotherNodeRenamesIt() {
+    void remoteRenameDoesNotTurnFileDamageIntoAnEdit() {
         acts(700.000, 3, new UserStep.Open(1, at("c"), UserStep.Opening.TRUNCATE), 10);
         acts(700.000, 3, new UserStep.Write(1, 1, 1), 0);
         acts(700.000, 3, new UserStep.Close(1), 0);
@@ -1224,7 +1224,7 @@ final class FoundBySimulationTest {
     /// Node 3 has received a version, but cannot write the version to its folder. Meanwhile, programs overwrite
     /// that version on the other two nodes.
     @Test
-    void receivedVersionIsNotDiscardedWhileAnOpenFilePreventsWritingIt() {
+    void downloadedVersionIsKeptWhileTheLocalFileIsOpen() {
         acts(8482.455, 2, new UserStep.MakeDirectories(at("a/a")), 0);
         happens(8482.455, new Happening.Syncs(3));
         happens(9538.512, new Happening.Syncs(2));
@@ -1264,7 +1264,7 @@ final class FoundBySimulationTest {
     /// A node has durably recorded the name of a new file. Another node then renames the file. The first node
     /// applies the rename, but a power loss rolls the rename back on its disk.
     @Test
-    void renameUndoneByAPowerLossIsNotMistakenForAUserRename() {
+    void rolledBackRenameIsNotMistakenForAUserRename() {
         acts(721.003, 2, new UserStep.MakeDirectories(at(".#b")), 21);
         acts(721.003, 2, new UserStep.Open(2, at(".#b/.~lock.a#"), UserStep.Opening.TRUNCATE), 16);
         acts(2099.506, 4, new UserStep.Open(9000001, at(".a.swp"), UserStep.Opening.TRUNCATE), 4);
@@ -1278,7 +1278,7 @@ final class FoundBySimulationTest {
     /// Node 1 deletes a directory that node 3 has moved. The file in that directory remains on node 3, and is
     /// committed again.
     @Test
-    void syncCommandWithFromAllOptionWaitsForAFileThatSurvivedADeletion() {
+    void clusterWideSyncWaitsForAFileThatSurvivedDeletion() {
         acts(3218.676, 1, new UserStep.MakeDirectories(at("b")), 0);
         acts(3219.115, 1, new UserStep.Open(2, at("b/a"), UserStep.Opening.TRUNCATE), 29);
         acts(4958.480, 3, new UserStep.MakeDirectories(at("a")), 24);
@@ -1324,7 +1324,7 @@ final class FoundBySimulationTest {
     /// One node creates a directory at a path to which another node has moved a directory. The new directory
     /// contains a symlink that points to the directory itself.
     @Test
-    void mergingTwoDirectoriesDoesNotDeadlockIfOneContainsASymlinkToItself() {
+    void symlinkLoopDoesNotDeadlockADirectoryMerge() {
         acts(710.084, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(710.084, 1, new UserStep.MakeDirectories(at("b")), 0);
         happens(1237.557, new Happening.CutOff(1));
@@ -1337,7 +1337,7 @@ final class FoundBySimulationTest {
     /// A program on a read-only node renames a directory while a file in that directory is still open for
     /// writing.
     @Test
-    void eraseCommandFindsFilesInADirectoryRenamedOnAReadOnlyNode() {
+    void erasureWorksAfterARenameOnAReadOnlyNode() {
         acts(1558.756, 1, new UserStep.MakeDirectories(at("c/a")), 18);
         acts(2364.329, 1, new UserStep.MakeDirectories(at("d")), 0);
         acts(7824.986, 2, new UserStep.Open(9000005, at("x.pyc"), UserStep.Opening.APPEND), 0);
@@ -1357,7 +1357,7 @@ final class FoundBySimulationTest {
     /// the simulator must not report a violation. One node writes the file again after a power loss, and the
     /// [Ledger] must not count that write as a second copy.
     @Test
-    void simulatorAcceptsTheLossOfAFileThatAllServersDeleteSimultaneously() {
+    void simultaneousDeletionsAreNotReportedAsDataLoss() {
         happens(593.498, new Happening.PowerLost(1, 53));
         happens(643.498, new Happening.Started(1));
         happens(1918.014, new Happening.Gathers(2, 127211));

@@ -26,7 +26,7 @@ final class GrowingFileTest {
 
     @ParameterizedTest
     @CsvSource({"800, false", "800, true", "40000, false", "40000, true", "1100000, false", "1100000, true"})
-    void nodeThatCrashesWhileAppendingReceivedDataCompletesTheFileAfterARestart(int bytes, boolean isPowerLost) {
+    void interruptedAppendIsCompletedAfterARestart(int bytes, boolean isPowerLost) {
         Soak.silence();
         int deaths = 1;
         for (int operation = 1; deaths > 0; operation += bytes < 1000 ? 1 : STRIDE) {

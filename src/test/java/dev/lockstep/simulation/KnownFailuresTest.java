@@ -83,7 +83,7 @@ final class KnownFailuresTest {
     /// An editor renames the file to a backup name while another program has the file open. The cluster then
     /// treats the renamed file as a new file.
     @Test
-    void concurrentOverwriteLosesAnAppendedLineExceptInTheHistory() {
+    void concurrentOverwriteCanLoseAnAppendedLine() {
         acts(3006.118, 2, new UserStep.Open(9000003, at("a"), Opening.APPEND), 6);
         acts(3086.849, 2, new UserStep.Close(9000003), 0);
         acts(3528.099, 3, new UserStep.Open(9000007, at("a"), Opening.EXISTING), 11);

@@ -73,7 +73,7 @@ final class LateWritesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100_000, 1_100_000})
-    void localEditIsKeptWhileTheNodeAppendsReceivedDataToTheSameFile(int bytes) {
+    void localEditSurvivesAConcurrentRemoteAppend(int bytes) {
         for (int offset = -1; offset <= 4; offset++) {
             lines.clear();
             save(700, bytes);
@@ -110,7 +110,7 @@ final class LateWritesTest {
 
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-    void writeToARecentlyReplacedFileIsKeptEvenIfFileLeasesAreUnavailable(boolean isDeleted, boolean isKilled) {
+    void lateWriteIsKeptEvenWithoutFileLeases(boolean isDeleted, boolean isKilled) {
         save(700, 80);
         acts(2_000, 2, new UserStep.Open(1, FILE, UserStep.Opening.APPEND), 0);
         if (isDeleted) {

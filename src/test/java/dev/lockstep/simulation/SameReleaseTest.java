@@ -30,7 +30,7 @@ final class SameReleaseTest {
     }
 
     @Test
-    void unpackingIdenticalFilesOnAllServersLeavesNoConflictCopy() {
+    void identicalConcurrentWritesLeaveNoConflictCopy() {
         boolean wasAnyCopied = false;
         for (int seed = 0; seed < Effort.of(40, 400); seed++) {
             lines.clear();

@@ -36,7 +36,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void invitationAdmitsOnlyTheFirstNodeWithTheSecret() {
+    void invitationCanBeUsedOnlyOnce() {
         apply(new Command.Invite(secret(1), 1000));
         assertThat(until(1)).contains(1000L);
         apply(new Command.Admit(secret(1), SERVER, FIRST));
@@ -46,7 +46,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void unknownSecretAdmitsNobody() {
+    void serverCannotJoinWithAnUnknownSecret() {
         apply(new Command.Invite(secret(1), 1000));
         apply(new Command.Admit(secret(2), SERVER, FIRST));
         assertThat(admitted()).isEmpty();
@@ -54,7 +54,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void earliestExpiringInvitationIsDroppedIfThereAreTooManyInvitations() {
+    void fullInvitationListDropsTheFirstToExpire() {
         for (int number = 0; number <= Admissions.INVITATIONS_MAX; number++) {
             apply(new Command.Invite(secret(number), 1000 + number));
         }

@@ -199,7 +199,7 @@ final class CatalogTest {
     }
 
     @Test
-    void resultOfACommitListsEveryOverwrittenOrDeletedFileVersion() {
+    void commitResultListsEverySupersededFileVersion() {
         Random random = new Random(7);
         RandomProposals proposals = new RandomProposals(random);
         Catalog catalog = new Catalog(new MemoryStore());
@@ -255,7 +255,7 @@ final class CatalogTest {
     }
 
     @Test
-    void replayedCommitReturnsTheEmbeddedFileDataAndLeavesTheCatalogUnchanged() {
+    void replayedCommitReturnsTheSameFileData() {
         Scene scene = new Scene();
         Bytes content = Bytes.utf8("one");
         var proposal = new Proposal(new OperationId(NODE1, 1, 1), List.of(scene.create("a", "one")), List.of(content));
@@ -302,7 +302,7 @@ final class CatalogTest {
     }
 
     @Test
-    void appliedLogIndexCanAdvanceWithoutACommandButCannotDecrease() {
+    void appliedLogIndexNeverDecreases() {
         Catalog catalog = new Catalog(new MemoryStore());
         catalog.advance(4);
         catalog.advance(2);

@@ -119,7 +119,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void conditionalChangeWithAnInvalidListOfPartsIsRejected() {
+    void malformedConditionalChangeIsRejected() {
         Entry file = scene.file("f", "one");
         assertThatThrownBy(() -> when(List.of())).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> when(List.of(), scene.delete(file), scene.edit(file, "two")))

@@ -34,7 +34,7 @@ final class ConflictNameTest {
     }
 
     @Test
-    void secondCandidateForAConflictNameContainsTheNumberTwo() {
+    void conflictNameCanIncludeACounter() {
         assertThat(conflict(Name.of("a.txt"), 2)).hasToString("a (conflict node1.lan 2d711642 2).txt");
     }
 

@@ -105,7 +105,7 @@ final class HistoryTest {
     }
 
     @Test
-    void historyOfARecreatedFileIncludesTheDeletedFile() {
+    void recreatedFileKeepsTheEarlierHistoryOfItsPath() {
         scene.file("a", "one");
         scene.outcome(NODE1, scene.delete(scene.at("a")));
         scene.file("a", "two");
@@ -196,7 +196,7 @@ final class HistoryTest {
     }
 
     @Test
-    void historyKeepsOnlyTheLatestDeletionsIfAPathIsDeletedRepeatedly() {
+    void historyKeepsOnlyTheLatestDeletionsOfAPath() {
         Scene bounded = bounded(new HistoryLimits(100, 2, 1_000));
         Entry old = bounded.file("elsewhere", "old");
         for (int i = 0; i < 5; i++) {
@@ -233,7 +233,7 @@ final class HistoryTest {
     }
 
     @Test
-    void historySizeLimitStillAppliesAfterInstallingAnOlderSnapshot() throws IOException {
+    void historyLimitStillAppliesAfterInstallingAnOlderSnapshot() throws IOException {
         Scene bounded = bounded(new HistoryLimits(100, 100, 2));
         bounded.file("a", "one");
         bounded.outcome(NODE1, bounded.edit(bounded.at("a"), "two"));
@@ -254,7 +254,7 @@ final class HistoryTest {
     }
 
     @Test
-    void catalogRemembersThatAFileBecameIgnoredUntilItsHistoryIsEvicted() {
+    void catalogRemembersAnIgnoredFileUntilItsHistoryIsEvicted() {
         Scene bounded = bounded(new HistoryLimits(100, 1, 100));
         bounded.file(".lockstepignore", "a");
         Entry first = bounded.file("a", "one");

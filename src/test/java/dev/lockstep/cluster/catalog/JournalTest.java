@@ -146,7 +146,7 @@ final class JournalTest {
     }
 
     @Test
-    void journalStartsAfterTheCommitsThatAnOlderReleaseDidNotRecord() throws IOException {
+    void journalStartsAfterTheLastUnrecordedCommit() throws IOException {
         MemoryStore store = new MemoryStore();
         Scene scene = new Scene(new Catalog(store));
         scene.file("a", "one");

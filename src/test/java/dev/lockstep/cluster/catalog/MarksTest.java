@@ -77,7 +77,7 @@ final class MarksTest {
     }
 
     @Test
-    void markingAnOldVersionAsCompleteDoesNotAffectTheNewerVersion() {
+    void finishingAnOldVersionLeavesTheNewerVersionUnfinished() {
         scene.file("d/f", "one");
         Entry first = edit("t", Change.Mark.UNFINISHED);
         edit("th", Change.Mark.UNFINISHED);
@@ -97,7 +97,7 @@ final class MarksTest {
     }
 
     @Test
-    void discardedAndRevertedVersionsAreKeptInTheHistoryButNotInTheTree() {
+    void discardedVersionsAreKeptOnlyInTheHistory() {
         Entry old = scene.file("d/f", "one");
         long moment = scene.catalog.appliedIndex();
         Entry winner = edit("two");
@@ -125,7 +125,7 @@ final class MarksTest {
     }
 
     @Test
-    void manyRevertedChangesDoNotEvictTheHistoryOfADeletedFile() {
+    void deletedFileStaysRestorableAfterManyRevertedChanges() {
         scene.propose(Scene.NODE1, scene.delete(scene.file("d/f", "contract")));
         for (int i = 0; i < 10; i++) {
             scene.propose(

@@ -78,7 +78,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void threeDirectoriesRotateTheirNames() {
+    void threeDirectoriesCanSwapNamesInOneProposal() {
         Entry a = scene.file("a/1", "one");
         Entry b = scene.file("b/2", "two");
         Entry c = scene.file("c/3", "three");
@@ -135,7 +135,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void groupOfMovesIsRejectedIfAFileWouldEnterADirectoryCycle() {
+    void batchedMovesCannotCreateADirectoryCycle() {
         Entry a = scene.directory("a");
         Entry b = scene.directory("b");
         Entry c = scene.file("c", "one");
@@ -181,7 +181,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void movingADirectoryOntoAFileGivesTheFileAConflictName() {
+    void fileBecomesAConflictCopyIfADirectoryReplacesIt() {
         Entry file = scene.file("b", "file");
         scene.file("a/1", "one");
 
@@ -215,7 +215,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void groupOfMovesSkipsADeletedFileAndMovesTheOtherFile() {
+    void batchMoveSkipsADeletedFile() {
         Entry gone = scene.file("gone", "one");
         Entry here = scene.file("here", "two");
         scene.propose(NODE1, scene.delete(gone));
@@ -237,7 +237,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void movedFileEndsUpInTheConcurrentlyRenamedTargetDirectory() {
+    void moveSucceedsIfTheTargetDirectoryIsRenamedConcurrently() {
         Entry seen = scene.file("a", "one");
         scene.directory("d");
         Change move = scene.move(seen, "d/a");

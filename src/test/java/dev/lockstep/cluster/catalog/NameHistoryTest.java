@@ -101,7 +101,7 @@ final class NameHistoryTest {
     }
 
     @Test
-    void previousVersionAfterASaveByRenameIsNotTheHalfWrittenTemporaryFile() {
+    void previousVersionLookupSkipsTheEditorsTemporaryFile() {
         scene.file("report", "1");
         scene.propose(Scene.NODE1, scene.edit(scene.file("temporary", "half of 2"), "2"));
         move("report", "backup");
@@ -111,7 +111,7 @@ final class NameHistoryTest {
     }
 
     @Test
-    void historyOfAPathOmitsEditsMadeAfterTheDirectoryWasMovedAway() {
+    void pathHistoryOmitsEditsMadeAtAnotherPath() {
         scene.directory("shop");
         scene.file("shop/main.php", "1");
         scene.directory("new");

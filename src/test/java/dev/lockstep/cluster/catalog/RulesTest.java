@@ -25,7 +25,7 @@ final class RulesTest {
     private final Scene scene = new Scene();
 
     @Test
-    void revisionOfANewEntryIsTheLogIndexOfItsCommit() {
+    void newEntryUsesTheLogIndexAsItsRevision() {
         Applied applied = scene.propose(NODE1, scene.create("a.txt", "one"));
 
         Entry made = scene.at("a.txt");
@@ -135,7 +135,7 @@ final class RulesTest {
     }
 
     @Test
-    void staleEditWithTheSameContentOnlyUpdatesTheAttributes() {
+    void staleEditUpdatesOnlyAttributesIfTheContentMatches() {
         Entry seen = scene.file("a", "one");
         scene.propose(NODE1, scene.edit(seen, "two"));
         Revision current = scene.at("a").revision();
@@ -166,7 +166,7 @@ final class RulesTest {
     }
 
     @Test
-    void conflictCopyIsCreatedNextToTheMovedOriginal() {
+    void conflictCopyFollowsTheFileToItsNewDirectory() {
         Entry seen = scene.file("a", "one");
         Change late = scene.edit(seen, "late");
         scene.propose(NODE1, scene.edit(seen, "two"), scene.createDirectory("d"));
@@ -231,7 +231,7 @@ final class RulesTest {
     }
 
     @Test
-    void ignoredFileStaysInTheCatalogIfTheIgnoreRulesChangedConcurrently() {
+    void untrackingAFileIsRejectedIfTheIgnoreRulesChanged() {
         Entry rules = scene.file(".lockstepignore", "a");
         Entry seen = scene.file("a", "one");
 
@@ -244,7 +244,7 @@ final class RulesTest {
     }
 
     @Test
-    void ignoredFileStaysInTheCatalogIfTheIgnoreFileWasRenamedConcurrently() {
+    void outdatedIgnoreRuleCannotRemoveAFileFromTheCatalog() {
         Entry seen = scene.file("a", "one");
         Entry rules = scene.file(".lockstepignore", "a");
         scene.outcome(NODE1, scene.move(rules, "rules"));
@@ -264,7 +264,7 @@ final class RulesTest {
     }
 
     @Test
-    void resultOfADeletionNamesTheContentOfTheDeletedFile() {
+    void deletionResultIdentifiesTheDeletedContent() {
         Entry seen = scene.file("a", "one");
 
         Applied applied = scene.propose(NODE2, scene.delete(seen));
@@ -358,7 +358,7 @@ final class RulesTest {
     }
 
     @Test
-    void newSymlinkWithTheNameOfAnExistingFileBecomesAConflictCopy() {
+    void newSymlinkBecomesAConflictCopyIfItsNameIsTaken() {
         scene.file("a", "one");
 
         Outcome outcome = scene.outcome(NODE2, scene.createSymlink("a", "elsewhere"));
@@ -369,7 +369,7 @@ final class RulesTest {
     }
 
     @Test
-    void newFileAtADirectoryPathBecomesAConflictCopy() {
+    void newFileBecomesAConflictCopyIfADirectoryExists() {
         scene.directory("d");
 
         scene.propose(NODE2, scene.create("d", "file"));
@@ -423,7 +423,7 @@ final class RulesTest {
     }
 
     @Test
-    void sameConflictingEditProposedTwiceCreatesOnlyOneConflictCopy() {
+    void duplicateProposalCreatesOnlyOneConflictCopy() {
         Entry seen = scene.file("a", "one");
         scene.propose(NODE1, scene.edit(seen, "two"));
         Outcome first = scene.outcome(NODE2, scene.edit(seen, "three"));
@@ -435,7 +435,7 @@ final class RulesTest {
     }
 
     @Test
-    void conflictNameThatIsInUseGetsANumber() {
+    void duplicateConflictNameGetsANumericSuffix() {
         Entry seen = scene.file("a", "one");
         scene.propose(NODE1, scene.edit(seen, "two"));
         scene.propose(NODE2, scene.edit(seen, "three"));
@@ -465,7 +465,7 @@ final class RulesTest {
     }
 
     @Test
-    void laterOfTwoConcurrentChownsWinsAndCreatesNoConflictCopy() {
+    void lastConcurrentChownWinsWithoutAConflictCopy() {
         Entry seen = scene.file("a", "one");
         Attributes before = seen.attributes();
         scene.propose(NODE1, scene.edit(seen, "two"));

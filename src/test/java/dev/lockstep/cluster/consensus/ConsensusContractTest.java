@@ -229,7 +229,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void readIndexOnEveryNodeIsAtLeastTheIndexOfTheLastCommit() {
+    void readIndexIncludesTheLastCommitOnEveryNode() {
         for (Member writer : cluster.founders()) {
             long logIndex = proposeUntilCommitted(writer, "of " + writer.node());
             for (Member reader : cluster.founders()) {
@@ -305,7 +305,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void commitsReplayedAfterAClusterRestartAreNotAppliedTwice() throws IOException {
+    void commitsAreNotAppliedTwiceAfterAClusterRestart() throws IOException {
         proposeAll(one, commands("seen", 20));
         awaitSame(one, two, three);
         List<Commit> before = cluster.state(one).tape();

@@ -28,7 +28,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void serverIsRatedByTheRoundTripTimeNeededToReachAMajority() {
+    void serverIsRatedByItsLatencyToAMajority() {
         List<Duration> others = List.of(Duration.ofMillis(90), Duration.ofMillis(1), Duration.ofMillis(30));
 
         assertThat(LeaderChoice.reach(5, others)).contains(Duration.ofMillis(30));
@@ -37,7 +37,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void leadershipMovesToAServerWithLowLatencyToAMajorityAndStaysThere() {
+    void leadershipMovesToALowLatencyServer() {
         assertThat(afterEnoughRounds(BRANCH, Optional.empty())).contains(OFFICE1);
         assertThat(afterEnoughRounds(OFFICE1, Optional.empty())).isEmpty();
     }

@@ -135,7 +135,7 @@ final class LinkSimulationTest {
     }
 
     @Test
-    void largeMessagesArePipelinedIfWaitingWouldWasteBandwidth() {
+    void largeMessagesUseNearlyAllTheBandwidth() {
         partBytes = 256 << 10;
         open(10_000, 100, 0);
         double _ = run(10);

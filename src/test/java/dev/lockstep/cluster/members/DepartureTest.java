@@ -43,7 +43,7 @@ final class DepartureTest {
     }
 
     @Test
-    void removingAMemberRequiresAMajorityOfTheRemainingVotersToRespond() {
+    void memberRemovalRequiresAQuorumOfTheRemainingVoters() {
         Departure departure = ofC(Holdings.UNKNOWN, A, C);
         assertThat(departure.isPreparing()).isFalse();
         assertThat(departure.losses()).containsExactly("no change can be committed until b answers again");
@@ -58,14 +58,14 @@ final class DepartureTest {
     }
 
     @Test
-    void underReplicatedFilesDelayAMemberRemovalButAreNotReportedAsLost() {
+    void memberRemovalWaitsForUnderReplicatedFiles() {
         Departure departure = ofC(new Holdings(10, 3, 0, List.of()), A, B, C);
         assertThat(departure.isPreparing()).isTrue();
         assertThat(departure.losses()).isEmpty();
     }
 
     @Test
-    void removalOfAMemberIsDelayedWhileTheCountsOfFileCopiesAreOutdated() {
+    void memberRemovalWaitsWhileReplicaCountsAreOutdated() {
         Departure departure = ofC(new Holdings(9, 0, 0, List.of()), A, B, C);
         assertThat(departure.isPreparing()).isTrue();
         assertThat(departure.losses()).containsExactly("b cannot report yet which files are stored only on c");

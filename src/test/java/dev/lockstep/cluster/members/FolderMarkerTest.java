@@ -65,7 +65,7 @@ final class FolderMarkerTest {
     }
 
     @Test
-    void markerRevealsThatTheStateDirectoryBelongsToAnotherNode() throws Exception {
+    void markerDetectsTheStateDirectoryOfAnotherNode() throws Exception {
         marker.write(new DurableFiles(), folderPath, hidden);
         assertThat(FolderMarker.isOfAnotherNode(folderPath, hidden)).isFalse();
 

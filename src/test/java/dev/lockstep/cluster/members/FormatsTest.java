@@ -67,7 +67,7 @@ final class FormatsTest {
     }
 
     @Test
-    void proposalsOmitTheFlagsOfAChangeUntilEveryMemberSupportsFlags() {
+    void proposalsUseTheOldFormatUntilEveryMemberIsUpgraded() {
         Change marked = new Change.Put(
                 FILE,
                 Optional.empty(),
@@ -91,7 +91,7 @@ final class FormatsTest {
     }
 
     @Test
-    void proposalsWithMoreThan64ChangesRequireSupportFromEveryMember() {
+    void largeProposalsRequireSupportFromEveryMember() {
         formats.reported(WEB2.store(), 3);
         assertThat(formats.changesMax()).isEqualTo(64);
         assertThat(creations(64).at(1)).as("the format").isEqualTo((byte) 1);
@@ -113,7 +113,7 @@ final class FormatsTest {
     }
 
     @Test
-    void numericFileOwnersRequireSupportFromCurrentAndFutureMembers() {
+    void numericOwnersRequireAllMembersToBeUpgraded() {
         assertThat(OwnerAgreement.obstacle(formats))
                 .contains("the version of web2 is not known; start or remove that node first");
         formats.reported(WEB2.store(), CommandCodec.MANY_CHANGES);
@@ -128,7 +128,7 @@ final class FormatsTest {
     }
 
     @Test
-    void newMemberMustSupportEveryLogFormatThatTheClusterMayUse() {
+    void newMemberMustSupportEveryAllowedLogFormat() {
         // The new member must support this format. WEB2 may already know that all current members can read
         // the format, and may use it at any time.
         assertThat(formats.required()).isEqualTo(CommandCodec.MANY_CHANGES);
@@ -140,7 +140,7 @@ final class FormatsTest {
     }
 
     @Test
-    void formatInUseStaysAllowedEvenIfTheVersionOfAMemberIsUnknown() {
+    void formatStaysAllowedOnceItHasBeenUsed() {
         apply(create());
         apply(edit("two", 0600));
         assertThat(formats.mayPropose(2)).isTrue();

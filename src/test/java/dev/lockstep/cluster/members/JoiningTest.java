@@ -76,7 +76,7 @@ class JoiningTest {
 
     /// The creation of a cluster is undone if the cluster's first node cannot start.
     @Test
-    void undoingClusterCreationRemovesTheStateDirectoryButKeepsUserFiles() throws IOException, StartRefused {
+    void undoingClusterCreationKeepsUserFiles() throws IOException, StartRefused {
         Joining founding = new Joining(home(), HERE, HERE);
         try (founding) {
             founding.found();

@@ -53,7 +53,7 @@ final class RemovalQueueTest {
     }
 
     @Test
-    void noVoterIsRemovedUntilANodeThatRenewsItsKeyCanVoteAgain() {
+    void voterRemovalWaitsForAKeyRenewalToFinish() {
         MemberList catchingUp = new MemberList(3, List.of(B, C), List.of(RENEWED_A));
         MemberList voting = new MemberList(4, List.of(RENEWED_A, B, C), List.of());
         assertThat(obstacleOfB(RENEWAL, WITHOUT_A, false, Duration.ZERO)).contains("a is renewing its key");
@@ -63,7 +63,7 @@ final class RemovalQueueTest {
     }
 
     @Test
-    void unfinishedKeyRenewalStopsBlockingVoterRemovalsAfterATimeout() {
+    void keyRenewalBlocksVoterRemovalOnlyUntilATimeout() {
         assertThat(obstacleOfB(RENEWAL, WITHOUT_A, false, RemovalQueue.RETURN_MAX))
                 .isEmpty();
     }

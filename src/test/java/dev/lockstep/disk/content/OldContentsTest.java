@@ -68,7 +68,7 @@ final class OldContentsTest {
     /// call may mark a revision as never written (`wasPlaced` is false) only if its file was still in the staging
     /// directory.
     @Test
-    void oldVersionIsFlaggedAsNeverWrittenIfItCameFromTheStagingDirectory() throws IOException {
+    void historyRecordsWhetherAVersionReachedTheFolder() throws IOException {
         Digest placed = aPlacedContent();
         store.staged().moveToHistory(placed);
         assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && one.wasPlaced());

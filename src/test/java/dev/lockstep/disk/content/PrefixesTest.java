@@ -49,7 +49,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void fileSharedBySeveralVersionsIsDeletedWhenTheLongestVersionIsRemoved() throws IOException {
+    void removingTheLongestVersionAlsoRemovesItsPrefixes() throws IOException {
         assertThat(scene.store.old().after(null, 10_000))
                 .extracting(OldContent::diskBytes)
                 .containsExactlyInAnyOrder(4096L, 0L, 0L);
@@ -74,7 +74,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void versionsStoredInADamagedHistoryFileAreNotServed() throws IOException {
+    void damagedHistoryFileIsNotServed() throws IOException {
         Files.writeString(shared, "Xbc");
 
         assertThat(Verified.isWhole(scene.store, REVISIONS.getFirst())).isFalse();

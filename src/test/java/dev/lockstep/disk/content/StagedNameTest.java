@@ -15,7 +15,7 @@ final class StagedNameTest {
     private static final String LINK = StagedName.print(new Content.Symlink(Bytes.utf8("a")));
 
     @Test
-    void everyKindOfStagedFileNameCanBeFormattedAndParsedBack() {
+    void stagedFileNamesSurviveARoundTrip() {
         StagedName.Unique unique = new StagedName.Unique(3, 17);
         assertReadBack(
                 StagedName.place(new EntryId(7), new Revision(12, 3), FILE, new Revision(400, 63), LINK, unique));
@@ -37,7 +37,7 @@ final class StagedNameTest {
     }
 
     @Test
-    void longestNameFitsTheLinuxFileNameLimit() {
+    void stagedFileNamesStayWithinTheLinuxLengthLimit() {
         Revision last = new Revision(Long.MAX_VALUE, Integer.MAX_VALUE);
         StagedName longest = StagedName.place(
                 new EntryId(Long.MAX_VALUE),
@@ -56,7 +56,7 @@ final class StagedNameTest {
     }
 
     @Test
-    void namesInOtherFormatsAreNotParsed() {
+    void malformedStagedFileNamesAreRejected() {
         Digest digest = Digest.of(Bytes.utf8("a"));
         for (String foreign : new String[] {
             digest.toString(),

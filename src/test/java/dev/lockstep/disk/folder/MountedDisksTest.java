@@ -83,7 +83,7 @@ class MountedDisksTest {
     }
 
     @Test
-    void differentDiskAtTheSameMountPointGetsANewDeviceNumber() throws Exception {
+    void replacementDiskGetsANewDeviceNumber() throws Exception {
         long first = device("media");
         run("umount", media.toString());
         assertThat(device("media")).isZero();
@@ -117,7 +117,7 @@ class MountedDisksTest {
 
     /// A mounted disk can be inaccessible if it is a user's private FUSE mount, or if the FUSE daemon has exited.
     @Test
-    void inaccessibleDiskIsIgnoredDuringSyncUnlessTheNodeWroteToIt() throws Exception {
+    void syncSkipsAnUnusedInaccessibleDisk() throws Exception {
         for (Errno closed : List.of(Errno.PERMISSION, Errno.DEVICE_FAILED, Errno.NOT_FOUND)) {
             root.disks().sync(point -> {
                 throw FolderException.of(closed, "open", point);

@@ -263,7 +263,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void permissionsAreSetRegardlessOfTheUmaskAndNeverIncludeSetuid() throws IOException {
+    void permissionsAreSetRegardlessOfTheUmask() throws IOException {
         root.mkdir(path("d"), 0777);
         assertThat(stamp("d").mode()).isEqualTo(0777);
         root.createExclusive(path("f"), 0666).close();
@@ -412,7 +412,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void checkForOpenWritersWorksWhileAnotherThreadKeepsReopeningTheFile() throws Exception {
+    void openWritersOfAFileAreDetected() throws Exception {
         create("f", "");
         try (FileHandle file = root.openRead(path("f"))) {
             assertThat(file.hasOpenWriters()).isFalse();

@@ -45,7 +45,7 @@ class RenameSupportTest {
 
     /// Between btrfs subvolumes, a rename fails with a cross-device error only if the source file exists.
     @Test
-    void renameThatFailsWithACrossDeviceErrorWithinOneMountIsDetected() throws Exception {
+    void crossDeviceErrorIsDetectedWithinOneMount() throws Exception {
         assertThat(supportOf(Errno.OTHER_DEVICE, Set.of(RenameMode.values()))).isEqualTo(RenameSupport.OTHER_PART);
         assertThat(supportOf(Errno.OTHER_DEVICE, Set.of(RenameMode.EXCHANGE))).isEqualTo(RenameSupport.OTHER_PART);
     }

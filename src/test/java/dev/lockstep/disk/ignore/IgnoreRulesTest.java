@@ -78,7 +78,7 @@ class IgnoreRulesTest {
 
     /// Compares the decisions with those of `git check-ignore` for the same rules and paths, if git is installed.
     @Test
-    void samePathsAreIgnoredAsByTheGitCheckIgnoreCommand(@TempDir Path repository) throws Exception {
+    void ignoreRulesBehaveAsInGit(@TempDir Path repository) throws Exception {
         assumeTrue(isGitHere(repository), "git is installed");
         String rules =
                 "*.log\n!keep.log\n/top\nbuild/\na/**/b\ndoc/f*\n[!a-c]x\n\\#x\nx\\ \n\\!y\n?\u00e9\nq\\*\n*~\nm/*\n!m/n\n";
@@ -198,7 +198,7 @@ class IgnoreRulesTest {
     }
 
     @Test
-    void resultOfAnIgnoreCheckIncludesTheMatchingRuleAndItsLineNumber() {
+    void ignoreCheckReturnsTheMatchingRuleAndLineNumber() {
         IgnoreRules rules = IgnoreRules.parse(Bytes.utf8("# mine\n*.log\n!keep.log\nbuild/\n"));
         assertThat(rules.decide(RelativePath.of("d/a.log"), false))
                 .contains(new IgnoreRules.Decision(2, "*.log", true));

@@ -128,13 +128,13 @@ class SuspiciousRulesTest {
                 "* copy*|d/page copy 2.txt",
                 "build dist|build dist/",
             })
-    void suspiciousRuleThatMatchesAFileIsNotReported(String line, String path) throws Exception {
+    void suspiciousRuleIsNotReportedIfItMatchesAFile(String line, String path) throws Exception {
         make(path, "build/", "dist/", "copy");
         assertThat(doubts(line + "\n")).isEmpty();
     }
 
     @Test
-    void twoDirectoryNamesOnOneLineOfTheIgnoreFileCauseAWarning() throws Exception {
+    void ignoreRuleIsReportedIfItListsTwoDirectories() throws Exception {
         make("build/", "dist/");
         assertThat(doubts("build dist\n"))
                 .singleElement()
@@ -144,7 +144,7 @@ class SuspiciousRulesTest {
 
     @ParameterizedTest
     @CsvSource({"M\u00fcll/, Mu\u0308ll/", "Mu\u0308ll/, M\u00fcll/"})
-    void ruleIsReportedIfItDiffersFromAFileNameInUnicodeNormalization(String line, String path) throws Exception {
+    void unicodeNormalizationMismatchIsReported(String line, String path) throws Exception {
         make("d/" + path);
         assertThat(doubts(line + "\n"))
                 .singleElement()
@@ -164,14 +164,14 @@ class SuspiciousRulesTest {
 
     /// The warning must not send escape sequences to the terminal, and must not hide the mistake in the rule.
     @Test
-    void ruleIsQuotedInAWarningWithControlCharactersEscapedAndBackslashesUnchanged() throws Exception {
+    void warningEscapesControlCharactersButNotBackslashes() throws Exception {
         assertThat(doubts("./a\\ b\u001b1m\n"))
                 .containsExactly("line 1 matches nothing here: ./a\\ b\\x1b1m; write /a\\ b\\x1b1m"
                         + " (a leading / anchors a pattern at the top of the folder)");
     }
 
     @Test
-    void warningAboutARuleIsWordedCautiouslyIfTheSearchForMatchesTimesOut() throws Exception {
+    void warningSaysMayMatchNothingAfterASearchTimeout() throws Exception {
         for (int i = 0; i < 1000; i++) {
             make("f" + i);
         }
@@ -196,7 +196,7 @@ class SuspiciousRulesTest {
     }
 
     @Test
-    void ruleEndingInANonBreakingSpaceMatchesANameWithThatSpace() {
+    void ruleKeepsATrailingNonBreakingSpace() {
         assertThat(IgnoreRules.parse(Bytes.utf8("draft\u00a0\n")).isIgnored(RelativePath.of("draft\u00a0"), false))
                 .isTrue();
     }

@@ -77,7 +77,7 @@ final class RunningTimeTest {
     /// A machine without a clock battery boots with a date in 1970. The date stays wrong until a time server
     /// answers.
     @Test
-    void correctingAClockThatWasBehindDoesNotMakeFilesAppearOlder() {
+    void forwardClockCorrectionDoesNotMakeFilesLookOlder() {
         Instant right = wallClock;
         wallClock = Instant.ofEpochSecond(60);
         pass(Duration.ofMinutes(1));
@@ -90,13 +90,13 @@ final class RunningTimeTest {
     }
 
     @Test
-    void ageOfAPreexistingFileIsCountedFromWhenTheNodeFirstStarted() {
+    void fileAgeIsCappedAtTheTimeSinceFirstStart() {
         pass(DAY);
         assertAge(now() - DAY.multipliedBy(400).toNanos(), DAY);
     }
 
     @Test
-    void killingTheNodeDoesNotMakeFilesAppearOlder() throws Exception {
+    void fileAgeIsNotOverestimatedAfterACrash() throws Exception {
         pass(Duration.ofMinutes(50));
         long last = now();
         restart(Duration.ZERO);

@@ -129,7 +129,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void errorForADamagedStartCounterFileIncludesThePath() throws Exception {
+    void errorNamesTheDamagedStartCounterFile() throws Exception {
         try (StateDirectory state = open(config("f", "s"))) {
             Path file = state.part(StateDirectory.INCARNATION);
             Files.writeString(file, "seven");
@@ -159,7 +159,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void enablingNumericOwnersPermanentlyRaisesTheFormatVersionOfTheStateDirectory() throws Exception {
+    void numericOwnersRaiseTheFormatVersionPermanently() throws Exception {
         NodeConfig config = config("f", "s");
         try (StateDirectory directory = open(config)) {
             assertThat(CheckedFile.read(config.state(), "format").orElseThrow()).startsWith("format 1\n");
@@ -189,7 +189,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void fileIsLeftUnchangedAndNamedInTheErrorIfWritingItFails() throws Exception {
+    void failedWriteLeavesTheFileUnchanged() throws Exception {
         Path file = home.resolve("file");
         FILES.write(file, Bytes.utf8("old"));
         Files.createDirectories(home.resolve("file.new/occupied"));

@@ -126,7 +126,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void oldConflictCopyIsDeletedOnceItHasMatchedTheOriginalForADay() {
+    void oldConflictCopyIsDeletedAfterADayWithoutDifferences() {
         edit("f", "one");
         String copy = conflict("f", "two");
         now = now.plus(Duration.ofDays(3));
@@ -156,7 +156,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void conflictCopyIsDeletedWhenAnIdenticalFileReplacesTheOriginal() {
+    void conflictCopyIsDeletedWhenARenameMakesItRedundant() {
         edit("f", "one");
         String copy = conflict("f", "two");
         edit("new", "two");
@@ -182,7 +182,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void concurrentEditOfTheOriginalPreventsDeletionOfTheCopy() {
+    void conflictCopyIsKeptIfTheOriginalChangesConcurrently() {
         edit("f", "one");
         String copy = conflict("f", "two");
         edit("f", "two");
@@ -243,7 +243,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void failedDeletionOfAConflictCopyIsRetriedAfterTheNextCommit() {
+    void failedDeletionIsRetriedAfterTheNextCommit() {
         isBusy = true;
         edit("f", "one");
         String copy = conflict("f", "two");

@@ -140,7 +140,7 @@ final class ErasureTest {
     }
 
     @Test
-    void erasureUpToALogIndexKeepsNewerVersions() {
+    void erasureKeepsVersionsNewerThanTheGivenLogIndex() {
         save("file", "one", "two");
         long moment = catalog.appliedIndex();
         save("file", "three");
@@ -151,7 +151,7 @@ final class ErasureTest {
     }
 
     @Test
-    void copiesOfAnErasedFileAtOtherPathsAreReportedButKept() {
+    void erasureReportsButKeepsCopiesAtOtherPaths() {
         save("secret", "one", "two", "three", "clean");
         save("copy", "one");
         save("former", "two", "other");
@@ -160,7 +160,7 @@ final class ErasureTest {
     }
 
     @Test
-    void erasingAFileAlsoErasesTheDeletedBackupThatAnEditorMade() throws IOException {
+    void erasureIncludesDeletedEditorBackups() throws IOException {
         save("db.env", "password");
         edited.move("db.env", "db.env~", 2);
         save("db.env", "clean");
@@ -171,7 +171,7 @@ final class ErasureTest {
     }
 
     @Test
-    void versionThatWasMovedToAnotherPathIsNotErased() throws IOException {
+    void erasureKeepsAVersionMovedToAnotherPath() throws IOException {
         save("incoming", "one", "two");
         edited.move("incoming", "archived", 2);
         edited.delete("archived", HOUR);
@@ -182,7 +182,7 @@ final class ErasureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"old/sub/secret", "new/sub/secret", "new"})
-    void deletedFileInARenamedDirectoryIsErasableByItsOldOrNewPath(String path) {
+    void erasureAcceptsTheOldOrNewPathAfterARename(String path) {
         save("old/sub/secret", "password");
         edited.delete("old/sub/secret", 2);
         edited.delete("old/sub", 2);
@@ -205,7 +205,7 @@ final class ErasureTest {
     }
 
     @Test
-    void largeErasureCanResumeAfterEveryBatch() throws IOException {
+    void largeErasureCanResumeBetweenBatches() throws IOException {
         for (int i = 0; i < ErasureParts.PART_SIZE / 2; i++) {
             save("old/sub/secret" + i, "text " + i);
             edited.delete("old/sub/secret" + i, 2);
@@ -227,7 +227,7 @@ final class ErasureTest {
     }
 
     @Test
-    void lateConfirmationOfOneErasureDoesNotMarkTheNextErasureAsFinished() {
+    void staleConfirmationDoesNotFinishANewerErasure() {
         save("file", "one", "two");
         erase("file");
         HistoryCommand early = progress().confirmationBy(MEMBER);
@@ -239,7 +239,7 @@ final class ErasureTest {
     }
 
     @Test
-    void erasureIsRepeatedIfARetriedProposalPutsFileDataBackIntoTheLog() {
+    void erasureIsRepeatedIfErasedDataReentersTheLog() {
         edited.node = new NodeId("away");
         save("file", "password", "clean");
         erase("file");

@@ -18,7 +18,7 @@ final class NameSearchTest {
     /// Among equal names, the entry that was created first must rank first. The search reads the names directory
     /// by directory, and that reading order must not affect the results.
     @Test
-    void olderFileIsListedFirstIfTwoSearchResultsHaveTheSameName() {
+    void searchListsTheOlderFileFirstIfNamesAreEqual() {
         for (String path : List.of("a/other", "b/report", "a/report", "a/reports")) {
             edited.write(path, "text", 0);
         }

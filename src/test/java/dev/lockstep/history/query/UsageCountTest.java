@@ -33,7 +33,7 @@ final class UsageCountTest {
     }
 
     @Test
-    void diskUsageOfFilesAndTheirOldVersionsIsListedLargestFirst() {
+    void usageReportListsTheLargestEntriesFirst() {
         edited.write("note", "1", 1);
         edited.write("note", "22", 2);
         edited.write("videos/2026/film", "x".repeat(100), 3);
@@ -52,7 +52,7 @@ final class UsageCountTest {
     }
 
     @Test
-    void diskUsageExcludesRenamesAndVersionsThatArePrunedOrDuplicated() {
+    void diskUsageCountsEachStoredVersionOnce() {
         List.of("pruned", "twice", "x", "twice", "current").forEach(text -> edited.write("a", text, 1));
         edited.move("a", "b", 2);
         pruned.add(Edited.digest("pruned"));
@@ -60,7 +60,7 @@ final class UsageCountTest {
     }
 
     @Test
-    void bytesSharedByVersionsOfAGrowingFileAreCountedOnce() {
+    void historyUsageCountsSharedBytesOnlyOnce() {
         edited.write("log", "x".repeat(40_000), 1);
         edited.write("log", "x".repeat(50_000), 2, Change.Mark.GROWN);
         edited.write("log", "x".repeat(60_000), 3, Change.Mark.GROWN);

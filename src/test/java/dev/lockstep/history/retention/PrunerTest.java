@@ -222,7 +222,7 @@ final class PrunerTest {
     }
 
     @Test
-    void versionsOlderThanTheAgeLimitArePrunedRegardlessOfPriority() throws IOException {
+    void expiredVersionsArePrunedRegardlessOfPriority() throws IOException {
         change("file", 2);
         later = Duration.ofDays(2);
         pruner(ALL).reclaimSpace(0);
@@ -254,7 +254,7 @@ final class PrunerTest {
     }
 
     @Test
-    void contentNotYetWrittenToTheFolderIsKept() throws IOException {
+    void prunerKeepsContentThatTheFolderStillNeeds() throws IOException {
         change("file", 3);
         edited.write("copy", text("file", 1), nextMillis());
         pruner(new Retention(Duration.ofDays(1), 0, 0)).reclaimSpace(0);
@@ -324,7 +324,7 @@ final class PrunerTest {
     }
 
     @Test
-    void sizeOfTheFolderIsAddedToTheSizeLimitOfTheHistory() throws IOException {
+    void historySizeLimitGrowsWithTheFolderSize() throws IOException {
         edited.write("film", "f".repeat(8 * BLOCK), nextMillis());
         change("log", 20);
         pruner(new Retention(Duration.ofDays(1), 2 * BLOCK, 1_000, true, false)).reclaimSpace(0);
@@ -343,7 +343,7 @@ final class PrunerTest {
     }
 
     @Test
-    void historyKeepsADeletedFolderThatFilledMostOfTheDisk() throws IOException {
+    void deletedFilesAreKeptEvenIfTheyFillMostOfTheDisk() throws IOException {
         deleteWholeFolder(80);
         disk.sizeBytes = 100 * BLOCK;
         Pruner pruner = pruner(LOW_FLOOR);
@@ -364,7 +364,7 @@ final class PrunerTest {
     }
 
     @Test
-    void warningThatVersionsWerePrunedEarlySurvivesARestartButEventuallyExpires() throws IOException {
+    void earlyPruningWarningSurvivesARestart() throws IOException {
         deleteWholeFolder(10);
         Retention limited = new Retention(Duration.ofDays(1), 4 * BLOCK, 2, false, true);
         Pruner pruner = pruner(limited);
@@ -425,7 +425,7 @@ final class PrunerTest {
     }
 
     @Test
-    void historyIsNotPrunedToMakeSpaceForAFileLargerThanTheDisk() throws IOException {
+    void oversizedFileDoesNotTriggerHistoryPruning() throws IOException {
         change("file", 10);
         disk.sizeBytes = 20 * BLOCK;
         Bytes large = Bytes.utf8("n".repeat(21 * BLOCK));
@@ -436,7 +436,7 @@ final class PrunerTest {
     }
 
     @Test
-    void fileDataOfAPendingProposalIsKeptOnAFullDisk() throws IOException {
+    void pruningKeepsTheContentOfAPendingProposal() throws IOException {
         Bytes counted = Bytes.utf8("c".repeat(4 * BLOCK));
         receive(counted);
         store.staged().moveToHistory(Digest.of(counted));
@@ -457,7 +457,7 @@ final class PrunerTest {
     // --- copies ---
 
     @Test
-    void nodeWithAFullHistoryDoesNotFetchVersionsThatItWouldPruneAgain() throws IOException {
+    void prunedVersionsAreNotRefetchedWhileTheHistoryIsFull() throws IOException {
         change("log", 50);
         edited.write("contract", "signed", nextMillis());
         edited.delete("contract", nextMillis());

@@ -48,7 +48,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void peersAreAskedAgainForMissingFileDataIfNoneReportedHavingIt() {
+    void peersAreAskedAgainIfNoneHasTheContent() {
         Shortfall shortfall = lacking(ONE, Optional.empty());
         assertThat(shortfall.due(0, 10)).containsExactly(DIGEST);
         shortfall.answered(DIGEST, held(List.of(), List.of(THREE)), false, 0);
@@ -63,7 +63,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void serverImmediatelyRefetchesLostDataThatHasTooFewCopies() {
+    void serverRefetchesItsLostCopyImmediately() {
         for (NodeId self : List.of(ONE, TWO)) {
             Shortfall shortfall = new Shortfall(self, new Keepers(ALL, Optional.empty()));
             shortfall.addUnnoticed(CONTENT, LINE, 0);
@@ -86,7 +86,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void peersAreAskedMoreOftenIfACopyOfMissingDataMayStillExist() {
+    void peersArePolledMoreOftenIfContentMayBeRecoverable() {
         assertThat(questions(held(List.of(), List.of())))
                 .as("no node has the content")
                 .isEqualTo(2);
@@ -99,14 +99,14 @@ final class ShortfallTest {
     }
 
     @Test
-    void ifTwoServersLackUnderReplicatedDataOnlyOneFetchesIt() {
+    void onlyOneServerFetchesUnderReplicatedData() {
         List<Shortfall> lacking = List.of(answered(ONE, Optional.empty(), TWO), answered(THREE, Optional.empty(), TWO));
         assertThat(lacking).map(one -> one.mine(10).size()).containsExactlyInAnyOrder(0, 1);
         assertThat(lacking).map(Shortfall::few).containsExactlyInAnyOrder(0L, 1L);
     }
 
     @Test
-    void anotherServerFetchesUnderReplicatedDataIfTheResponsibleServerFailsToDoSo() {
+    void anotherServerTakesOverIfReplicationKeepsFailing() {
         for (NodeId self : List.of(ONE, THREE)) {
             Shortfall shortfall = lacking(self, Optional.empty());
             for (int attempt = 0; attempt < 5; attempt++) {
@@ -117,7 +117,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void contentOnAMajorityOfServersNeedsNoMoreCopies() {
+    void contentNeedsNoMoreCopiesOnceAMajorityStoresIt() {
         assertThat(answered(ONE, Optional.empty(), TWO, THREE).isEmpty()).isTrue();
     }
 

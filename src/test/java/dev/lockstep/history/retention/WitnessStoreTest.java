@@ -67,7 +67,7 @@ final class WitnessStoreTest implements WitnessStore.Servers {
     }
 
     @Test
-    void witnessKeepsFileDataUntilAllServersReportHavingItTwiceInARow() throws Exception {
+    void witnessKeepsFileDataUntilAllServersHaveIt() throws Exception {
         assertThat(isKeptAfter(2 * WitnessStore.ROUNDS_MAX)).isTrue();
         haveIt = true;
         assertThat(isKeptAfter(1)).isTrue();

@@ -203,7 +203,7 @@ final class RewindTest {
 
     /// The changes of the selected node are reverted, unless another node has changed the same file later.
     @Test
-    void rewindingTheChangesOfOneNodeKeepsTheChangesOfOtherNodes() {
+    void rewindRevertsOnlyTheChangesOfTheSelectedNode() {
         Cluster cluster = new Cluster(1);
         for (int file = 0; file < 1_000; file++) {
             cluster.write(NODES.getFirst(), file, "first");

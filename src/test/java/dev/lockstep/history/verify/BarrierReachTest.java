@@ -64,7 +64,7 @@ final class BarrierReachTest {
     }
 
     @Test
-    void serversThatWereStillJoiningTheClusterAreListedInTheSyncResult() {
+    void syncResultListsServersThatAreStillJoining() {
         Member witness = member(3);
         Member promoted = member(4);
         Member learner = member(5);

@@ -36,7 +36,7 @@ final class CatalogComparisonTest {
     }
 
     @Test
-    void catalogDigestIsRecordedAtRegularIntervalsInTheLog() throws IOException {
+    void catalogDigestIsRecordedAtFixedLogIndexIntervals() throws IOException {
         advance(EVERY - 1);
         advance(EVERY);
         advance(EVERY + 1);
@@ -82,14 +82,14 @@ final class CatalogComparisonTest {
 
     /// If only two nodes answer and they disagree, it is impossible to tell which catalog is correct.
     @Test
-    void nodeStopsIfTwoCatalogsDifferAndNoThirdNodeCanBreakTheTie() {
+    void nodeStopsOnACatalogMismatchWithoutATiebreaker() {
         advance(EVERY);
         assertThat(comparison.judge(Map.of(NODE2, other(EVERY)), 3)).isPresent();
         assertThat(comparison.judge(Map.of(NODE2, other(EVERY)), 2)).isPresent();
     }
 
     @Test
-    void digestFromAPeerThatIsAheadIsComparedOnceThisNodeCatchesUp() {
+    void digestComparisonWaitsUntilThisNodeCatchesUp() {
         advance(EVERY);
         assertThat(comparison.judge(Map.of(NODE2, other(2 * EVERY)), 3)).isEmpty();
         advance(2 * EVERY);

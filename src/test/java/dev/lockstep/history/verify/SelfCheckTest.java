@@ -202,7 +202,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void restartedCheckSkipsOldVersionsAlreadyChecked() throws Exception {
+    void selfCheckSkipsVerifiedVersionsAfterARestart() throws Exception {
         history.add(Digest.of(Bytes.utf8("older")));
         runningTime = Duration.ofHours(2);
         while (oldRead.isEmpty()) {
@@ -228,7 +228,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void differenceBetweenFolderAndCatalogIsRepairedOrElseReported() throws Exception {
+    void selfCheckRepairsOrReportsDifferences() throws Exception {
         runningTime = Duration.ofHours(2);
         differences.add("f1 is here twice");
         check.step();

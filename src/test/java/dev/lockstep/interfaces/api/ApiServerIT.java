@@ -501,7 +501,7 @@ final class ApiServerIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{}", "[]", "1", "null", "{\"node\":1}", "{\"node\":\"../x\"}", "{\"node\":\"node9\"}"})
-    void memberReplacementWithoutAValidMemberNameIsRefused(String body) throws IOException {
+    void memberReplacementRequiresAValidMemberName(String body) throws IOException {
         assertThat(post("/v1/members/replace", "application/json", body).status())
                 .isIn(400, 409);
     }

@@ -117,7 +117,7 @@ final class ChangeResourcesIT {
 
     /// Moving a directory is reported as one change. The files in the directory are not reported separately.
     @Test
-    void filterForAFileAlsoMatchesAMovedParentDirectory() throws Exception {
+    void pathFilterMatchesTheMoveOfAParentDirectory() throws Exception {
         Files.createDirectories(folder.resolve("new/certs"));
         Files.writeString(folder.resolve("new/certs/a.pem"), "one");
         long since = sync();
@@ -144,7 +144,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void sinceParameterAcceptsATime() throws Exception {
+    void changesCanBeFilteredByTimestamp() throws Exception {
         assertThat(told(json("/v1/changes?agreed=true&since=2001-01-01T00:00:00Z")))
                 .isEmpty();
         Files.writeString(folder.resolve("a"), "one");
@@ -157,7 +157,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void entriesEndpointReturnsAStartIndexForTheChangeFeed() throws Exception {
+    void fileListingReturnsAStartIndexForTheChangeFeed() throws Exception {
         Files.createDirectories(folder.resolve("d/e"));
         Files.writeString(folder.resolve("d/e/a"), "one");
         sync();
@@ -176,7 +176,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void parameterNamedLastSelectsTheNewestChanges() throws Exception {
+    void changeFeedCanReturnOnlyTheNewestChanges() throws Exception {
         for (int i = 0; i < 5; i++) {
             Files.writeString(folder.resolve("f" + i), "text " + i);
             sync();

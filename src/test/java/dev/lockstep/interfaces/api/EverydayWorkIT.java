@@ -216,7 +216,7 @@ final class EverydayWorkIT {
 
     @ParameterizedTest
     @CsvSource({"true, 300000", "false, 300000", "true, 250000", "false, 0"})
-    void uploadCanResumeAfterADetectedOrUndetectedDisconnect(boolean isNoticed, int offset) throws Exception {
+    void uploadCanResumeAfterADisconnect(boolean isNoticed, int offset) throws Exception {
         String upload = "upload-of-" + isNoticed + "-from-" + offset;
         String path = "/v1/files/upload/" + upload;
         Socket broken = begin(path, upload, 300_000);

@@ -219,7 +219,7 @@ final class LocalUsersIT {
     /// File names that a user may not see must appear neither in the list of entries nor in the list of past
     /// changes.
     @Test
-    void fileNamesHiddenByPermissionsAreOmittedFromTheChangeFeed() throws Exception {
+    void changeFeedOmitsNamesThatTheUserMayNotSee() throws Exception {
         make("hidden", "rwx------", "hidden/passwords", "rw-r--r--");
         make("hall", "rwxr-xr-x", "hall/visible", "rw-------");
         assertThat(as("root", "POST /v1/sync", "{}")).startsWith("HTTP/1.1 200");
@@ -254,7 +254,7 @@ final class LocalUsersIT {
     /// A user renames another user's private directory, and creates a new directory with the old name. This must
     /// not give access to the old revisions of the private files.
     @Test
-    void privateFilesStayHiddenWhenTheDirectoryNameIsReused() throws Exception {
+    void reusingADirectoryNameDoesNotExposePrivateFiles() throws Exception {
         make("box/closed", "rwx------", "box/closed/note", "rw-r--r--");
         Path box = home.resolve("node1/box");
         Files.setPosixFilePermissions(box, PosixFilePermissions.fromString("rwxrwxrwx"));

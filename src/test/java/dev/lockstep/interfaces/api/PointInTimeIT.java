@@ -210,7 +210,7 @@ final class PointInTimeIT {
     }
 
     @Test
-    void fileReplacedByARenameCanBeRewoundAndRestored() throws Exception {
+    void replacedFileCanBeRewoundAndRestored() throws Exception {
         Path report = node().folder().resolve("report");
         node().write("report");
         long then = node().sync();

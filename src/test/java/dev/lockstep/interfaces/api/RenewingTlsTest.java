@@ -106,7 +106,7 @@ final class RenewingTlsTest {
     }
 
     @Test
-    void certificateAndKeyAreAcceptedInEveryTextEncoding() throws Exception {
+    void certificateAndKeyFilesMayUseDifferentTextEncodings() throws Exception {
         HttpsConfig clean = made("clean").config(ANY);
         for (SavedForm form : SavedForm.values()) {
             Path certificate = Files.write(home.resolve("certificate"), form.of(Files.readString(clean.certificate())));

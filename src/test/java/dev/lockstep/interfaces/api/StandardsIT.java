@@ -160,7 +160,7 @@ final class StandardsIT {
     }
 
     @Test
-    void wholeFileIsNotReadForHeadRangeOrConditionalRequests() throws Exception {
+    void headAndRangeRequestsDoNotReadTheWholeFile() throws Exception {
         sh("for i in $(seq 40); do cat large; done > $F/film");
         node().sync();
         String tag = ask("HEAD", "/v1/files/film", "", "Accept", "*/*")
@@ -252,7 +252,7 @@ final class StandardsIT {
     }
 
     @Test
-    void invalidLineInLockstepgeneratedIsReportedInTheStatus() throws Exception {
+    void statusReportsAnInvalidRuleForGeneratedFiles() throws Exception {
         node().write("generated/a.tmp");
         Files.writeString(node().folder().resolve(".lockstepgenerated"), "*.tmp # of the editor\n");
 

@@ -65,7 +65,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void noRecoveryIsNeededIfTheProcessWasKilledButTheMachineKeptRunning() throws Exception {
+    void processCrashAloneDoesNotTriggerRecovery() throws Exception {
         assertThat(next("one", before).isRecovering()).isFalse();
     }
 
@@ -83,14 +83,14 @@ final class RunRecordTest {
     }
 
     @Test
-    void recoveryAfterAnUncleanRebootStartsAtTheLastLogIndexSyncedToDisk() throws Exception {
+    void crashRecoveryStartsAtTheLastSyncedLogIndex() throws Exception {
         RunRecord after = next("two", before);
         assertThat(after.isRecovering()).isTrue();
         assertThat(after.syncedIndex()).isEqualTo(7);
     }
 
     @Test
-    void shutdownStillCountsAsCleanIfADiskSyncIsRecordedAfterwards() throws Exception {
+    void lateDiskSyncDoesNotInvalidateACleanShutdown() throws Exception {
         assertThat(next("two", before.ended().synced(8, 80)).isRecovering()).isFalse();
     }
 
@@ -191,7 +191,7 @@ final class RunRecordTest {
 
     /// A machine without a battery-backed clock boots with the time of its last shutdown.
     @Test
-    void powerLossDamageIsNotMistakenForEditsIfTheClockIsBehind() throws Exception {
+    void powerLossTimeEstimateToleratesAClockThatIsBehind() throws Exception {
         before.write(new DurableFiles(), config.state());
         Path written = Files.createDirectories(config.state().resolve("index")).resolve("000004.log");
         long lastMillis = 1_800_000_000_000L;

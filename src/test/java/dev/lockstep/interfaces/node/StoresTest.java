@@ -26,7 +26,7 @@ final class StoresTest {
     private Path home;
 
     @Test
-    void conversionOfAnOldFolderIndexStartsAgainIfItWasInterrupted() throws Exception {
+    void indexMigrationRestartsAfterAnInterruption() throws Exception {
         Path archive =
                 Path.of(StoresTest.class.getResource("/builds/71ba976.tar.gz").toURI());
         assertThat(new ProcessBuilder("tar", "-xzf", archive.toString(), "-C", home.toString())

@@ -31,7 +31,7 @@ final class UndoneKeeperTest {
     }
 
     @Test
-    void copiesOfRevertedFilesAreReportedButKeptWhenTheyUseTooMuchSpace() throws IOException {
+    void revertedFilesAreKeptEvenAboveTheSizeLimit() throws IOException {
         Path copy = copy("2020-01-01_00.00.00/film");
         try (RandomAccessFile sparse = new RandomAccessFile(copy.toFile(), "rw")) {
             sparse.setLength(UndoneKeeper.BYTES_MAX + 1);
@@ -48,7 +48,7 @@ final class UndoneKeeperTest {
     }
 
     @Test
-    void copiesOfRevertedFilesAreKeptUntilTheyReachTheConfiguredAge() throws IOException {
+    void backupsOfRevertedFilesExpireAtTheConfiguredAge() throws IOException {
         Path copy = copy("2020-01-01_00.00.00/site/page");
 
         var _ = keeper(Duration.ofDays(30), Duration.ofDays(29)).round();

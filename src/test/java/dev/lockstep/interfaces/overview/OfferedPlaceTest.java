@@ -41,7 +41,7 @@ final class OfferedPlaceTest {
     }
 
     @Test
-    void newServerIsOfferedTheDirectoriesThatOtherServersAddedWithThePlaceCommand() {
+    void newServerIsOfferedDirectoriesSharedByOtherServers() {
         assertThat(offeredTo("new"))
                 .containsExactly(
                         new OfferedPlace("/etc/nginx/sites", "sites", List.of("web1", "off")),
@@ -50,7 +50,7 @@ final class OfferedPlaceTest {
     }
 
     @Test
-    void serverIsNotOfferedADirectoryWhoseNameItAlreadyUses() {
+    void serverIsNotOfferedDirectoriesThatItAlreadyReplicates() {
         assertThat(offeredTo("web2")).extracting(OfferedPlace::name).containsExactly("aliases");
     }
 

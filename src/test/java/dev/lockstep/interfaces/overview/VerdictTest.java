@@ -112,7 +112,7 @@ final class VerdictTest {
     }
 
     @Test
-    void fileThatIsStillOpenForWritingIsNotReportedAsAStall() {
+    void onePendingFileIsNotReportedAsAStall() {
         well("web1", "web2");
         member("branch", Speed.NONE, report -> report.setAppliedIndex(COMMITTED).setToPlace(1));
         moves(new MemberFacts.Motion(false, 3 * MINUTE));
@@ -121,7 +121,7 @@ final class VerdictTest {
     }
 
     @Test
-    void newNodeThatKnowsNoOtherMembersYetIsReportedAsJoining() {
+    void newNodeIsReportedAsJoiningUntilItKnowsOtherMembers() {
         well("web1");
         change(VerdictTest::withoutVote);
 
@@ -131,7 +131,7 @@ final class VerdictTest {
     /// Building the cluster view must never throw. An exception would make the node exit whenever its dashboard
     /// is open.
     @Test
-    void clusterViewCanBeBuiltForRandomMemberStates() {
+    void clusterViewHandlesRandomMemberStatesWithoutThrowing() {
         for (int seed = 0; seed < 3_000; seed++) {
             Random random = new Random(seed);
             members.clear();
@@ -241,7 +241,7 @@ final class VerdictTest {
     }
 
     @Test
-    void filesLostOnAllServersAreNotAlsoReportedAsUnwritable() {
+    void lostFilesAreNotAlsoReportedAsUnwritable() {
         member(
                 "web1",
                 Speed.NONE,
@@ -378,7 +378,7 @@ final class VerdictTest {
     }
 
     @Test
-    void adviceForMissingFilesSuggestsCheckingTheMountAndRestoringOrDeletingThem() {
+    void verdictSuggestsRecoveryCommandsForMissingFiles() {
         well("web1", "web2");
         member(
                 "studio",
@@ -401,7 +401,7 @@ final class VerdictTest {
     }
 
     @Test
-    void adviceForAnUnmountedDiskIsToCheckTheMountOrConfirmTheDeletions() {
+    void unmountedDiskIsReportedWithRecoverySteps() {
         well("web1", "web2");
         String reason = "the disk of photos is not mounted; to delete on all nodes what is missing there: "
                 + "lockstep resume --deletions";
@@ -435,7 +435,7 @@ final class VerdictTest {
     }
 
     @Test
-    void progressOfAJoiningNodeIncludesFilesBytesAndRemainingTime() {
+    void verdictShowsTheProgressOfAJoiningNode() {
         well("web1", "web2");
         member(
                 "web3",
@@ -457,7 +457,7 @@ final class VerdictTest {
     }
 
     @Test
-    void fileThatChangesTooFastToBeReadIsReported() {
+    void rapidlyChangingFileIsReported() {
         well("web1", "web2");
         member("host", Speed.NONE, report -> report.setPending(2).setChanging(1));
 
@@ -546,7 +546,7 @@ final class VerdictTest {
     }
 
     @Test
-    void adviceForEmptyFolderIsToSaveAFile() {
+    void verdictSuggestsSavingAFileIfTheFolderIsEmpty() {
         well("web1", "web2", "build");
         entries = 0;
         assertThat(verdict().kind()).isEqualTo("first");
@@ -555,7 +555,7 @@ final class VerdictTest {
     }
 
     @Test
-    void adviceForAClusterOfOneOrTwoNodesIsToAddAServer() {
+    void twoNodeClusterIsAdvisedToAddAServer() {
         well("web1");
         assertThat(verdict().title()).isEqualTo("web1 is the only node.");
         well("web2");

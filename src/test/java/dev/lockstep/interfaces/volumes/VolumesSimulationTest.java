@@ -27,7 +27,7 @@ final class VolumesSimulationTest {
     private Path home;
 
     @Test
-    void mountedVolumeIsNeverDeletedAndRemovedVolumeCanBeRestored() throws Exception {
+    void mountedVolumeIsNeverDeleted() throws Exception {
         int mounts = 0;
         int deletions = 0;
         for (int seed = 0; seed < Effort.of(40, 200, 5000); seed++) {

@@ -58,7 +58,7 @@ final class VolumesTest {
     }
 
     @Test
-    void volumeCanBeRemovedIfItIsStillMountedOnAFormerClusterMember() throws IOException {
+    void volumeRemovalIgnoresMountsOnFormerMembers() throws IOException {
         mount(false);
         cluster.members.remove("web2");
         here.remove(NAME);
@@ -66,7 +66,7 @@ final class VolumesTest {
     }
 
     @Test
-    void mountingFailsDuringQuorumLossUnlessStaleFilesAreAllowed() throws IOException {
+    void mountNeedsAQuorumUnlessStaleFilesAreAllowed() throws IOException {
         cluster.hasMajority = false;
         assertThatThrownBy(() -> mount(true))
                 .as("the volume's directory is not on this machine")
@@ -90,7 +90,7 @@ final class VolumesTest {
     }
 
     @Test
-    void restoredVolumeHasItsFilesButRecreatedVolumeIsEmpty() throws IOException {
+    void removedVolumeCanBeRestoredWithItsFiles() throws IOException {
         cluster.save(NAME.path() + "/photo");
         here.remove(NAME);
         assertThatThrownBy(() -> mount(false)).hasMessageContaining("lockstep volumes restore uploads");
@@ -145,7 +145,7 @@ final class VolumesTest {
     }
 
     @Test
-    void volumeRemainsInUseIfRemountedWhileTheUnmountIsBeingRecorded() throws IOException {
+    void volumeStaysInUseIfAMountRacesAnUnmount() throws IOException {
         mount(false);
         there.release(NAME, "id");
         for (int point = 0; interleave(point, there::reconcile, () -> mount(false)); point++) {
@@ -164,7 +164,7 @@ final class VolumesTest {
     }
 
     @Test
-    void restoringAVolumeIsRefusedIfItWouldContainAnotherVolume() throws IOException {
+    void restoreIsRefusedIfVolumesWouldBeNested() throws IOException {
         here.remove(NAME);
         here.create(new VolumeName("uploads/claim"), Map.of());
         assertThatThrownBy(() -> here.restore(NAME)).hasMessageContaining("with the volume uploads/claim");

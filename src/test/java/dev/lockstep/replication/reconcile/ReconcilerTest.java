@@ -96,7 +96,7 @@ final class ReconcilerTest {
 
     /// At this directory depth, the 840 moves do not fit into one proposal.
     @Test
-    void longChainOfRenamesIsSplitIntoSeveralProposalsAndCausesNoConflict() {
+    void longRenameChainIsSplitIntoSeveralProposals() {
         show(series(840, 0));
         proposed.clear();
         show(series(840, 1));

@@ -82,7 +82,7 @@ final class BarrierTest {
 
     /// A program keeps one file open for longer than a normal save takes.
     @Test
-    void syncReportsARemoteEditAsBlockedWhileTheFileIsOpenForWriting() throws Exception {
+    void syncReportsThatAnOpenFileBlocksARemoteEdit() throws Exception {
         solo.peerCreates("open", "one");
         solo.awaitSettled();
         long before = solo.logIndex();

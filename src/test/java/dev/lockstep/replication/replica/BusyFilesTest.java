@@ -54,7 +54,7 @@ final class BusyFilesTest {
 
     /// A write through a memory mapping causes no event. The mapping keeps the file open.
     @Test
-    void writeThatCausesNoInotifyEventIsDetectedAfterTheDebounceDelay() throws Exception {
+    void writeIsDetectedEvenWithoutAnInotifyEvent() throws Exception {
         try (var _ = FileChannel.open(file, StandardOpenOption.WRITE)) {
             writeDuringProposal(Hint.Cause.MODIFIED, null);
             awaitDecided();
@@ -64,7 +64,7 @@ final class BusyFilesTest {
     }
 
     @Test
-    void fileSavedAgainDuringACommitIsProposedWithoutADebounceDelay() throws Exception {
+    void saveDuringACommitSkipsTheDebounceDelay() throws Exception {
         writeDuringProposal(Hint.Cause.CLOSED, Hint.Cause.CLOSED);
         assertCommitted("third");
     }

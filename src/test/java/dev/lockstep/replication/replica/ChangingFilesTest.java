@@ -147,7 +147,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void fileThatChangesDuringEveryTransferIsReportedAsUnstable() throws IOException {
+    void constantlyChangingFileIsReportedInTheStatus() throws IOException {
         start(LARGE);
         writesDuringCopies = true;
         write();
@@ -158,7 +158,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void syncOfOneDirectoryDoesNotReportUnstableFilesInOtherDirectories() throws IOException {
+    void directorySyncReportsOnlyItsOwnUnstableFiles() throws IOException {
         start(LARGE);
         writeDuringReads();
         RelativePath directory = IMAGE.parent();
@@ -171,7 +171,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void constantlyChangingFileIsReadOnlyAboutTwiceAMinute() throws IOException {
+    void readsAreThrottledForAConstantlyChangingFile() throws IOException {
         start(LARGE);
         writeDuringReads();
         awaitListed();

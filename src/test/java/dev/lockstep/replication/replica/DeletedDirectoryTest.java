@@ -66,7 +66,7 @@ final class DeletedDirectoryTest {
     }
 
     @Test
-    void remotelyDeletedDirectoryIsMovedOutOfTheFolderInASingleRename() throws IOException {
+    void remoteDirectoryDeletionIsAppliedAtomically() throws IOException {
         afterRename = () -> assertThat(directory).doesNotExist();
         peerDeletesAll();
         solo.awaitSettled();

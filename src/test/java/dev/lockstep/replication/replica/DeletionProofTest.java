@@ -107,7 +107,7 @@ class DeletionProofTest {
     /// The scan does not visit the files in a missing directory one by one. They still have to be included in the
     /// number of missing files.
     @Test
-    void deletionsHaltIfMostFilesAreMissingBecauseTheirDirectoriesAreGone() throws Exception {
+    void deletionsHaltIfLargeDirectoriesAreMissing() throws Exception {
         makeFiles("a", 100);
         makeFiles("b", 100);
         makeFiles("c", 40);
@@ -134,7 +134,7 @@ class DeletionProofTest {
     /// An API request scans the requested path immediately, so the request can find the directory missing before
     /// the first scan does.
     @Test
-    void massDeletionIsHaltedEvenIfAnApiRequestFindsTheFilesMissingFirst() throws Exception {
+    void apiRequestDoesNotBypassTheMassDeletionCheck() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -151,7 +151,7 @@ class DeletionProofTest {
     /// This simulates a restore from a backup that has created the directories but only a few of the files.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void deletionsHaltIfMostFilesAreMissingFromRecreatedDirectoriesAtStartup(boolean isOnPurpose) throws Exception {
+    void deletionsHaltAfterAnIncompleteRestoreFromBackup(boolean isOnPurpose) throws Exception {
         solo.start();
         solo.peerMakesDirectory("d");
         solo.peerMakesDirectory("d/in");
@@ -188,7 +188,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsReportedByInotifyDuringStartupAreNotHalted() throws Exception {
+    void massDeletionProceedsIfInotifyReportsItDuringStartup() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -201,7 +201,7 @@ class DeletionProofTest {
     /// A node without inotify watches scans every ten seconds. Such a scan finds the missing files again before
     /// their deletions are committed.
     @Test
-    void deletionsThatTheUserHasConfirmedAreNotHaltedAgainByTheNextScan() throws Exception {
+    void confirmedDeletionsAreNotHaltedAgain() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -216,7 +216,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsAreNotHaltedIfTooFewFilesAreMissingToSuggestDataLoss() throws Exception {
+    void deletionsBelowTheThresholdAreNotHalted() throws Exception {
         makeFiles("many", 250);
         solo.start();
         removeFiles("many", 120);
@@ -230,7 +230,7 @@ class DeletionProofTest {
     /// This simulates a scan that runs while a directory is being renamed, and finds neither the old nor the new
     /// name. The test requests no further scan, so the node has to scan again by itself.
     @Test
-    void nodeRescansAndResumesDeletionsByItselfIfFilesWereOnlyBrieflyMissing() throws Exception {
+    void deletionsResumeAutomaticallyWhenMissingFilesReappear() throws Exception {
         makeFiles("d", 200);
         solo.start();
         Path aside = Files.move(solo.folder.resolve("d"), home.resolve("aside"));
@@ -271,7 +271,7 @@ class DeletionProofTest {
     /// The test simulates an inotify overflow as soon as the scan finds the first file missing. There are many
     /// files, so the scan is still running then.
     @Test
-    void deletionsDetectedJustBeforeTheInotifyQueueOverflowsAreNotHalted() throws Exception {
+    void massDeletionProceedsIfTheInotifyQueueOverflowsAfterwards() throws Exception {
         makeFiles("d", 1000);
         onceMissed("d/f0", () -> solo.replica().hint(new Hint.EverythingDirty("overflow")));
         solo.start();
@@ -284,7 +284,7 @@ class DeletionProofTest {
     /// The files were deleted while the node was stopped. An inotify overflow during the first scan therefore
     /// does not prove that a user deleted them on purpose.
     @Test
-    void massDeletionFoundAtStartupIsHaltedEvenIfTheInotifyQueueOverflows() throws Exception {
+    void offlineMassDeletionIsHaltedDespiteAnInotifyOverflow() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -361,7 +361,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void massDeletionReportedByInotifyIsNotHalted() throws Exception {
+    void massDeletionProceedsIfInotifyReportsIt() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -371,7 +371,7 @@ class DeletionProofTest {
 
     /// This simulates a large directory that is being deleted while the folder is scanned.
     @Test
-    void haltedDeletionsAreResumedWhenLateInotifyEventsConfirmThem() throws Exception {
+    void lateInotifyEventsResumeHaltedDeletions() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -394,7 +394,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void massDeletionIsNotHaltedIfItsEventsWereLostInAnInotifyOverflow() throws Exception {
+    void inotifyOverflowDoesNotHaltAMassDeletion() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -421,7 +421,7 @@ class DeletionProofTest {
 
     /// While deletions are halted, no deletion is proposed, even if inotify has reported it.
     @Test
-    void whileDeletionsAreHaltedEvenADeletionReportedByInotifyIsNotCommitted() throws Exception {
+    void newDeletionsAreNotCommittedWhileDeletionsAreHalted() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -468,7 +468,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsHaltWhileTheFolderIsReplacedByAnotherDirectory() throws Exception {
+    void deletionsHaltIfTheFolderRootIsReplaced() throws Exception {
         makeFiles("d", 5);
         solo.start();
         Path aside = Files.move(solo.folder, home.resolve("aside"));
@@ -508,7 +508,7 @@ class DeletionProofTest {
     /// The marker file `.lockstep` disappears after the scan has found a file missing, but before the deletion is
     /// proposed.
     @Test
-    void deletionIsNotProposedIfTheFoldersMarkerFileDisappearsAfterTheScan() throws Exception {
+    void deletionsHaltIfTheMarkerFileDisappearsAfterTheScan() throws Exception {
         makeFiles("d", 5);
         Path marker = solo.folder.resolve(".lockstep");
         Path aside = home.resolve("marker");

@@ -86,7 +86,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void syncStillCommitsDeletionsOnTheMainDiskWhileASecondDiskIsUnmounted() throws Exception {
+    void unmountedDiskDoesNotBlockDeletionsElsewhere() throws Exception {
         disk.unmount();
         awaitHalt(NOT_MOUNTED);
         for (int round = 0; round < 20; round++) {
@@ -100,7 +100,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void filesOnADiskThatIsMissingAtStartupAreNotDeleted() throws Exception {
+    void missingDiskCausesNoDeletionsAtStartup() throws Exception {
         solo.stop();
         disk.unmount();
         solo.launch();
@@ -176,7 +176,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void remoteRenameIsAppliedEvenIfItMovesAFileBetweenTwoLocalDisks() throws Exception {
+    void remoteRenameWorksAcrossLocalDisks() throws Exception {
         solo.peerMoves("media/a", "a");
         solo.peerMoves("other", "media/other");
         solo.peerMoves("media/deep", "deep");
@@ -229,7 +229,7 @@ class DiskInFolderTest {
 
     /// This simulates a process that was killed after it had moved the old file to the disk's staging directory.
     @Test
-    void editLeftInTheStagingDirectoryOfASecondDiskIsRecoveredAtRestart() throws Exception {
+    void restartRecoversAStagedEditOnASecondDisk() throws Exception {
         solo.stop();
         Path hidden = Files.createDirectories(media.resolve(".lockstep"));
         StagedName name = StagedName.gone(
@@ -246,7 +246,7 @@ class DiskInFolderTest {
 
     /// An administrator has removed the disk on purpose.
     @Test
-    void filesOfAnUnmountedDiskAreDeletedOnceTheUserConfirmsTheDeletions() throws Exception {
+    void userCanConfirmDeletionsCausedByAnUnmountedDisk() throws Exception {
         disk.unmount();
         awaitHalt(NOT_MOUNTED);
         solo.replica().repairs().resumeDeletions();
@@ -258,7 +258,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void filesKeepTheirIdsIfTheirDiskIsReplacedByADirectoryOfCopies() throws Exception {
+    void filesKeepTheirIdsWhenCopiedOffAMountedDisk() throws Exception {
         EntryId before = solo.entry("media/a").id();
         long revision = solo.entry("media/a").revision().logIndex();
         disk.unmount();
@@ -278,7 +278,7 @@ class DiskInFolderTest {
     /// No replicated files are in the directory, so mounting a disk there hides nothing and must not halt
     /// deletions.
     @Test
-    void anyDiskCanBeMountedOnAnEmptyDirectory() throws Exception {
+    void diskMountedOnAnEmptyDirectoryIsReplicated() throws Exception {
         solo.stop();
         FakeDisk second = new FakeDisk(solo.folder, "photos", home.resolve("aside2"));
         disk.unmount();

@@ -91,7 +91,7 @@ final class FolderCatchUpTest {
     }
 
     @Test
-    void catchingUpDoesNotWaitForFilesCommittedAfterTheNodeStarted() {
+    void catchUpDoesNotWaitForFilesCommittedAfterStartup() {
         solo.peerCreates("page", "old");
         assertThat(isDone()).as("before the leader has answered").isFalse();
         startIndex = OptionalLong.of(solo.logIndex());

@@ -48,7 +48,7 @@ final class FreshWritesTest {
     }
 
     @Test
-    void fileThatIsTruncatedAndRewrittenIsNotProposedWhileItIsEmpty() throws Exception {
+    void rewritingAFileDoesNotProposeAnEmptyVersion() throws Exception {
         solo.stop();
         int before = solo.proposals();
         isToEmpty.set(true);
@@ -60,7 +60,7 @@ final class FreshWritesTest {
     /// In this test the node sees the empty file twice: during the scan, and when it tries to write another
     /// node's edit of the file.
     @Test
-    void brieflyEmptyFileIsNotProposedDuringAConflict() throws Exception {
+    void conflictDoesNotCommitATemporarilyEmptyFile() throws Exception {
         solo.stop();
         solo.peerEdits("a", "of a peer");
         int before = solo.proposals();

@@ -109,7 +109,7 @@ final class FullProposalsTest {
     }
 
     @Test
-    void changesThatDoNotFitIntoOneLogEntryTogetherAreProposedSeparately() {
+    void largeChangesAreProposedInSeparateLogEntries() {
         CompletableFuture<Void> mayCommit = solo.holdProposals();
         List<CompletableFuture<Optional<Outcome>>> made =
                 IntStream.range(0, 12).mapToObj(number -> make("d" + number, 4)).toList();

@@ -91,7 +91,7 @@ final class GrowingFilesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void localRewriteConflictsWithAConcurrentRemoteAppend(boolean isKilled) throws Exception {
+    void localRewriteCausesAConflictWithARemoteAppend(boolean isKilled) throws Exception {
         try (FileChannel program = open()) {
             peerAppends("ann\nbob\n");
             if (isKilled) {
@@ -105,7 +105,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void localRewriteConflictsWithARemoteAppendEvenAfterALocalAppend() throws Exception {
+    void localRewriteConflictsWithARemoteAppend() throws Exception {
         try (FileChannel program = open()) {
             peerAppends("ann\nbob\n");
             write(program, 8, "cy\n");
@@ -118,7 +118,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void reopeningAndRewritingAFileAfterARemoteAppendCausesNoConflict() throws Exception {
+    void rewriteCausesNoConflictIfTheFileWasReopened() throws Exception {
         try (FileChannel _ = open()) {
             peerAppends("ann\nbob\n");
         }
@@ -143,7 +143,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void versionOfAnOpenFileIsMarkedUnfinishedUntilTheFileIsClosed() throws Exception {
+    void fileIsMarkedUnfinishedUntilItIsClosed() throws Exception {
         try (FileChannel program = open()) {
             write(program, 0, "dump");
             solo.replica().hint(new Hint.Dirty(LIST, Hint.Cause.MODIFIED));

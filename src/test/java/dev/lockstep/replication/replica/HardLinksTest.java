@@ -62,7 +62,7 @@ final class HardLinksTest {
     }
 
     @Test
-    void remoteMtimeChangeOfOneHardLinkDoesNotAffectTheOtherLink() throws Exception {
+    void remoteMtimeChangeAffectsOnlyOneHardLink() throws Exception {
         long before = solo.logIndex();
         FileTime time = Files.getLastModifiedTime(other);
         FileTime then = FileTime.from(1_234_567_890_123_456_789L, TimeUnit.NANOSECONDS);
@@ -79,7 +79,7 @@ final class HardLinksTest {
     }
 
     @Test
-    void otherHardLinkStaysInTheFolderIndexWhenOneLinkIsEditedRemotely() throws Exception {
+    void remoteEditLeavesTheOtherHardLinkUnchanged() throws Exception {
         long before = solo.logIndex();
         solo.peerEdits("a", "new");
         solo.until(() -> isKnownAsItIs("b"));
@@ -90,7 +90,7 @@ final class HardLinksTest {
     }
 
     @Test
-    void otherHardLinkStaysInTheFolderIndexWhenOneLinkIsDeletedRemotely() throws Exception {
+    void hardLinkSurvivesRemoteDeletionOfTheOtherLink() throws Exception {
         solo.peerDeletes("a");
         solo.until(() -> !Files.exists(one) && isKnownAsItIs("b"));
         solo.awaitSettled();

@@ -44,7 +44,7 @@ class HintsTest {
 
     /// The scan of a new directory reads the files in it before the inotify events for those files arrive.
     @Test
-    void filesAreProposedTogetherIfAScanFindsThemBeforeInotifyReportsThem() throws Exception {
+    void filesInANewDirectoryAreProposedTogether() throws Exception {
         SoloFolder solo = new SoloFolder(home);
         try {
             solo.start();

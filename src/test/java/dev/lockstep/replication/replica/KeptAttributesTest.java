@@ -51,7 +51,7 @@ final class KeptAttributesTest {
     }
 
     @Test
-    void extendedAttributesInTheUserNamespaceSurviveARemoteEdit() throws Exception {
+    void userXattrsSurviveARemoteEdit() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         set("f", TAG, "invoice");
         set("f", "user.empty", "");
@@ -74,7 +74,7 @@ final class KeptAttributesTest {
     }
 
     @Test
-    void receivedFileInheritsItsDirectorysSelinuxLabelButNoOtherExtendedAttribute() throws Exception {
+    void receivedFileInheritsOnlyTheSelinuxLabel() throws Exception {
         Files.createDirectory(solo.folder.resolve("web"));
         label("web");
         set("web", TAG, "invoice");

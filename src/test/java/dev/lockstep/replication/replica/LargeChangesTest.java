@@ -116,7 +116,7 @@ final class LargeChangesTest {
     /// If the deletion did not wait, the cluster would refuse it because of the new file, and the directory would
     /// reappear.
     @Test
-    void directoryDeletedWhileANewFileInItIsBeingCommittedDoesNotReappear() throws Exception {
+    void pendingFileCommitDoesNotResurrectADeletedDirectory() throws Exception {
         Files.createDirectory(solo.folder.resolve("x"));
         solo.start();
         CompletableFuture<Void> mayCommit = solo.holdProposals();
@@ -132,7 +132,7 @@ final class LargeChangesTest {
     }
 
     @Test
-    void entriesKeepTheirIdsIfTheyAreMovedOutBeforeTheirDirectoryIsDeleted() throws Exception {
+    void deletingTheOldParentPreservesTheIdsOfMovedEntries() throws Exception {
         make("from", 2500);
         Files.createDirectory(solo.folder.resolve("to"));
         solo.start();
@@ -150,7 +150,7 @@ final class LargeChangesTest {
     /// The old directory has to be emptied first. The rename that replaces it is proposed only after all those
     /// deletions.
     @Test
-    void replacingALargeDirectoryWithAnotherDirectoryCausesNoConflict() throws Exception {
+    void replacingALargeDirectoryCausesNoConflict() throws Exception {
         make("build", 150);
         make("build.new", 3);
         // Without these entries, more than half of all entries would be missing, and deletions would halt.

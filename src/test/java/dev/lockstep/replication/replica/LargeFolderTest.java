@@ -83,7 +83,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void newNodeThatAlreadyHasAllFilesNeitherDownloadsNorProposesAnything() throws Exception {
+    void newNodeTransfersNothingIfItAlreadyHasAllFiles() throws Exception {
         write(paths);
         solo.launchBehind();
         solo.turn();
@@ -125,7 +125,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void symlinksWaitForTheirTargetsEvenIfThereAreManySymlinks() throws Exception {
+    void manySymlinksCanWaitForTheSameTarget() throws Exception {
         solo.start();
         solo.isLogCut = true;
         IntStream.range(0, 3 * WINDOW).forEach(i -> peer.link("link" + i, "uploads"));
@@ -155,7 +155,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void fileNamedDoneIsWrittenOnlyAfterTheEarlierFilesInItsDirectory() throws Exception {
+    void doneMarkerIsWrittenAfterTheEarlierFiles() throws Exception {
         solo.start();
         peer.withheld.add(paths.getFirst());
         paths.forEach(peer::commit);
@@ -249,7 +249,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void allFilesOfALargeMissingDirectoryAreReportedAndCanBeRestored() throws Exception {
+    void largeMissingDirectoryCanBeRestored() throws Exception {
         solo.start();
         peer.installSnapshot(paths);
         solo.awaitSettled();
@@ -342,7 +342,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void fileIsReplicatedOnceItNoLongerMatchesAnIgnoreRuleAfterARename() throws Exception {
+    void fileIsReplicatedAfterMovingOutOfAnIgnoredPath() throws Exception {
         Files.writeString(solo.folder.resolve(".lockstepignore"), "/uploads/000/cache\n");
         write(List.of("uploads/000/kept", "uploads/000/cache"));
         solo.start();

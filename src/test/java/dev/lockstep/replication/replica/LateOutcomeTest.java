@@ -46,7 +46,7 @@ final class LateOutcomeTest {
     }
 
     @Test
-    void editProposedBeforeACleanRestartAndCommittedAfterItCausesNoConflict() throws Exception {
+    void inFlightEditCausesNoConflictAfterACleanRestart() throws Exception {
         int before = solo.allProposals();
         solo.launch();
         awaitProposal(before);
@@ -56,7 +56,7 @@ final class LateOutcomeTest {
     }
 
     @Test
-    void editProposedBeforeACrashAndCommittedAfterItCausesNoConflict() throws Exception {
+    void lateCommitCausesNoConflictAfterACrash() throws Exception {
         int before = solo.allProposals();
         solo.launchAfterKill();
         solo.replica().caughtUp();
@@ -69,7 +69,7 @@ final class LateOutcomeTest {
     /// The catalog stores only a limited number of outcomes. Here the first proposal after the restart evicts the
     /// outcome of the edit, so the node never sees that outcome.
     @Test
-    void localEditCausesNoConflictIfItsCommitArrivesInARaftSnapshot() throws Exception {
+    void snapshotContainingALocalEditCausesNoConflict() throws Exception {
         int before = solo.allProposals();
         solo.launch();
         awaitProposal(before);

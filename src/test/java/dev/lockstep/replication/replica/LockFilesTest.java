@@ -46,7 +46,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void lockFileThatIsCommittedFirstWinsAndNoConflictCopyIsCreated() throws Exception {
+    void firstLockFileWinsWithoutAConflictCopy() throws Exception {
         openAtTheSameTime();
         solo.awaitSettled();
         assertThat(solo.files()).isEqualTo(Map.of(LOCK, "theirs"));
@@ -54,7 +54,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void localLockFileIsCommittedIfTheRemoteLockFileWasDeleted() throws Exception {
+    void deletedRemoteLockFileDoesNotBlockALocalOne() throws Exception {
         CompletableFuture<Void> held = openButHold();
         solo.peerCreates(LOCK, "theirs");
         solo.peerDeletes(LOCK);
@@ -76,7 +76,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void remoteEditOfALockFileWinsOverAConcurrentLocalEdit() throws Exception {
+    void remoteEditWinsALockFileConflict() throws Exception {
         Files.writeString(file, "ours");
         solo.awaitSettled();
         CompletableFuture<Void> held = solo.holdProposals();
@@ -97,7 +97,7 @@ final class LockFilesTest {
     /// The cluster rejects this node's lock file while the node is down. After the restart, only the folder index
     /// shows that the proposal was sent.
     @Test
-    void rejectedLocalLockFileIsReplacedByTheRemoteOneEvenAfterARestart() throws Exception {
+    void rejectedLockFileIsReplacedAfterARestart() throws Exception {
         CompletableFuture<Void> held = openButHold();
         solo.peerCreates(LOCK, "theirs");
         solo.stop();
@@ -111,7 +111,7 @@ final class LockFilesTest {
 
     /// CVS backup files have names that resemble lock files, but they contain a user's work.
     @Test
-    void conflictCopyIsCreatedForAFileWhoseNameMerelyResemblesALockFile() throws Exception {
+    void cvsBackupIsNotMistakenForALockFile() throws Exception {
         CompletableFuture<Void> held = solo.holdProposals();
         int before = solo.proposals();
         Files.writeString(solo.folder.resolve(".#notes.txt.1.4"), "ours");
@@ -178,7 +178,7 @@ final class LockFilesTest {
                 "storage/framework/views/.gitignore",
                 "__pycache__/notes.txt"
             })
-    void conflictCopyIsCreatedForAFileWhoseNameMerelyResemblesAGeneratedFile(String path) throws Exception {
+    void ordinaryFilesAreNotMistakenForGeneratedFiles(String path) throws Exception {
         Files.createDirectories(solo.folder.resolve(path).getParent());
         solo.awaitSettled();
         saveAtTheSameTime(path, () -> Files.writeString(solo.folder.resolve(path), "ours"));
@@ -187,7 +187,7 @@ final class LockFilesTest {
 
     /// A swap file may contain the only copy of unsaved text.
     @Test
-    void vimSwapFileThatLosesAConflictIsRecordedInHistoryAndJournal() throws Exception {
+    void historyKeepsTheLosingVimSwapFileAfterAConflict() throws Exception {
         RelativePath path = RelativePath.of(".notes.txt.swp");
         saveAtTheSameTime(".notes.txt.swp", () -> Files.writeString(solo.folder.resolve(".notes.txt.swp"), "ours"));
 
@@ -203,7 +203,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void generatedFileRenamedFromATemporaryNameGetsNoConflictCopy() throws Exception {
+    void renamingToAGeneratedFileCreatesNoConflictCopy() throws Exception {
         Path temporary =
                 Files.createDirectory(solo.folder.resolve("templates_c")).resolve("wrt6a1");
         Files.writeString(temporary, "ours");

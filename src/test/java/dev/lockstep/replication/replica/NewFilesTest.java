@@ -111,7 +111,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void syncThatScansTheFolderDoesNotWaitForOpenFilesToBeClosed() throws Exception {
+    void fullSyncDoesNotWaitForOpenFiles() throws Exception {
         create();
         append("one ");
         CompletableFuture<Void> passed = solo.replica().barrier(true);
@@ -122,7 +122,7 @@ final class NewFilesTest {
 
     /// Git writes its objects this way: it completes a temporary file, and then hard-links it to the final name.
     @Test
-    void fileHardLinkedIntoTheFolderIsProposedPromptly() throws Exception {
+    void newHardLinkIsProposedPromptly() throws Exception {
         Path written = Files.writeString(home.resolve("written"), "whole");
         Files.createLink(file, written);
         Files.delete(written);
@@ -151,7 +151,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void fileRenamedOverAnOpenFileIsProposedWithoutDelay() throws Exception {
+    void replacingAnOpenFileIsProposedImmediately() throws Exception {
         create();
         append("one ");
         pass(PAUSE_NANOS);

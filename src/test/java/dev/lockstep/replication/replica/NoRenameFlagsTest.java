@@ -65,7 +65,7 @@ class NoRenameFlagsTest {
     }
 
     @Test
-    void remoteChangesAreAppliedEvenIfRenameFlagsAndHardLinksAreUnavailable() throws Exception {
+    void remoteChangesAreAppliedWithoutHardLinkSupport() throws Exception {
         faults.set("link", Errno.PERMISSION);
         changesOfOthersArePlaced();
     }
@@ -81,7 +81,7 @@ class NoRenameFlagsTest {
 
     /// The program saves its file after the old file was moved away, and before the new file has taken the name.
     @Test
-    void localEditIsKeptIfSavedWhileTheNodeReplacesTheFileNonAtomically() throws Exception {
+    void localEditSurvivesANonAtomicFileReplacement() throws Exception {
         Path edited = solo.folder.resolve("edited");
         AtomicBoolean isSaved = new AtomicBoolean();
         faults.beforeLink = () -> {

@@ -49,7 +49,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void setgidAndStickyBitsOfDirectoriesAreReplicatedButSetuidIsNot() throws Exception {
+    void directoriesAreReplicatedWithSetgidAndStickyBits() throws Exception {
         startByNumber();
         set(Files.createDirectory(at("team")), 33, 02775);
         set(Files.writeString(at("team/key"), "secret"), 0, 0600);
@@ -66,7 +66,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void withNumericOwnersReceivedFilesDoNotInheritTheirDirectorysOwnerOrMode() throws Exception {
+    void receivedFilesKeepTheirNumericOwnerAndMode() throws Exception {
         startByNumber();
         peerMakes("team", DIRECTORY, 02775, "+33");
         peerMakes("team/plain", DIRECTORY, 0755, "+0");
@@ -82,7 +82,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void rootOwnershipAndSetgidBitAreAppliedOnlyIfNumericOwnersAreEnabled() throws Exception {
+    void rootOwnershipAndSetgidRequireNumericOwners() throws Exception {
         solo.start();
         peerMakes("web", DIRECTORY, 02775, "www-data");
         peerMakes("web/key", SoloFolder.file("secret"), 0644, "+0", "secret");
@@ -92,7 +92,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void afterSwitchingToNumericOwnersAFileKeepsItsOwnerNameUntilAChown() throws Exception {
+    void switchingToNumericOwnersKeepsExistingOwnerNames() throws Exception {
         set(Files.writeString(at("f"), "content"), 33, 0644);
         Files.writeString(at("key"), "secret");
         solo.start();
@@ -116,7 +116,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void stickyBitSetBeforeSwitchingToNumericOwnersIsReportedButNotReplicated() throws Exception {
+    void preexistingStickyBitIsReportedButNotReplicated() throws Exception {
         set(Files.createDirectory(at("tmp")), 0, 01777);
         solo.start();
         solo.peerAgreesOnOwnerNumbers();
@@ -127,7 +127,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void setuidBitSurvivesTheSwitchToNumericOwnersButNotAChown() throws Exception {
+    void switchingToNumericOwnersKeepsTheSetuidBit() throws Exception {
         set(Files.writeString(at("tool"), "program"), 0, 04755);
         startByNumber();
         peerSets("tool", solo.entry("tool").attributes().ownedBy("+0", "+0"));
@@ -138,7 +138,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void aclEntryStoredByUserNameCanBeRemovedAfterSwitchingToNumericOwners() throws Exception {
+    void aclEntryCanBeRemovedAfterSwitchingToNumericOwners() throws Exception {
         Files.writeString(at("f"), "content");
         allow("f", "u::rw,u:1:r,u:33:r,g::-,m::r,o::-");
         solo.start();
@@ -149,7 +149,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void filesScannedBeforeTheNodeLearnsOfNumericOwnersStillGetNumericOwners() throws Exception {
+    void numericOwnersApplyToEntriesScannedBeforeCatchingUp() throws Exception {
         set(Files.createDirectory(at("team")), 33, 02775);
         solo.launchBehind();
         solo.until(() -> solo.status().isFirstScanDone());
@@ -179,7 +179,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void ownerNameIsConvertedToAnIdOnlyIfDiskAndCatalogAgree() {
+    void ownerNameBecomesAUidOnlyIfTheDiskMatches() {
         Owners owners = new Owners(() -> 0, () -> true);
         Stamp web = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02750, 2, 33, 33, "");
         assertThat(owners.inNumbers(
@@ -193,7 +193,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void entryCreatedThroughTheApiBelongsToTheCallerUnlessTheCallerIsRoot() {
+    void nonRootApiCallersOwnTheEntriesTheyCreate() {
         LocalUsers users = new LocalUsers(() -> 0, () -> true);
         Stamp team = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02775, 2, 1, 1, "");
         assertThat(users.ofNew(33, Kind.DIRECTORY, team)).isEqualTo(new Attributes(02755, 0, "+33", "+1"));

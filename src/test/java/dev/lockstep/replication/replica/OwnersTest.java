@@ -85,7 +85,7 @@ final class OwnersTest {
     }
 
     @Test
-    void ownerWhoDoesNotExistLocallyIsKeptInTheCatalog() throws Exception {
+    void unknownFileOwnerIsKeptInTheCatalog() throws Exception {
         assertWhatCannotBeSetIsKept(STRANGER, "does not exist here");
     }
 
@@ -150,7 +150,7 @@ final class OwnersTest {
     }
 
     @Test
-    void statusWarnsIfAFilePrivateToRootBecomesReadableByAnotherUser() throws Exception {
+    void statusWarnsIfAPrivateFileIsExposed() throws Exception {
         assumeMayChown();
         give("", WEB);
         solo.start();
@@ -187,7 +187,7 @@ final class OwnersTest {
     /// The owner's numeric id has no user name on the other node, but belongs to `www-data` on this node. The
     /// same id therefore means different users on the two nodes.
     @Test
-    void remoteOwnersUidIsNotAppliedIfItBelongsToADifferentUserLocally() throws Exception {
+    void remoteUidIsIgnoredIfALocalUserHasIt() throws Exception {
         assumeMayChown();
         int web = (int) Files.getAttribute(give("", WEB), "unix:uid");
         give("", "root");
@@ -209,7 +209,7 @@ final class OwnersTest {
     /// Older releases did not replicate numeric owners. After an upgrade, the node must not propose an owner
     /// change for every existing file.
     @Test
-    void uidInheritedFromTheDirectoryIsNotProposedButAnExplicitChownIs() throws Exception {
+    void inheritedUidIsNotProposedAsAnOwnerChange() throws Exception {
         assumeMayChown();
         give("", NAMELESS);
         solo.start();
@@ -226,7 +226,7 @@ final class OwnersTest {
     }
 
     @Test
-    void remoteChownToRootIsAppliedOnlyIfRootOwnsTheParentDirectory() throws Exception {
+    void remoteChownToRootRequiresARootOwnedParentDirectory() throws Exception {
         assumeMayChown();
         solo.start();
         peerMakes("jail", new Content.Directory(), WEB);
@@ -249,7 +249,7 @@ final class OwnersTest {
     }
 
     @Test
-    void rootIsReplicatedAsOwnerOnlyAfterAnExplicitChown() throws Exception {
+    void rootOwnershipIsReplicatedOnlyAfterAnExplicitChown() throws Exception {
         assumeMayChown();
         for (String path : new String[] {"given", "replaced"}) {
             Files.writeString(solo.folder.resolve(path), "content");
@@ -333,7 +333,7 @@ final class OwnersTest {
     }
 
     @Test
-    void userWhoDoesNotExistLocallyStaysInTheReplicatedAcl() throws Exception {
+    void replicatedAclKeepsUsersThatDoNotExistLocally() throws Exception {
         assumeLists();
         solo.start();
         String list = "u::rw,u:daemon:r,u:" + STRANGER + ":rw,g::-,m::rw,o::-";
@@ -354,7 +354,7 @@ final class OwnersTest {
     }
 
     @Test
-    void aclEntryForAUserWithoutANameIsReplicatedByNumber() throws Exception {
+    void aclReplicationUsesTheUidForUnnamedUsers() throws Exception {
         assumeLists();
         Files.writeString(solo.folder.resolve("f"), "content");
         String list = "u::rw,u:%s:r,u:%s:r,g::-,m::r,o::-";
@@ -370,7 +370,7 @@ final class OwnersTest {
 
     /// Releases without ACL support recorded no ACL, and mistook the ACL mask for the permissions of the group.
     @Test
-    void aclThatAnOlderReleaseIgnoredIsProposedAfterUpgrade() throws Exception {
+    void unrecordedAclIsProposedAfterAnUpgrade() throws Exception {
         assumeLists();
         Files.writeString(solo.folder.resolve("f"), "content");
         Files.setPosixFilePermissions(solo.folder.resolve("f"), PosixFilePermissions.fromString("rw-r-----"));
@@ -387,7 +387,7 @@ final class OwnersTest {
 
     /// A release without ACL support parsed the ACL as part of the group name.
     @Test
-    void aclThatAnOlderReleaseDidNotApplyIsAppliedAfterUpgrade() throws Exception {
+    void missingAclIsAppliedAfterAnUpgrade() throws Exception {
         assumeLists();
         solo.start();
         peerMakes("f", SoloFolder.file("content"), 0600, WEB + "," + PAYROLL, "content");

@@ -68,7 +68,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void joiningWithTheTheirsOptionRevertsLocalFilesAndKeepsBackups() throws Exception {
+    void joinOptionTheirsBacksUpAndRevertsLocalFiles() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.THEIRS);
 
         node.startWithLog();
@@ -83,7 +83,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void joiningWithTheOursOptionCommitsLocalFilesAsNewRevisions() throws Exception {
+    void joinOptionOursCommitsLocalFilesAsNewRevisions() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.OURS);
         EntryId page = node.entry("site/page").id();
 
@@ -97,7 +97,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void overwritingAFileCausesNoConflictIfAllServersHaveLostItsContent() throws Exception {
+    void overwritingLostContentCausesNoConflict() throws Exception {
         SoloFolder node = new SoloFolder(home);
         node.start();
         Entry edited = node.peerCreates("edited", "first");
@@ -121,7 +121,7 @@ final class PrecedenceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void readerNodeRevertsAllLocalChangesAndKeepsCopiesOfTheChangedFiles(int seed) throws Exception {
+    void readerNodeBacksUpAndRevertsAllLocalChanges(int seed) throws Exception {
         SoloFolder node = reader();
         Map<String, String> agreed = new TreeMap<>();
         for (String directory : List.of("a", "b", "a/c")) {
@@ -154,7 +154,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void unsentRecordsOfRevertedChangesSurviveACrashAndAreSentExactlyOnce() throws Exception {
+    void revertedChangesAreRecordedExactlyOnceDespiteACrash() throws Exception {
         SoloFolder node = reader();
         var _ = node.holdAllProposals();
         int count = Proposal.CHANGES_MAX + 6;
@@ -182,7 +182,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void recordOfARevertedChangeIsNotResentIfCommittedJustBeforeACrash() throws Exception {
+    void crashDoesNotDuplicateARevertedChangeInTheHistory() throws Exception {
         SoloFolder node = reader();
         Files.writeString(node.folder.resolve("opens-the-session"), "first");
         node.awaitSettled();
@@ -206,7 +206,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void revertedChangesAreAddedToTheHistoryOnlyAfterAllMembersAreUpgraded() throws Exception {
+    void revertedChangesAreNotRecordedUntilAllMembersAreUpgraded() throws Exception {
         SoloFolder node = reader();
         node.hasOlderMember = true;
         Files.writeString(node.folder.resolve("upload"), "text");
@@ -222,7 +222,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void onlyTheAppendedBytesAreBackedUpWhenAReaderNodeRevertsAnAppend() throws Exception {
+    void revertingAnAppendBacksUpOnlyTheAppendedBytes() throws Exception {
         SoloFolder node = readerWithLog();
 
         for (String line : List.of("one", "two")) {
@@ -263,7 +263,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void readerNodeKeepsOneFullBackupWhenItRevertsALargeRewrittenFile() throws Exception {
+    void readOnlyNodeBacksUpARewrittenLargeFileOnce() throws Exception {
         SoloFolder node = readerWithLog();
 
         Files.writeString(node.folder.resolve("app.log"), "new" + LARGE);

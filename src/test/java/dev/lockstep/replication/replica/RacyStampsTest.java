@@ -51,7 +51,7 @@ final class RacyStampsTest {
     }
 
     @Test
-    void editThatLeavesStatDataUnchangedIsDetectedThroughInotify() throws Exception {
+    void inotifyDetectsAnEditDespiteUnchangedStatData() throws Exception {
         editUnseenBy(() -> {
             hint();
             solo.until(() -> holds("one"));
@@ -61,7 +61,7 @@ final class RacyStampsTest {
     }
 
     @Test
-    void editThatLeavesStatDataUnchangedIsDetectedAfterARestart() throws Exception {
+    void restartDetectsAnEditDespiteUnchangedStatData() throws Exception {
         editUnseenBy(() -> {
             hint();
             solo.until(() -> holds("one"));

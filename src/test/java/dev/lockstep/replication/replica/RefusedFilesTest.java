@@ -39,21 +39,21 @@ final class RefusedFilesTest {
     }
 
     @Test
-    void filesThatPeersHaveNoSpaceForDoNotBlockALaterFile() throws IOException {
+    void refusedFilesDoNotBlockALaterFile() throws IOException {
         save("album/one", LARGE + 1);
         save("album/two", LARGE + 2);
         laterFileIsCommitted();
     }
 
     @Test
-    void identicalFilesThatPeersHaveNoSpaceForDoNotBlockALaterFile() throws IOException {
+    void refusedDuplicateFilesDoNotBlockALaterFile() throws IOException {
         save("album/one", LARGE);
         save("album/two", LARGE);
         laterFileIsCommitted();
     }
 
     @Test
-    void renamedDirectoryWhoseFilesAreRefusedByPeersDoesNotBlockALaterFile() throws IOException {
+    void refusedFilesBlockNothingAfterTheirDirectoryIsRenamed() throws IOException {
         save("album/one", LARGE + 1);
         save("album/two", LARGE + 2);
         Files.move(solo.folder.resolve("album"), solo.folder.resolve("renamed"));
@@ -63,7 +63,7 @@ final class RefusedFilesTest {
     }
 
     @Test
-    void newDirectoryWhoseFilesAreRefusedByPeersDoesNotBlockALaterFile() throws IOException {
+    void directoryOfRefusedFilesDoesNotBlockLaterCommits() throws IOException {
         Files.createDirectories(solo.folder.resolve("new/thumbnails"));
         for (int i = 0; i < 3; i++) {
             Files.writeString(solo.folder.resolve("new/" + i), LARGE + i);

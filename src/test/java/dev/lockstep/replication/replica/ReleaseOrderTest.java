@@ -75,7 +75,7 @@ final class ReleaseOrderTest {
 
     /// The file is updated in an existing directory, as `rsync` would do.
     @Test
-    void symlinkWaitsUntilItsTargetFilesAreUpdatedUnlessTheyAreOpenForWriting() throws Exception {
+    void symlinkUpdateDoesNotWaitForOpenTargetFiles() throws Exception {
         Path site = Files.createSymbolicLink(solo.folder.resolve("site"), Path.of("site.1"));
         solo.start();
         Entry page = solo.entry("site.2/f0");
@@ -103,7 +103,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void newSymlinkIsDelayedOnlyIfFilesInItsOwnTargetAreStillMissing() throws Exception {
+    void newSymlinkWaitsOnlyForItsOwnTarget() throws Exception {
         solo.start();
         lackLargeFile();
         Attributes attributes = new Attributes(0777, 1);
@@ -122,7 +122,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void twoDirectoriesSwapNamesOnlyAfterAllTheirFilesHaveArrived() throws Exception {
+    void directorySwapWaitsUntilAllFilesHaveArrived() throws Exception {
         solo.start();
         lackLargeFile();
         solo.peerCommits(new Change.Move(List.of(
@@ -138,7 +138,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void directoryIsReplacedByASymlinkOnlyAfterTheSymlinksTargetHasArrived() throws Exception {
+    void symlinkReplacesADirectoryOnlyAfterItsTargetArrives() throws Exception {
         solo.start();
         lackLargeFile();
         solo.peerCommits(List.of(

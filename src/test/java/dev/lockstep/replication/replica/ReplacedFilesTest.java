@@ -79,7 +79,7 @@ final class ReplacedFilesTest {
     }
 
     @Test
-    void oldVersionInTheHistoryIsUnaffectedByWritesThroughAnotherHardLink() throws Exception {
+    void historyIsUnaffectedByWritesThroughAHardLink() throws Exception {
         Path other = Files.createLink(home.resolve("other"), file);
         replaceByPeer("two");
         solo.awaitSettled();
@@ -90,7 +90,7 @@ final class ReplacedFilesTest {
 
     /// The program opens the file just as the node replaces it, and writes as soon as the open call returns.
     @Test
-    void dataThatAProgramWritesWhileTheNodeReplacesTheFileIsNotLost() throws Exception {
+    void writeDuringFileReplacementIsNotLost() throws Exception {
         solo.stop();
         ExecutorService programs = Executors.newSingleThreadExecutor();
         List<Future<?>> written = new ArrayList<>();
@@ -138,7 +138,7 @@ final class ReplacedFilesTest {
     /// Without a lease, each check for writers has to list the open files of all processes, which delays the
     /// control loop.
     @Test
-    void searchingForWritingProcessesIsRateLimitedIfKernelLeasesAreUnavailable() throws Exception {
+    void searchForWritersIsRateLimitedWithoutKernelLeases() throws Exception {
         solo.stop();
         List<Path> asked = new CopyOnWriteArrayList<>();
         solo.seen = root -> leasing(root, asked, false);
@@ -167,7 +167,7 @@ final class ReplacedFilesTest {
 
     /// A swap can occur, for example, when another node has renamed two files in a cycle.
     @Test
-    void lastInotifyEventOfSwappedFilesIsNotARemoval() throws Exception {
+    void fileSwapDoesNotEndWithAnInotifyRemovalEvent() throws Exception {
         Files.writeString(solo.folder.resolve("b"), "two");
         solo.awaitSettled();
         Map<String, Integer> last = lastEvents(() -> {

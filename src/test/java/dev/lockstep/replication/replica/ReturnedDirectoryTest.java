@@ -57,7 +57,7 @@ class ReturnedDirectoryTest {
     }
 
     @Test
-    void directoryMovedOutOfTheFolderAndBackIsKeptWithItsFiles() throws Exception {
+    void directorySurvivesBeingMovedOutAndBack() throws Exception {
         held.complete(null);
         solo.awaitSettled();
         assertThat(solo.files()).containsOnlyKeys("d/f", "other");
@@ -65,7 +65,7 @@ class ReturnedDirectoryTest {
     }
 
     @Test
-    void directoryMovedBackAndThenDeletedDoesNotReappear() throws Exception {
+    void directoryCanBeDeletedAfterBeingMovedBack() throws Exception {
         Files.delete(directory.resolve("f"));
         Files.delete(directory);
         solo.replica().hint(new Hint.Dirty(RelativePath.of("d/f"), Hint.Cause.DELETED));

@@ -89,7 +89,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void syncOfOneDirectoryDoesNotCommitHalfWrittenFilesInOtherDirectories() throws Exception {
+    void directorySyncDoesNotCommitUnfinishedFilesElsewhere() throws Exception {
         try (OutputStream upload = Files.newOutputStream(solo.folder.resolve("other/upload"))) {
             upload.write('a');
             solo.replica().hint(new Hint.Dirty(RelativePath.of("other/upload"), Hint.Cause.CREATED));
@@ -158,7 +158,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void syncWaitsUntilALocalEditOfARemotelyDeletedFileIsCommitted() throws Exception {
+    void syncWaitsForALocalEditDespiteARemoteDeletion() throws Exception {
         CompletableFuture<Void> held = solo.holdProposals();
         save("jobs/work/in");
         solo.peerDeletes("jobs/work/in");
@@ -172,7 +172,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void syncWaitsForALocallyEditedFileThatAPeerMovedIntoTheDirectory() throws Exception {
+    void syncWaitsForLocalEditsToRemotelyMovedFiles() throws Exception {
         solo.holdCommits();
         solo.peerMoves("other", "jobs/work/other");
         CompletableFuture<Void> held = solo.holdProposals();

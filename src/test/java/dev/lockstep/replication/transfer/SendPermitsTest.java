@@ -52,7 +52,7 @@ final class SendPermitsTest {
     }
 
     @Test
-    void permitToDownloadAFileExpiresUnlessTheDownloadHasStarted() {
+    void downloadPermitExpiresOnlyIfUnused() {
         SendPermits server = node();
         Bytes yes = server.grant(FILM);
         assertThat(server.grant(FILM)).isNotEqualTo(yes);
@@ -67,7 +67,7 @@ final class SendPermitsTest {
     }
 
     @Test
-    void nodeStopsWaitingForADownloadPermitIfNoPeerHasTheFile() throws InterruptedException {
+    void downloadStopsWaitingIfNoPeerHasTheFile() throws InterruptedException {
         assertThat(node().await(FILM, List.of(OFF, SERVER))).isEmpty();
     }
 }

@@ -124,7 +124,7 @@ final class SitesTest {
     }
 
     @Test
-    void fileCrossesTheWanOnlyOnceToReachTwoServersAtAnotherSite() throws IOException {
+    void fileCrossesTheWanOnlyOnce() throws IOException {
         start("branch", "office1", "office2");
 
         fetchConcurrently(saveAndSpread("branch"), "office1", "office2");
@@ -133,7 +133,7 @@ final class SitesTest {
     }
 
     @Test
-    void fileCrossesTheWanOnceIfTheQuorumNeedsTwoRemoteServers() throws IOException {
+    void fileCrossesTheWanOnlyOnceForARemoteQuorum() throws IOException {
         start("branch", "office1", "office2", "office3", "office4");
 
         Content.File _ = saveAndSpread("branch");
@@ -142,7 +142,7 @@ final class SitesTest {
     }
 
     @Test
-    void quorumWriteAvoidsTheWanIfMostVotersAreAtTheSendersSite() throws IOException {
+    void quorumWriteAvoidsTheWanIfTheMajorityIsLocal() throws IOException {
         start("branch1", "branch2", "office1", "office2", "office3");
 
         Content.File content = saveAndSpread("office1");

@@ -67,7 +67,7 @@ final class TransferTest {
     }
 
     @Test
-    void truncatedAndPartlyZeroedFileArrivesIntactInADeltaTransfer() throws IOException {
+    void deltaTransferHandlesTruncationAndZeroedRanges() throws IOException {
         byte[] changed = Arrays.copyOf(before, BYTES - 100_000);
         Arrays.fill(changed, BYTES / 2, BYTES / 2 + 300_000, (byte) 0);
 

@@ -16,7 +16,7 @@ final class WriteQuorumTest {
     }
 
     @Test
-    void senderMakesNoExtraLocalCopyIfBothPeersStoreTheFile() {
+    void senderMakesNoCopyIfBothPeersStoreTheFile() {
         WriteQuorum majority = ofThree();
         majority.answered(true, null);
         assertThat(majority.reached()).isNotDone();
@@ -38,7 +38,7 @@ final class WriteQuorumTest {
     }
 
     @Test
-    void quorumWriteIsNotReportedAsFailedUntilAllVotersHaveAnswered() {
+    void quorumWriteFailsOnlyAfterAllVotersHaveAnswered() {
         WriteQuorum majority = ofThree();
         majority.answered(false, null);
         majority.answered(false, null);

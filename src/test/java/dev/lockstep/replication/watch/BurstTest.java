@@ -14,19 +14,19 @@ final class BurstTest {
     private long nowNanos;
 
     @Test
-    void eventsOfInfrequentlySavedFilesAreNotDelayed() {
+    void infrequentSavesAreNotDelayed() {
         assertThat(pauseAfter(1000, Cause.CLOSED, 3 * MILLISECOND)).isZero();
     }
 
     @Test
-    void eventsOfRapidlySavedFilesAreBatched() {
+    void rapidFileSavesAreBatched() {
         assertThat(pauseAfter(BurstDetector.EVENTS - 1, Cause.CLOSED, MILLISECOND / 10))
                 .isZero();
         assertThat(pauseAfter(1, Cause.CLOSED, MILLISECOND / 10)).isEqualTo(BurstDetector.PAUSE_NANOS);
     }
 
     @Test
-    void savingAFileEndsTheBatchingOfDeletionEvents() {
+    void deletionBatchingEndsWhenAFileIsSaved() {
         assertThat(pauseAfter(BurstDetector.EVENTS - 1, Cause.DELETED, 3 * MILLISECOND))
                 .isZero();
         assertThat(pauseAfter(1, Cause.DELETED, 3 * MILLISECOND)).isEqualTo(BurstDetector.DELETING_PAUSE_NANOS);

@@ -88,7 +88,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void drainingEventsSucceedsEvenIfAnEarlierDrainLeftItsTemporaryFileBehind() throws Exception {
+    void drainingEventsToleratesALeftoverTemporaryFile() throws Exception {
         Path left = Files.createFile(home.resolve("barrier/drain-1"));
         // `drain()` creates and deletes its temporary file only if events are pending, so repeat until that has
         // happened.
@@ -120,7 +120,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void watcherIgnoresAFileWrittenByLockstepButReportsLaterEdits() throws Exception {
+    void watcherIgnoresWritesMadeByLockstep() throws Exception {
         for (String name : List.of("new", "other")) {
             try (OutputStream _ = Files.newOutputStream(home.resolve("staged").resolve(name))) {
                 Files.move(home.resolve("staged").resolve(name), folder.resolve(name));
@@ -135,7 +135,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void watcherIgnoresAFileRemovedByLockstepButReportsItsReappearance() throws Exception {
+    void watcherReportsAFileThatReappearsAfterLockstepRemovedIt() throws Exception {
         for (String name : List.of("gone", "other")) {
             Files.createFile(folder.resolve(name));
             drain();
@@ -203,7 +203,7 @@ class InotifyWatcherTest {
 
     /// The test also starts a new watcher while the reserved directories already exist.
     @Test
-    void dotLockstepAndLostAndFoundDirectoriesAreNeitherWatchedNorReported() throws Exception {
+    void reservedDirectoriesAreNeitherWatchedNorReported() throws Exception {
         Files.createDirectories(folder.resolve(".lockstep/staged/d"));
         Files.createDirectories(folder.resolve("lost+found/d"));
         drain();
@@ -246,7 +246,7 @@ class InotifyWatcherTest {
 
     /// `drain()` must not wait indefinitely for the events of an inotify instance that has failed.
     @Test
-    void fullRescanIsRequestedIfEventsAreDrainedAfterAReadError() throws Exception {
+    void drainRequestsAFullRescanAfterAReadError() throws Exception {
         replaceWithDevNull(instances.iterator().next());
         Files.writeString(folder.resolve("d/unseen"), "x");
         drain();
@@ -256,7 +256,7 @@ class InotifyWatcherTest {
     /// The test removes the watch of a directory. This simulates a disk being mounted on that directory, because
     /// a mount causes no inotify event.
     @Test
-    void unwatchedDirectoryGetsAnInotifyWatchWhenAScanListsIt() throws Exception {
+    void scanRestoresAMissingInotifyWatch() throws Exception {
         int lastWatch = 5;
         removeWatch(instances.iterator().next(), lastWatch);
         Files.writeString(folder.resolve("d/e/f"), "x");

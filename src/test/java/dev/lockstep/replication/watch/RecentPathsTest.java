@@ -28,21 +28,21 @@ final class RecentPathsTest {
     }
 
     @Test
-    void renamedDirectoryIsFullyRescannedIfItsParentWasJustScanned() {
+    void renameTriggersAFullRescanAfterARecursiveParentScan() {
         recent.add(look("a", true), 0);
 
         assertThat(recent.afterRename(FROM, TO)).isEmpty();
     }
 
     @Test
-    void renamedDirectoryIsFullyRescannedIfTheListOfRecentlyScannedPathsOverflowed() {
+    void renameForcesAFullRescanIfThePathListOverflowed() {
         IntStream.rangeClosed(0, RecentPaths.PATHS_MAX).forEach(i -> recent.add(look("other/" + i, false), 0));
 
         assertThat(recent.afterRename(FROM, TO)).isEmpty();
     }
 
     @Test
-    void scannedPathIsRememberedWhileRenameEventsMayStillArrive() {
+    void scannedPathIsRememberedUntilPendingEventsAreHandled() {
         recent.add(look("a", true), SECOND);
 
         recent.forgetBefore(SECOND, 9 * SECOND);

@@ -16,7 +16,7 @@ final class RotationTest {
         "access.log, access.log.old",
         "a.1.gz, a.2.gz"
     })
-    void renameThatAddsANumberOrDateOrSuffixIsTreatedAsLogRotation(String from, String to) {
+    void logRotationIsRecognizedFromTheFileNames(String from, String to) {
         assertThat(Rotation.is(Name.of(from), Name.of(to))).isTrue();
     }
 

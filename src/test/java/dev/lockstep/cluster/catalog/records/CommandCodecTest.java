@@ -138,7 +138,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void tooDeepPathCannotBeEncodedAndOversizedCommandCannotBeDecoded() {
+    void codecEnforcesThePathDepthAndCommandSizeLimits() {
         EntryPath.Ancestor step = new EntryPath.Ancestor(EntryId.ROOT, Name.of("d"));
         EntryPath deep = new EntryPath(Collections.nCopies(CommandCodec.DEPTH_MAX, step), Name.of("a"));
         Change put = new Change.Put(deep, Optional.empty(), Revision.NONE, new Content.Directory(), Scene.DIRECTORY);

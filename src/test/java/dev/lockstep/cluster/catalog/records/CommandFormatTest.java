@@ -65,7 +65,7 @@ final class CommandFormatTest {
     /// Log format 2 added the field `changed`, and the oldest Lockstep releases ignore that field. To reach the
     /// same result as those releases, this release must ignore the field in a format 1 command.
     @Test
-    void fieldAddedByFormat2IsIgnoredInFormat1() {
+    void format1CommandIgnoresAFormat2Field() {
         for (ByteString changed : List.of(
                 ByteString.EMPTY,
                 ByteString.copyFromUtf8("no revision"),

@@ -35,7 +35,7 @@ final class OperationsTest {
     }
 
     @Test
-    void duplicateProposalGetsTheOriginalResultOnlyWithinTheDeduplicationWindow() {
+    void proposalResultsAreKeptOnlyWithinTheDeduplicationWindow() {
         for (int sequence = 1; sequence <= Operations.WINDOW; sequence++) {
             scene.propose(proposal(1, sequence));
         }

@@ -32,7 +32,7 @@ final class VoterRemovalTest {
     }
 
     @Test
-    void onlyTheFirstOfTwoConcurrentVoterRemovalsIsRecorded() {
+    void secondConcurrentVoterRemovalIsIgnored() {
         var _ = catalog.apply(1, step(0, OF_A));
         var _ = catalog.apply(2, step(0, OF_B));
         assertThat(catalog.read(Catalog.View::removal)).contains(new VoterRemoval.Recorded(OF_A, 1));
@@ -52,7 +52,7 @@ final class VoterRemovalTest {
     }
 
     @Test
-    void voterRemovalCommandIsUnreadableInOlderFormats() {
+    void voterRemovalRequiresCommandFormatSix() {
         Bytes command = step(7, OF_A);
         assertThat(CommandCodec.formatOf(command)).isEqualTo(6);
         assertThat(CommandCodec.decode(command)).contains(new Command.StepRemoval(7, OF_A));

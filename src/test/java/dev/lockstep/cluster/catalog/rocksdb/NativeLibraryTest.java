@@ -12,7 +12,7 @@ final class NativeLibraryTest {
     /// If a node is killed while loading the library, the symlink to the library remains. The node must still be
     /// able to start again.
     @Test
-    void librarySymlinkLeftByAKilledProcessIsReplaced(@TempDir Path directory) throws IOException {
+    void staleLibrarySymlinkIsReplaced(@TempDir Path directory) throws IOException {
         NativeLibrary.link(directory, Path.of("old"));
         NativeLibrary.link(directory, Path.of("new"));
         try (var links = Files.list(directory)) {

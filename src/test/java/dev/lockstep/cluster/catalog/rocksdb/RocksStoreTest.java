@@ -81,7 +81,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void onlyTheNewRecordsRemainAfterReplacingAllRecordsAndReopening() throws IOException {
+    void replaceAllPermanentlyDiscardsTheOldRecords() throws IOException {
         try (RocksStore store = RocksStore.open(directory)) {
             store.commit(put("old", "1"));
             try (OrderedStore.Pin pin = store.pin()) {
@@ -103,7 +103,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void failedAttemptToReplaceAllRecordsLeavesTheStoreUnchanged() throws IOException {
+    void storeKeepsItsRecordsIfReplacingThemFails() throws IOException {
         try (RocksStore store = RocksStore.open(directory)) {
             store.commit(put("kept", "1"));
             assertThatThrownBy(() -> store.replaceAll(sink -> {
@@ -141,7 +141,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void storeCannotBeOpenedIfTheFileNamedCurrentIsMissing() throws IOException {
+    void storeDoesNotOpenWithoutItsPointerFile() throws IOException {
         RocksStore.open(directory).close();
         Files.delete(directory.resolve("current"));
 

@@ -152,7 +152,7 @@ final class AppendedEntriesIT {
     /// Ratis keeps all unapplied entries in memory, so without the delay, a node that has missed many entries
     /// would run out of memory.
     @Test
-    void laggingFollowerDelaysAcknowledgementUntilEarlierEntriesAreApplied() throws IOException {
+    void followerDelaysAcknowledgementUntilEarlierEntriesAreApplied() throws IOException {
         mayWrite.countDown();
         CompletableFuture<AppendEntriesReplyProto> second = new CompletableFuture<>();
         // While the test holds the lock of the replicated state, the node cannot apply entries.

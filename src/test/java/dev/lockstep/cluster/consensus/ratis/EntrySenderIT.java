@@ -43,7 +43,7 @@ final class EntrySenderIT {
     }
 
     @Test
-    void followerGetsOneMessagePerEntryAndOnePerCommit() throws IOException {
+    void followerReceivesAboutTwoMessagesPerLogEntry() throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
             cluster.setElectionTimeout(Duration.ofSeconds(10));
             for (Member member : cluster.founders()) {
@@ -99,7 +99,7 @@ final class EntrySenderIT {
     ///     becomes a member when it acknowledges those entries
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void newNodeJoinsAlthoughTheFirstLogSenderFails(boolean isAnswerDue) throws IOException {
+    void newNodeJoinsEvenIfLogReplicationFailsOnce(boolean isAnswerDue) throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
             cluster.startUntilOneLeads();
             // These entries do not fit into one message.

@@ -79,7 +79,7 @@ final class GateIT {
     /// node.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void nodeWithTwoMemberAddressesCountsOnceTowardsTheMajority(boolean hasKeys) throws IOException {
+    void oneNodeCannotCountTwiceTowardsTheMajority(boolean hasKeys) throws IOException {
         List<NodeKey> keys = hasKeys ? GeneratedKeys.in(home, 5) : List.of();
         try (RatisCluster cluster = new RatisCluster(home, keys)) {
             Member first = cluster.founders().get(0);

@@ -75,7 +75,7 @@ final class NewcomersIT {
     /// A node keeps its log when it rotates its key. The member list in that log does not contain the node's new
     /// identity.
     @Test
-    void learnerWithANewKeyAndAnOldLogStartsNoElection() throws IOException {
+    void learnerRejoinsAsALearnerAfterKeyRotation() throws IOException {
         Member learner = RatisCluster.newcomer(5);
         cluster.start(learner);
         assertThat(change(learner, Standing.LEARNER)).isCompleted();

@@ -117,7 +117,7 @@ final class SnapshotCatchUpIT {
     }
 
     @Test
-    void newerSnapshotsDoNotForceASecondTransferToASlowFollower() throws IOException {
+    void slowFollowerNeedsOnlyOneSnapshotTransfer() throws IOException {
         beginSlowTransfer();
 
         proposeUntilSnapshots(3);
@@ -179,7 +179,7 @@ final class SnapshotCatchUpIT {
     /// While Ratis replaces its member list, it briefly falls back to an earlier list. An election at that moment
     /// would use the outdated list.
     @Test
-    void snapshotWithUnchangedMembersDoesNotReplaceTheMemberList() throws IOException {
+    void installingASnapshotLeavesAnUnchangedMemberListInPlace() throws IOException {
         beginSlowTransfer();
         RaftServer.Division division = ((RatisConsensus) cluster.log(follower)).division;
         RaftConfiguration before = division.getRaftConf();

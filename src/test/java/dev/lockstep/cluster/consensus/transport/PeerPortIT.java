@@ -88,7 +88,7 @@ final class PeerPortIT {
     }
 
     @Test
-    void incompatibleVersionsReportWhichNodeToUpgrade() throws Exception {
+    void versionMismatchErrorSaysWhichNodeToUpgrade() throws Exception {
         List<Member> members = RatisCluster.members(2, List.of());
         Member older = members.getFirst();
         Member newer = members.getLast();

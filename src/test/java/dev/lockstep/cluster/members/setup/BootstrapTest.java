@@ -140,7 +140,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void machineWithTheJoinOnlyOptionDoesNotCountAsAFoundingMember() throws Exception {
+    void joinOnlyMachineIsNotAFoundingMember() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Machine last = scene.machines.getLast();
             last.listed = new Bootstrap.Listed(last.listed.text(), last.listed.addresses(), true);

@@ -69,7 +69,7 @@ final class FoundingTest {
     // --- kills ---
 
     @Test
-    void allNodesFormOneClusterAfterAKillAtAnyPoint() throws Exception {
+    void clusterCreationSurvivesAKillAtAnyPoint() throws Exception {
         int kill = 0;
         FoundingScene scene;
         do {
@@ -83,7 +83,7 @@ final class FoundingTest {
     }
 
     @Test
-    void allNodesFormOneClusterDespiteManyKillsInAnyStartOrder() throws Exception {
+    void nodesFormOneClusterDespiteRandomCrashes() throws Exception {
         for (int seed = 1; seed <= RANDOM_RUNS; seed++) {
             Random random = new Random(seed);
             FoundingScene scene = scene(3);
@@ -137,7 +137,7 @@ final class FoundingTest {
     /// The state directory of the wiped node gets a new id, so the founding record with the old id has to be
     /// replaced.
     @Test
-    void clusterCreationCompletesAlthoughANodeIsWiped() throws Exception {
+    void clusterCreationCompletesEvenIfANodeIsWiped() throws Exception {
         int kill = 0;
         FoundingScene scene;
         do {
@@ -240,7 +240,7 @@ final class FoundingTest {
     }
 
     @Test
-    void nodeWithWipedStateAndFolderIsRefused() throws Exception {
+    void fullyWipedNodeRefusesToStart() throws Exception {
         FoundingScene scene = founded();
         scene.wipeState("node1");
         scene.wipeFolder("node1");
@@ -267,7 +267,7 @@ final class FoundingTest {
 
     /// A member that has only just started must not be mistaken for a node without a cluster.
     @Test
-    void wipedNodesCreateNoClusterWhileAMemberIsStarting() throws Exception {
+    void wipedNodesDoNotFormASecondCluster() throws Exception {
         FoundingScene scene = founded();
         UUID cluster = scene.clusters().iterator().next();
         ALL.forEach(scene::kill);
@@ -292,7 +292,7 @@ final class FoundingTest {
     /// A member that joined after the cluster was created has no founding record of its own, but must still
     /// refuse to found a second cluster.
     @Test
-    void wipedFoundersCreateNoSecondClusterIfAMemberThatJoinedLaterSurvives() throws Exception {
+    void wipedFoundersDoNotCreateASecondCluster() throws Exception {
         FoundingScene scene = founded();
         scene.wipeState("node3");
         scene.permitReplacement("node3");
@@ -341,7 +341,7 @@ final class FoundingTest {
     }
 
     @Test
-    void noClusterIsCreatedIfOneFolderHasTheMarkerOfAnEarlierCluster() throws Exception {
+    void oldFolderMarkerPreventsClusterCreation() throws Exception {
         FoundingScene scene = founded();
         FolderMarker marker = scene.marker("node3").orElseThrow();
         for (String node : ALL) {
@@ -360,7 +360,7 @@ final class FoundingTest {
     // --- the wrong folder or state ---
 
     @Test
-    void errorAboutAMissingFolderMarkerShowsHowToRestoreTheMarker() throws Exception {
+    void errorExplainsHowToRestoreAMissingFolderMarker() throws Exception {
         FoundingScene scene = founded();
         scene.wipeFolder("node2");
         String line = scene.refusal("node2");
@@ -373,7 +373,7 @@ final class FoundingTest {
     }
 
     @Test
-    void folderWithFilesButNoMarkerIsRefused() throws Exception {
+    void nodeRefusesANonEmptyFolderWithoutAMarker() throws Exception {
         FoundingScene scene = founded();
         scene.kill("node2");
         scene.unmark("node2");
@@ -432,7 +432,7 @@ final class FoundingTest {
     }
 
     @Test
-    void nodeDoesNotStartIfItsDataAndItsPeersBelongToDifferentClusters() throws Exception {
+    void nodeDoesNotStartWithDataFromAnotherCluster() throws Exception {
         FoundingScene scene = founded();
         NodeConfig mine = scene.config("node1");
         NodeConfig foreign = founded().config("node1");
@@ -482,7 +482,7 @@ final class FoundingTest {
     }
 
     @Test
-    void damagedIdentityFileOrMarkerIsNamedInTheError() throws Exception {
+    void errorNamesTheDamagedIdentityFileOrFolderMarker() throws Exception {
         FoundingScene scene = founded();
         scene.kill("node1");
         Path identity = scene.config("node1").state().resolve(Identity.FILE);

@@ -38,7 +38,7 @@ final class SecretTest {
     }
 
     @Test
-    void proofOfKnowingTheSecretIsRefusedForADifferentSenderOrReceiver() throws IOException {
+    void authenticationFailsForADifferentSenderOrReceiver() throws IOException {
         Secret secret = secret(OLD);
         Bytes proven = secret.prove(MESSAGE, ONE, TWO);
 
@@ -50,7 +50,7 @@ final class SecretTest {
     }
 
     @Test
-    void fileWithOldAndNewSecretAllowsSecretRotation() throws IOException {
+    void bothSecretsAreAcceptedDuringRotation() throws IOException {
         Secret member = secret(OLD + "\n" + NEW + "\n");
         Bytes byOld = secret(OLD).prove(MESSAGE, ONE, TWO);
         assertThat(member.check(byOld, ONE, TWO)).isEqualTo(MESSAGE);
@@ -70,7 +70,7 @@ final class SecretTest {
     }
 
     @Test
-    void errorAboutAnUnusableSecretFileExplainsHowToGenerateASecret() throws IOException {
+    void errorExplainsHowToGenerateAValidSecret() throws IOException {
         Path large = Files.write(home.resolve("large"), OLD.repeat(1000).getBytes(StandardCharsets.UTF_8));
         for (Secret one : new Secret[] {
             secret(""), secret(OLD + "\nshort"), new Secret(large), new Secret(home), new Secret(home.resolve("none"))
@@ -106,7 +106,7 @@ final class SecretTest {
     }
 
     @Test
-    void commentsDoNotCountTowardsTheLimitOfEightSecretsPerFile() throws IOException {
+    void secretFileHoldsAtMostEightSecrets() throws IOException {
         assertThat(secret("# one of many lines\n".repeat(20) + OLD).problem()).isEmpty();
         assertThatThrownBy(secret((OLD + "\n").repeat(9))::require).hasMessageContaining("more than 8 secrets");
     }
@@ -121,7 +121,7 @@ final class SecretTest {
                 "0123456789abcdef0123456789abcdef # the old one",
                 "0123456789abcdef0123456789abcde\u00a0"
             })
-    void secretsThatTheFirstReleaseAcceptedStillWork(String line) throws Exception {
+    void secretsStayCompatibleWithTheFirstRelease(String line) throws Exception {
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(line.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
         byte[] proof = mac.doFinal(("lockstep up from " + ONE + " to " + TWO).getBytes(StandardCharsets.UTF_8));
@@ -134,7 +134,7 @@ final class SecretTest {
     }
 
     @Test
-    void nonBreakingSpacesAndWindows1252EncodingDoNotChangeTheSecret() throws IOException {
+    void secretToleratesWindowsEncodingAndNonBreakingSpaces() throws IOException {
         String phrase = "zw\u00f6lf Boxk\u00e4mpfer jagen Viktor quer";
         Bytes proven = secret(phrase).prove(MESSAGE, ONE, TWO);
         Path western = Files.write(home.resolve("western"), phrase.getBytes(Charset.forName("windows-1252")));

@@ -24,7 +24,7 @@ final class ChunkTest {
     }
 
     @Test
-    void chunkBoundariesAreTheSameIfChunkingStartsAtTheSecondChunk() throws IOException {
+    void chunkBoundariesDoNotDependOnEarlierChunks() throws IOException {
         List<Chunk> all = cut(bytes, 0);
         assertThat(all.stream().mapToInt(Chunk::length).sum()).isEqualTo(BYTES);
         assertThat(all).hasSizeBetween(BYTES / Chunk.LENGTH_MAX, BYTES / Chunk.LENGTH_MAX * 8);

@@ -61,7 +61,7 @@ final class ReservationsTest {
     }
 
     @Test
-    void downloadLargerThanTheFreeSpaceIsRefusedBeforeWriting() throws IOException {
+    void downloadIsRefusedIfDiskSpaceIsInsufficient() throws IOException {
         try (StoreFixture scene = scene()) {
             assertThatThrownBy(() -> scene.store.receive(of(12 * MIB)))
                     .hasMessage("no space left: the file needs 3 MB more");
@@ -98,7 +98,7 @@ final class ReservationsTest {
     /// The sender may underestimate the disk space that a sparse file needs, because the sender's file system may
     /// compress files.
     @Test
-    void moreSpaceIsReservedOnRetryIfASparseFileWasLargerThanExpected() throws IOException {
+    void retryReservesMoreSpaceForAnUnderestimatedSparseFile() throws IOException {
         try (StoreFixture scene = scene()) {
             try (Receiver receiver = scene.store.receive(of(100 * MIB), () -> 6 * MIB)) {
                 receiver.write(ByteBuffer.wrap(random(6 * MIB)));

@@ -92,7 +92,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void omittingAnUnknownGroupFromAnAclGrantsNoExtraAccess() {
+    void droppingAnUnknownGroupGrantsNoExtraAccess() {
         AccessList list =
                 AccessLists.parse("u::rw,u:games:r,g::r,g:interns:-,m::r,o::r").access();
         assertThat(list.translated(who -> who.equals("u:games") ? "u:5" : ""))

@@ -23,7 +23,7 @@ final class AccessTest {
     }
 
     @Test
-    void credentialSurvivesARestartAndItsSecretIsNotStoredInPlainText() throws Exception {
+    void credentialIsStoredWithoutItsPlainTextSecret() throws Exception {
         String secret = open().add("backup", Role.READ);
         Access access = open();
         assertThat(access.ofSecret(secret).map(Person::role)).contains(Role.READ);

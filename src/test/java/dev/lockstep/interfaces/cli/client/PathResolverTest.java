@@ -115,7 +115,7 @@ class PathResolverTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"HOME/other/docs/c", "./c", "./docs", ".", "HOME/sharedx", "/etc/passwd", "../x", ".."})
-    void errorForAPathOutsideTheFolderSaysWhereTheFolderIs(String typed) {
+    void pathIsRefusedIfItIsOutsideTheFolder(String typed) {
         assertThatThrownBy(
                         () -> PathResolver.find(typed.replace("HOME", home.toString()), home.resolve("other"), client))
                 .isInstanceOf(PathResolver.Outside.class)

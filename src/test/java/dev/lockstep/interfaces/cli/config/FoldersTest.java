@@ -46,7 +46,7 @@ final class FoldersTest {
     }
 
     @Test
-    void folderThatContainsAPathIsFoundEvenThroughASymlink() throws IOException {
+    void enclosingFolderIsFoundEvenThroughASymlink() throws IOException {
         Path first = setUp("shared");
         Path photos = setUp("photos");
         Path link = Files.createSymbolicLink(home.resolve("link"), Files.createDirectory(home.resolve("photos")));

@@ -89,7 +89,7 @@ class SettingsTest {
     /// If the file is not UTF-8, the intended path is uncertain, because the same bytes mean different letters in
     /// different code pages.
     @Test
-    void latin1ConfigFileIsRejectedIfItsNonAsciiFolderPathDoesNotExist() throws Exception {
+    void latin1ConfigIsRejectedIfTheFolderIsMissing() throws Exception {
         Files.write(file, right().replace("B\u00fcro", "M\u00fcll").getBytes(StandardCharsets.ISO_8859_1));
         assertThatThrownBy(() -> config("--config", file.toString()))
                 .isInstanceOf(InvalidConfiguration.class)
@@ -126,7 +126,7 @@ class SettingsTest {
     }
 
     @Test
-    void historyAgeCanBeUnlimitedAndHistorySizeCanDependOnTheFolderSize() throws Exception {
+    void historyLimitsAcceptTheirSpecialValues() throws Exception {
         assertThat(withLine("history-age = \"0d\"").tuned().retention().age()).isEqualTo(Retention.UNLIMITED_AGE);
         assertThat(withLine("history-bytes = \"folder\"").tuned().retention()).isEqualTo(Retention.DEFAULT);
         assertThat(withLine("history-bytes = \"20G\"").tuned().retention().isAsFolder())
@@ -243,7 +243,7 @@ class SettingsTest {
 
     /// The service must be able to read a TLS key that root has created and that only root may read.
     @Test
-    void processWithCapDacOverrideCanReadATlsKeyOwnedByRoot() throws Exception {
+    void serviceCanReadARootOnlyTlsKey() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can grant capabilities");
         Path closed = Files.writeString(home.resolve("web.key"), "no certificate");
         Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("rw-------"));

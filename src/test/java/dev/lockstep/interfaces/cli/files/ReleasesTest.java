@@ -67,7 +67,7 @@ final class ReleasesTest {
     }
 
     @Test
-    void publishingOverAnExistingDirectoryKeepsThatDirectoryAsAnEarlierRelease() throws Exception {
+    void publishingKeepsAnExistingDirectoryAsAnEarlierRelease() throws Exception {
         Files.writeString(Files.createDirectory(site).resolve("old"), "old");
         publish("new");
         assertThat(site.resolve("css/a.css")).hasContent("new");
@@ -87,7 +87,7 @@ final class ReleasesTest {
     }
 
     @Test
-    void publishingWithAnInvalidSourceOrTargetFailsAndChangesNothing() throws Exception {
+    void publishingRefusesAnInvalidSourceOrTarget() throws Exception {
         publish("one");
         List<String> before = names();
         assertThatThrownBy(() -> releases.copy(home.resolve("nowhere"))).hasMessageContaining("is not a directory");

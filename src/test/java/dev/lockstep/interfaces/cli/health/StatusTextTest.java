@@ -46,7 +46,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void wideStatusTableHasTheSameColumnsAsInTheFirstLockstepRelease() {
+    void wideStatusTableKeepsItsOriginalColumns() {
         ClusterView cluster = cluster("""
                 {"node": "web1", "role": "leader", "placed": 7, "why": "in step", "note": null, "behind": 1,
                  "pending": 2, "toPlace": 3, "entries": 4, "address": "10.0.0.1:8001"}""");

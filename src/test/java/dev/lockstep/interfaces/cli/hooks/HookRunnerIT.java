@@ -77,7 +77,7 @@ final class HookRunnerIT {
     /// Once the hook service has reported readiness, no later change may be missed. The hook's starting log index
     /// must therefore already be on disk.
     @Test
-    void hookSavesTheLogIndexBeforeReportingReadiness() throws Exception {
+    void hookSavesItsPositionBeforeReportingReady() throws Exception {
         Hook hook = new Hook("hook", List.of(), "true", false, Duration.ofMinutes(1));
         ApiClient client =
                 ApiClient.at(new Address("127.0.0.1", node.getAddress().getPort()));

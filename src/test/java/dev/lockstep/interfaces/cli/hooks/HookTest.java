@@ -101,7 +101,7 @@ final class HookTest {
     }
 
     @Test
-    void hooksFileWritableByOtherUsersIsRefused() throws Exception {
+    void hooksFileMustNotBeWritableByOtherUsers() throws Exception {
         Path file = file("[a]\nrun = \"true\"");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-r--"));
 
@@ -156,7 +156,7 @@ final class HookTest {
     }
 
     @Test
-    void commandInAnUnknownEncodingIsRefused() throws Exception {
+    void hookCommandMustBeValidUtf8() throws Exception {
         Charset western = Charset.forName("windows-1252");
         assertThat(read(Files.writeString(file(""), "# f\u00fcr nginx\n[a]\nrun = \"true\"", western)))
                 .hasSize(1);

@@ -11,7 +11,7 @@ final class OwnNameResolverTest {
     /// If an `InetAddress` has no host name attached, `getHostName` blocks on a reverse DNS lookup. The test
     /// reads the name with `toString`, because that method never makes a lookup.
     @Test
-    void failedDnsLookupReturnsAFallbackAddressWithTheHostNameAttached() throws Exception {
+    void fallbackAddressKeepsTheHostNameIfDnsFails() throws Exception {
         List<InetAddress> found = OwnNameResolver.promptly("web1", () -> {
             throw new UnknownHostException("web1");
         });

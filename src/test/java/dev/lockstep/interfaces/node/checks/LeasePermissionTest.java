@@ -43,7 +43,7 @@ final class LeasePermissionTest {
     }
 
     @Test
-    void nodeDoesNotWarnIfProcfsIsUnavailable() {
+    void leasePermissionCheckIsSkippedWithoutProcfs() {
         assertThat(new LeasePermission(proc).lack(folder)).isEmpty();
     }
 }

@@ -121,7 +121,7 @@ final class NodeConfigTest {
                 "node1=127.0.0.1:9001",
                 "node1=localhost:9001"
             })
-    void sameAddressForTwoPeersOrForAPeerAndHttpIsRefused(String peers) throws Exception {
+    void peerAndHttpAddressesMustBeUnique(String peers) throws Exception {
         assertThat(refusalOfPeers(peers)).containsAnyOf("to two nodes", "is also the address of a peer");
     }
 
@@ -215,7 +215,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void localeThatDoesNotEncodeFileNamesAsUtf8IsRefused() throws Exception {
+    void nonUtf8LocaleIsRefused() throws Exception {
         NodeConfig config = config(home.resolve("f"), home.resolve("s"));
         assertThatThrownBy(() -> config.check(new Machine(Path.of("/proc"), "ANSI_X3.4-1968")))
                 .isInstanceOf(InvalidConfiguration.class)

@@ -35,7 +35,7 @@ final class CatchUpProgressTest {
     }
 
     @Test
-    void localFilesThatStillNeedAnUpdateDoNotCountAsProgress() {
+    void outdatedFilesDoNotCountAsProgress() {
         assertThat(progress.of(CATALOG, new Totals(1200, 9_000_000), 300))
                 .isEqualTo(new CatchUpStatus(700, 1000, 8_000_000, 8_000_000, null));
     }

@@ -16,7 +16,7 @@ final class ReadinessTest {
     }
 
     @Test
-    void nodeThatStartsAloneInATwoVoterClusterBecomesReadyAfterTenSeconds() {
+    void oneOfTwoVotersBecomesReadyWithoutALeader() {
         assertThat(readiness.isReady(false, false, true)).isFalse();
         seconds = 10;
         assertThat(readiness.isReady(false, false, true)).isTrue();
@@ -24,7 +24,7 @@ final class ReadinessTest {
     }
 
     @Test
-    void nodeInAThreeVoterClusterBecomesUnreadySoonAfterTheLeaderIsLost() {
+    void leaderLossMakesANodeUnreadyInAThreeVoterCluster() {
         assertThat(readiness.isReady(true, true, false)).isTrue();
         seconds = 2;
         assertThat(readiness.isReady(true, false, false)).isTrue();

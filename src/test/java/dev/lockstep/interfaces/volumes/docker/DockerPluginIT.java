@@ -102,7 +102,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void pluginIsGlobalVolumeDriverWithPrivateSocket() throws IOException {
+    void pluginRegistersAsAGlobalVolumeDriver() throws IOException {
         assertThat(web1.send("/Plugin.Activate", "")).endsWith("{\"Implements\":[\"VolumeDriver\"]}");
         assertThat(web1.call("Capabilities", "").at("/Capabilities/Scope").asString())
                 .isEqualTo("global");
@@ -152,7 +152,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void orderedVolumeIsAddedToLockstepOrderedFileOnlyOnce() throws IOException {
+    void orderedVolumeIsRegisteredOnlyOnce() throws IOException {
         Path list = Files.writeString(folder.resolve(".lockstepordered"), "maildir/");
         await().until(() -> api.read(".lockstepordered", NodeApi.Reading.AGREED).isPresent());
         for (DockerHost host : List.of(web1, web2)) {
@@ -202,7 +202,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void containerThatMountsVolumeTwiceIsRecordedOnce() throws IOException {
+    void containerIsRecordedOnlyOncePerVolume() throws IOException {
         createWithFile("twice");
         web2.call("Mount", "twice", "a");
         web2.call("Mount", "twice", "b");
@@ -220,7 +220,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void runningContainerKeepsVolumeInUseAfterPluginRestart() throws IOException {
+    void mountedVolumeStaysInUseAfterAPluginRestart() throws IOException {
         createWithFile("state");
         web2.call("Mount", "state", "a");
         web2.runContainer(100, "app", ON_DISK + "state");
@@ -237,7 +237,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void stoppedNodeDelaysMountsButNotLookupsOrUnmounts() throws Exception {
+    void mountWaitsWhileTheNodeIsDown() throws Exception {
         createWithFile("pages");
         Files.createDirectory(directory("unrecorded"));
         web1.call("Mount", "pages", "a");
@@ -259,7 +259,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void mountWithoutQuorumRequiresTheStaleStartOption() throws IOException {
+    void onlyStaleStartVolumesCanBeMountedWithoutQuorum() throws IOException {
         web1.call("Create", "strict");
         web1.ask("Create", Map.of("Name", "stale", "Opts", Map.of("staleStart", "true")));
         web1.start(Duration.ofMillis(300));
@@ -300,7 +300,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void crashDuringVolumeInitializationOnlyDelaysOtherMachines() throws IOException {
+    void mountEventuallySucceedsIfAPeerCrashesDuringVolumeInitialization() throws IOException {
         web1.call("Create", "empty");
         web1.call("Mount", "empty", "a");
         web1.close();

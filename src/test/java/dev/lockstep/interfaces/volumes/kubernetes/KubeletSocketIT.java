@@ -341,7 +341,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void mountWaitsForFilesAndQuorumWithoutTheStaleStartOption() throws Exception {
+    void mountWaitsForFilesAndQuorumByDefault() throws Exception {
         node.unsettled = List.of("film.mov is on its way");
         Status waiting = publish("a", _ -> {});
         assertThat(waiting.getCode()).isEqualTo(Code.UNAVAILABLE);
@@ -357,7 +357,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void mountSurvivesDriverRestartAndUnmountWorksWhileNodeIsDown() throws Exception {
+    void mountSurvivesADriverRestartWhileTheNodeIsDown() throws Exception {
         assertThat(publish("a")).isEqualTo(Code.OK);
         stopDriver();
         node.isRunning = false;
@@ -382,7 +382,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void unmountIsRecordedEvenIfAnotherVolumeHasPendingFiles() throws Exception {
+    void unmountIsRecordedDespiteUnsyncedFilesInAnotherVolume() throws Exception {
         assertThat(List.of(
                         publish("a"),
                         publish("b", request -> request.setVolumeId(OTHER.text()))

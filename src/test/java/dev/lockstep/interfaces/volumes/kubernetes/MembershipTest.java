@@ -171,7 +171,7 @@ final class MembershipTest {
     }
 
     @Test
-    void deletingAKubernetesNodeRemovesOnlyTheMatchingMember() throws Exception {
+    void memberIsRemovedWhenItsKubernetesNodeIsDeleted() throws Exception {
         OneNode leader = leaderOf("m2", "m3", "backup");
         server.delete("/api/v1/nodes/m3");
         new DeletedNodes(server.client, leader).round();
@@ -203,7 +203,7 @@ final class MembershipTest {
     }
 
     @Test
-    void rollingUpdateWaitsForANonVotingNodeUntilTheClusterHasThreeVoters() throws Exception {
+    void rollingUpdateWaitsUntilTheClusterHasThreeVoters() throws Exception {
         OneNode node = new OneNode(home);
         node.colleagues.addAll(List.of(new Colleague("m2", true, false), new Colleague("m4", false, true)));
         RolloutGate gate = new RolloutGate(node, "m4");
@@ -215,7 +215,7 @@ final class MembershipTest {
     }
 
     @Test
-    void rollingUpdateDoesNotWaitForChangesCommittedAfterTheNodeCaughtUp() throws Exception {
+    void rollingUpdateWaitsOnlyForTheInitialBacklog() throws Exception {
         OneNode node = new OneNode(home);
         RolloutGate gate = new RolloutGate(node, "m1");
         node.condition = new Condition(true, false, 0);

@@ -128,7 +128,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void claimIsNotProvisionedUnlessItIsPendingAndRequestsALockstepVolume() throws Exception {
+    void provisionerHandlesOnlyPendingLockstepVolumeClaims() throws Exception {
         claim("a", 'a').withObject("/metadata/annotations").put("volume.kubernetes.io/storage-provisioner", "nfs");
         claim("b", 'b').withObject("/spec").put("volumeName", "bound");
         claim("c", 'c').withObject("/metadata").put("deletionTimestamp", now.toString());
@@ -230,7 +230,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void volumeOfDeletedClaimIsRemovedAfterTheLastUnmount() throws Exception {
+    void releasedVolumeIsDeletedOnlyAfterTheLastUnmount() throws Exception {
         provisionWithFile('a');
         Mounts mounts = new Mounts(volumes, home.resolve("run"));
         var _ = mounts.acquire(FIRST, "id", "pod shop/web-0", Duration.ZERO, false);
@@ -253,7 +253,7 @@ final class ProvisionerTest {
         "/spec/csi, driver, nfs",
         "/metadata/annotations, pv.kubernetes.io/provisioned-by, somebody"
     })
-    void retainedOrBoundOrForeignVolumeIsNotDeleted(String parent, String field, String value) throws Exception {
+    void provisionerDeletesOnlyItsOwnReclaimableVolumes(String parent, String field, String value) throws Exception {
         provisionWithFile('a');
         deleteClaim();
         persistent().withObject(parent).put(field, value);
@@ -274,7 +274,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void recreatedClaimGetsEmptyVolumeUnlessOldVolumeWasRestored() throws Exception {
+    void recreatedClaimReusesTheOldVolumeOnlyAfterARestore() throws Exception {
         provisionWithFile('a');
         deleteClaim();
         provisioner.round();

@@ -67,7 +67,7 @@ final class ContentCopiesTest {
     }
 
     @Test
-    void copyOfAFileSentToTheVotersExpiresUnlessAProposalNeedsIt() {
+    void copiesExpireUnlessAProposalNeedsThem() {
         long[] nowNanos = {0};
         ContentCopies copies =
                 new ContentCopies(new SlowPeers(), solo.contents(), Runnable::run, () -> nowNanos[0], (_, _, _) -> {});
@@ -87,7 +87,7 @@ final class ContentCopiesTest {
     }
 
     @Test
-    void filesMustBeCopiedToTheVotersAgainAfterTheRaftSessionIsLost() {
+    void filesMustBeCopiedAgainAfterASessionLoss() {
         ContentCopies copies =
                 new ContentCopies(new SlowPeers(), solo.contents(), Runnable::run, () -> 0, (_, _, _) -> {});
         Content.File done = SoloFolder.file("content 0");
@@ -108,7 +108,7 @@ final class ContentCopiesTest {
     }
 
     @Test
-    void numberOfFilesBeingCopiedToTheVotersAtOnceIsLimited() {
+    void nodeLimitsTheNumberOfConcurrentFileTransfers() {
         ContentCopies copies = new ContentCopies(
                 new SlowPeers(), solo.contents(), Runnable::run, () -> 0, (file, path, failure) -> ended.add(path));
         copies.sessionOpened();

@@ -82,7 +82,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void proposalsStayHaltedAcrossRestartsAfterABackupIsRestored() throws Exception {
+    void restoredBackupHaltsProposalsEvenAcrossRestarts() throws Exception {
         restoreWhileStopped();
         solo.launch();
         assertHalts();
@@ -101,7 +101,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void resumingWithTheRestoreOptionUpdatesAnOutdatedFolderAndCommitsNothing() throws Exception {
+    void restoreOptionBringsAnOutdatedFolderUpToDate() throws Exception {
         restoreWhileStopped();
         long logIndex = solo.logIndex();
         solo.launch();
@@ -119,7 +119,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void resumingWithRestoreKeepsLocalEdits() throws Exception {
+    void restoringMissingFilesKeepsLocalEdits() throws Exception {
         restoreWhileStopped();
         Files.writeString(solo.folder.resolve("kept"), "edited here");
         Files.writeString(solo.folder.resolve("edited"), "edited on the old version");
@@ -140,7 +140,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void restoringABackupDoesNotBringBackTheOldPathsOfMovedDirectories() throws Exception {
+    void directoriesStayMovedAfterABackupIsRestored() throws Exception {
         Files.createDirectories(solo.folder.resolve("tree/full"));
         Files.createDirectories(solo.folder.resolve("tree/empty"));
         Files.writeString(solo.folder.resolve("tree/full/file"), "new");
@@ -169,7 +169,7 @@ final class OlderDisksTest {
     /// These files are hard to recognize. The journal does not list the files inside a moved directory, and
     /// restoring a backup gives them new inodes.
     @Test
-    void movedFilesNeitherReappearNorOverwriteOtherFilesWhenABackupIsRestored() throws Exception {
+    void remoteMovesSurviveARestoreFromBackup() throws Exception {
         for (String path :
                 List.of("tree/deep/file", "tree/edited", "app/page", "app/style", "next/page", "next/style")) {
             Files.createDirectories(solo.folder.resolve(path).getParent());
@@ -207,7 +207,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void resumingWithTheRestoreOptionKeepsNewLocalFiles() throws Exception {
+    void restoringMissingFilesKeepsNewLocalFiles() throws Exception {
         restoreWhileStopped();
         Files.move(solo.folder.resolve("deleted"), solo.folder.resolve("renamed here"));
         Files.writeString(solo.folder.resolve("renamed here/own"), "made here");
@@ -221,7 +221,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void resumingWithTheRollbackOptionReplicatesTheFilesFromTheBackup() throws Exception {
+    void rollbackReplicatesTheFilesFromTheBackup() throws Exception {
         restoreWhileStopped();
         solo.launch();
         assertHalts();
@@ -234,7 +234,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void folderRestoredFromABackupCatchesUpAutomaticallyIfItsIndexIsLost() throws Exception {
+    void restoredFolderCatchesUpIfItsIndexIsLost() throws Exception {
         restoreWhileStopped();
         solo.records.clear(new byte[0]);
 
@@ -244,7 +244,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void editMadeWhileTheNodeIsStoppedIsNotMistakenForARestoredBackup() throws Exception {
+    void offlineEditIsNotMistakenForARestoredBackup() throws Exception {
         solo.stopInOrder();
         Files.writeString(solo.folder.resolve("edited"), "old");
 

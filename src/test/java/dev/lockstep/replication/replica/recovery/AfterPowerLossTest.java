@@ -46,7 +46,7 @@ final class AfterPowerLossTest {
 
     /// File timestamps have a resolution of a few milliseconds, so two different files can have the same mtime.
     @Test
-    void recoveryBacksUpAnUncommittedEditEvenIfAnotherFileHasTheSameMtime() throws Exception {
+    void recoveryBacksUpAnUncommittedEditDespiteAnMtimeCollision() throws Exception {
         Path edited = solo.folder.resolve("edited");
         Path other = solo.folder.resolve("other");
         Files.writeString(edited, "before");
@@ -71,7 +71,7 @@ final class AfterPowerLossTest {
     ///     power loss
     @ParameterizedTest
     @ValueSource(strings = {"edit", "shorten", "earlier", "replace", "delete", "rename", "append"})
-    void uncommittedChangeSyncedToDiskSurvivesAPowerLoss(String change) throws Exception {
+    void uncommittedChangeOnDiskSurvivesAPowerLoss(String change) throws Exception {
         Path file = Files.writeString(solo.folder.resolve("f"), "earlier");
         solo.start();
         Files.writeString(file, "committed");
@@ -110,7 +110,7 @@ final class AfterPowerLossTest {
     /// Comparing a large file with its revisions can take minutes. The service manager would kill a node that did
     /// not respond during that time.
     @Test
-    void comparingFilesAfterAPowerLossDoesNotBlockTheControlLoop() throws Exception {
+    void recoveryDoesNotBlockTheControlLoop() throws Exception {
         FaultyRoot.Faults faults = new FaultyRoot.Faults();
         solo.seen = root -> FaultyRoot.of(root, faults);
         solo.start();
@@ -140,7 +140,7 @@ final class AfterPowerLossTest {
     /// would cause a conflict with its own earlier writes.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void repairEndsWhenDamagedFilesAreRestoredOrAfterATimeout(boolean isComing) throws Exception {
+    void repairWaitsForMissingContentUntilATimeout(boolean isComing) throws Exception {
         String whole = "line\n".repeat(10_000);
         Bytes bytes = Bytes.utf8(whole);
         Path file = Files.writeString(solo.folder.resolve("log"), whole);
@@ -192,7 +192,7 @@ final class AfterPowerLossTest {
     }
 
     @Test
-    void fileReplacedAfterTheRebootIsTreatedAsAnEditRatherThanAsDamage(@TempDir Path other) throws Exception {
+    void replacingAFileCountsAsAnEditAfterTheReboot(@TempDir Path other) throws Exception {
         SoloFolder node = new SoloFolder(other);
         Path file = Files.writeString(node.folder.resolve("f"), "before");
         node.start();
@@ -206,7 +206,7 @@ final class AfterPowerLossTest {
     }
 
     @Test
-    void versionFromBeforeAnAppendIsRecreatedIfAPowerLossDestroyedIt(@TempDir Path other) throws Exception {
+    void recoveryRebuildsThePreviousVersionOfAnAppendedFile(@TempDir Path other) throws Exception {
         SoloFolder node = new SoloFolder(other);
         node.start();
         // The content is too large for a log entry, so the node cannot restore it from the log.
@@ -225,7 +225,7 @@ final class AfterPowerLossTest {
     }
 
     @Test
-    void remotelyDeletedGeneratedFileStaysDeletedEvenIfAPowerLossDamagedIt(@TempDir Path other) throws Exception {
+    void damagedGeneratedFileStaysDeletedAfterAPowerLoss(@TempDir Path other) throws Exception {
         SoloFolder node = new SoloFolder(other);
         node.start();
         node.peerCreates("Thumbs.db", "pictures");

@@ -62,7 +62,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void versionsOfAnUnwritableFileAreSavedBeforeTheLogIsCompacted() throws Exception {
+    void receivedVersionsAreSavedEvenIfTheFileIsUnwritable() throws Exception {
         solo.start();
         new ProcessBuilder("mkfifo", solo.folder.resolve("f").toString())
                 .start()
@@ -122,7 +122,7 @@ final class SyncPointsTest {
     /// An entry stays in the backlog for a short time after it was written to the folder. The checkpoint must not
     /// conclude that the content still has to be staged.
     @Test
-    void checkpointDoesNotCopyContentThatWasJustWrittenToTheFolder() throws Exception {
+    void checkpointDoesNotCopyJustWrittenFiles() throws Exception {
         solo.start();
         peerCreates("f", "one");
         solo.awaitSettled();
@@ -181,7 +181,7 @@ final class SyncPointsTest {
     /// After a failed sync to disk, the node has to exit and restart. A restart does not help while the disk is
     /// full, so the node exits only after syncs have succeeded again for ten minutes.
     @Test
-    void nodeWhoseSyncfsFailedOnAFullDiskExitsOnlyOnceSpaceIsFree() throws Exception {
+    void nodeDelaysItsExitWhileTheDiskIsFull() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         faults.set("syncfs", Errno.NO_SPACE);

@@ -35,7 +35,7 @@ final class CompactionTest {
     }
 
     @Test
-    void logEntriesKeptAfterCompactionTakeNoMoreSpaceThanTheSnapshot() {
+    void compactedLogIsNoLargerThanTheSnapshot() {
         snapshot(100, -1, 30 * ENTRY_BYTES);
 
         assertThat(compaction.take()).isEqualTo(70);

@@ -18,7 +18,7 @@ final class SnapshotScheduleTest {
     }
 
     @Test
-    void longLogCausesOneSnapshotForANewNodeDespiteRepeatedRequests() {
+    void repeatedRequestsCauseOnlyOneSnapshot() {
         pace.applied(2001);
         assertThat(pace.requestIfCheaper(4000)).isTrue();
         assertThat(pace.isDue(1, null)).isTrue();

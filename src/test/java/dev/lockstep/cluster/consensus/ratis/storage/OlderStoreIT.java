@@ -167,7 +167,7 @@ final class OlderStoreIT {
 
     /// The new leader has never received an acknowledgement from the restored node.
     @Test
-    void rollbackOfAFormerLeaderIsDetected() throws IOException {
+    void formerLeaderDetectsThatItsRaftLogWasRolledBack() throws IOException {
         try (RatisCluster cluster = new RatisCluster(home, 1000)) {
             for (Member founder : cluster.founders()) {
                 cluster.start(founder);

@@ -82,7 +82,7 @@ final class OpenSegmentTest {
     }
 
     @Test
-    void fullyWrittenRecordWithAFlippedBitIsNotRemoved() throws IOException {
+    void repairDoesNotRemoveARecordWithAFlippedBit() throws IOException {
         byte[] segment = segment(record, record);
         segment[2100] ^= 1;
         Files.write(file, segment);
@@ -90,7 +90,7 @@ final class OpenSegmentTest {
     }
 
     @Test
-    void damagedRecordFollowedByOtherRecordsIsNotRemoved() throws IOException {
+    void repairKeepsADamagedRecordIfOtherRecordsFollow() throws IOException {
         byte[] segment = segment(record, record);
         Arrays.fill(segment, 512, 1024, (byte) 0);
         Files.write(file, segment);
@@ -98,7 +98,7 @@ final class OpenSegmentTest {
     }
 
     @Test
-    void recordTruncatedByEndOfFileIsOverwrittenWithZeros() throws IOException {
+    void truncatedLastRecordIsOverwrittenWithZeros() throws IOException {
         byte[] cut = Arrays.copyOf(segment(record, record), 8 + record.length + 900);
         Files.write(file, cut);
         assertThat(afterRepair()).isEqualTo(Arrays.copyOf(segment(record), cut.length));
