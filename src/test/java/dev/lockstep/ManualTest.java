@@ -56,7 +56,7 @@ final class ManualTest {
 
     @ParameterizedTest
     @CsvSource({"docs, docs", "docs, docs/inside", "docs/inside/adr, docs/inside/adr"})
-    void indexListsEveryPage(String home, String directory) throws IOException {
+    void manualIndexLinksToEveryPage(String home, String directory) throws IOException {
         Path index = Path.of(home, "README.md");
         List<Path> listed = LINK.matcher(Files.readString(index))
                 .results()
@@ -69,7 +69,7 @@ final class ManualTest {
     }
 
     @Test
-    void everyGuaranteeHasLimitsAndTests() throws IOException {
+    void everyDocumentedGuaranteeListsItsLimitationsAndTests() throws IOException {
         List<Path> tests = files("src/test", 10, ".java");
         String page = Files.readString(Path.of("docs/guarantees.md"));
         assertThat(Stream.of(page.split("\n### ")).skip(1))

@@ -47,7 +47,7 @@ final class PackageIT {
 
     @Test
     @Order(4)
-    void theImageRunsInDocker() throws Exception {
+    void containerImageRunsInDocker() throws Exception {
         Scripts.assumeRoot();
         assumeTrue(Files.exists(Scripts.ROOT.resolve("target/docker/.complete")), ".ci/install unpacks Docker");
         Scripts.run("docker.sh", CHECKOUT);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
 final class ReadersIT {
     @Test
-    void clusterAcceptsOutdatedServersAndReadOnlyNodes() throws Exception {
+    void readOnlyNodesAndServersWithOutdatedFilesCanJoin() throws Exception {
         Scripts.assumeRoot();
         Scripts.run("readers.py", Integer.toString(Effort.of(3, 10)), Integer.toString(Effort.of(400, 10_000)));
     }

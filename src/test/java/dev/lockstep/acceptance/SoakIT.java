@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
 final class SoakIT {
     @Test
-    void changesConfirmedBySyncSurviveFaults() throws Exception {
+    void injectedFaultsLoseNoChangesConfirmedByTheSyncCommand() throws Exception {
         Scripts.assumeRoot();
         Scripts.run("soak.py", "--seed", "1", "--minutes", "1");
     }

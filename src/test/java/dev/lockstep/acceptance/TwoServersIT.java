@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
 final class TwoServersIT {
     @Test
-    void twoServersAndAWitnessLoseNothing() throws Exception {
+    void twoServersWithAWitnessSurviveFailuresWithoutDataLoss() throws Exception {
         Scripts.assumeRoot();
         Scripts.assumeInstalled("haproxy", "nginx", "curl");
         Scripts.run("two_servers.py");

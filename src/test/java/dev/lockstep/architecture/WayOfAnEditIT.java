@@ -54,7 +54,7 @@ final class WayOfAnEditIT {
     private record Station(String name, String thread, String type) {}
 
     @Test
-    void editPassesThroughTheDocumentedStages() throws Exception {
+    void fileEditIsReplicatedInTheDocumentedSteps() throws Exception {
         Peers peers = Peers.parse("a=127.0.0.1:" + FreePorts.next() + ",b=127.0.0.1:" + FreePorts.next());
         try (ExecutorService starting = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<Node> other = starting.submit(() -> start("b", peers));

@@ -59,7 +59,7 @@ final class OutdatedClassesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"rm src/main/java/dev/Other.java", "touch src/main/protobuf/lockstep.proto", "touch pom.xml"})
-    void someChangesForceAFullRebuild(String change) throws Exception {
+    void buildRecompilesEverythingAfterSourceDeletionsAndPomOrProtobufEdits(String change) throws Exception {
         assertThat(classesAfter(change)).isEmpty();
     }
 }

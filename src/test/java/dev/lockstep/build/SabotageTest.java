@@ -16,7 +16,7 @@ final class SabotageTest {
     private static final Path FAULTS = Path.of("src/test/sabotage");
 
     @Test
-    void everySabotagePatchAppliesToTheCurrentSources() throws IOException {
+    void everyBugInjectionPatchAppliesToTheCurrentSourceCode() throws IOException {
         List<String> misfits = new ArrayList<>();
         List<Path> patches;
         try (Stream<Path> all = Files.list(FAULTS)) {

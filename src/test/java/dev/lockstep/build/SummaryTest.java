@@ -34,7 +34,7 @@ final class SummaryTest {
     }
 
     @Test
-    void runIsReportedAsFailedIfATestFailedOrNoTestRan() throws Exception {
+    void testRunFailsIfATestFailedOrNoTestRan() throws Exception {
         assertThat(new Summary().isGreen(false)).isFalse();
         assertThat(with("<error/><rerunError/>").isGreen(false)).isFalse();
     }
@@ -50,7 +50,7 @@ final class SummaryTest {
     }
 
     @Test
-    void summaryShowsTheDurationAndNumberOfNodeStartsForEachTestClass() throws Exception {
+    void summaryShowsDurationAndNodeStartCountPerTestClass() throws Exception {
         Files.writeString(reports.resolve("TEST-b.xml"), "<testsuite name='dev.SlowIT' time='1,200.4'/>");
         Files.writeString(reports.resolve("dev.SlowIT" + ClassCosts.SUFFIX), "700 30\n20 3\n");
         Files.writeString(reports.resolve("TEST-c.xml"), "<testsuite name='dev.QuickTest' time='2.6'/>");

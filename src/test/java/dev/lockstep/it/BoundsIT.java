@@ -29,7 +29,7 @@ final class BoundsIT {
     private final Node first = cluster.node(1);
 
     @Test
-    void filesAroundEachSizeThresholdAreReplicated() throws Exception {
+    void filesAreReplicatedAtSizesNearEachInternalSizeLimit() throws Exception {
         Area area = SHARED.area();
         Path album = Files.createDirectory(cluster.home().resolve(area.name()));
         Random random = new Random(1);

@@ -242,7 +242,7 @@ final class ContainerIT {
 
     /// If only the folder is mounted, Docker creates an anonymous volume for `/srv`.
     @Test
-    void initWarnsIfOnlyTheFolderIsMounted() throws Exception {
+    void initCommandWarnsIfTheStateDirectoryIsOnAnAnonymousVolume() throws Exception {
         String anonymous = "volumes/" + "5e".repeat(32) + "/_data";
         String mounts =
                 "mkdir -p %s/shared; mount --bind %1$s srv; mount --bind volume srv/shared".formatted(anonymous);

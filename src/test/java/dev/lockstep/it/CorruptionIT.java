@@ -87,7 +87,7 @@ final class CorruptionIT {
     // --- each kind of file deleted in turn ---
 
     @Test
-    void nodeRecreatesAMissingStateFileOrRefusesToStart() throws Exception {
+    void missingStateFileIsEitherRecreatedOrPreventsStartup() throws Exception {
         tryEach(List.of(Files::delete));
     }
 

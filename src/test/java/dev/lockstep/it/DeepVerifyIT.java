@@ -106,7 +106,7 @@ final class DeepVerifyIT {
 
     /// If no node has an intact copy, `verify` reports this and the damaged file is left unchanged.
     @Test
-    void fileThatIsDamagedEverywhereIsReported() throws Exception {
+    void verifyCommandReportsAFileThatIsDamagedOnAllNodes() throws Exception {
         Files.writeString(cluster.node(1).folder().resolve("f"), "content ".repeat(10_000));
         cluster.awaitSame(SOON);
         spoil(cluster.nodes(), "f");

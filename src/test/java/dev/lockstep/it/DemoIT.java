@@ -15,7 +15,7 @@ final class DemoIT {
     private Path home;
 
     @Test
-    void savedFilesAreOnAllNodesAfterSyncAll() throws Exception {
+    void syncAllCommandWaitsUntilEveryNodeHasTheSavedFiles() throws Exception {
         byte[] large = new SelfDescribing("node1", 1, 2_000_000).bytes();
         try (Demo _ = Demo.start(home)) {
             Files.writeString(home.resolve("data/node1/hello.txt"), "Hello World!");

@@ -28,7 +28,7 @@ final class EditsIT {
     private final LocalCluster cluster = SHARED.cluster();
 
     @Test
-    void editOfAJustReceivedFileIsNeverReverted() throws Exception {
+    void localEditIsKeptIfTheFileWasJustReceived() throws Exception {
         Area area = SHARED.area();
         for (int round = 0; round < 50; round++) {
             String name = "f" + round;
@@ -61,7 +61,7 @@ final class EditsIT {
     }
 
     @Test
-    void secondOfTwoQuickEditsWinsOnAllNodes() throws Exception {
+    void allNodesKeepTheSecondOfTwoQuickEdits() throws Exception {
         Area area = SHARED.area();
         Node writer = cluster.followers().get(0);
         Rhythm.play(Duration.ofMillis(100), 51, beat -> {
@@ -97,7 +97,7 @@ final class EditsIT {
     }
 
     @Test
-    void programsNeverReadAMixOfTwoVersions() throws Exception {
+    void programsNeverReadAMixOfTwoFileVersions() throws Exception {
         Area area = SHARED.area();
         Path outside = cluster.home().resolve("outgoing");
         Path file = area.on(1).resolve("f");
@@ -119,7 +119,7 @@ final class EditsIT {
     }
 
     @Test
-    void filesOfAllSizesArriveFromEachFollower() throws Exception {
+    void everyFollowerCanReplicateFilesOfAllSizes() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         List<Node> followers = cluster.followers();

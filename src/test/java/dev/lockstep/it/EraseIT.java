@@ -103,7 +103,7 @@ final class EraseIT {
     }
 
     @Test
-    void offlineServerCompletesTheErasureAfterRestarting() throws Exception {
+    void offlineServerCompletesTheEraseCommandAfterRestarting() throws Exception {
         save("db.env", "still in the folder of the third server: " + password);
         long before = cluster.node(1).commitIndex();
         cluster.node(3).term();
@@ -141,7 +141,7 @@ final class EraseIT {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "ERASING_.*")
-    void erasureCompletesAfterAKill(FailPoint point) throws Exception {
+    void eraseCommandCompletesAfterTheLeaderIsKilledAndRestarted(FailPoint point) throws Exception {
         Node victim = cluster.node(2);
         Path triggers = Files.createDirectories(cluster.home().resolve("triggers"));
         if (!victim.runsWith(CrashIT.armed(triggers))) {

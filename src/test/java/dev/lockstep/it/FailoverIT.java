@@ -79,7 +79,7 @@ final class FailoverIT {
 
     /// Simulates a script that restarts a server and immediately runs `lockstep sync`.
     @Test
-    void syncWaitsUntilALeaderIsElected() throws Exception {
+    void syncCommandWaitsUntilALeaderIsElected() throws Exception {
         cluster.node(1).kill9();
         cluster.node(2).kill9();
         Node alone = cluster.node(3);

@@ -62,7 +62,7 @@ final class FoundingIT {
 
     /// A new cluster is created only when all listed nodes are running. Killing a node before then does no harm.
     @Test
-    void clusterCreationWaitsForAllNodesAndSurvivesAKill() throws Exception {
+    void clusterCreationWaitsForAllNodesEvenIfOneIsKilled() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3).embedding(3);
                 var _ = new Report(cluster)) {
             cluster.node(1).start();
@@ -119,7 +119,7 @@ final class FoundingIT {
 
     /// The test runs `members replace` for the lost leader before the other nodes have elected a new leader.
     @Test
-    void lostLeaderCanBeReplacedImmediately() throws Exception {
+    void crashedLeaderCanBeReplacedWithoutWaitingForAnElection() throws Exception {
         LocalCluster cluster = SHARED.cluster();
         Node lost = cluster.leader();
         Node survivor = cluster.followers().getFirst();
@@ -215,7 +215,7 @@ final class FoundingIT {
 
     /// `--peers` accepts only loopback addresses. Clusters of several machines are created with `lockstep init`.
     @Test
-    void nonLoopbackPeerAddressIsRefused() throws Exception {
+    void peersOptionAcceptsOnlyLoopbackAddresses() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(1)) {
             int port = FreePorts.next();
             String folder = cluster.node(1).folder().toString();

@@ -128,7 +128,7 @@ final class HistoryIT {
     }
 
     @Test
-    void restoringAnOldRevisionCreatesANewRevision() throws Exception {
+    void restoringAnOldFileVersionCreatesANewRevision() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";
         write(area, 1, "file", "first");
@@ -262,7 +262,7 @@ final class HistoryIT {
     /// Programs overwrite a file in place on two of the three nodes, so only one node still has the old revision.
     /// The cluster must then copy the old revision until a majority of the nodes has it again.
     @Test
-    void underReplicatedRevisionIsCopiedToAMajority() throws Exception {
+    void oldFileVersionIsCopiedUntilAMajorityOfNodesHasIt() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";
         Node away = cluster.followers().get(0);
@@ -290,7 +290,7 @@ final class HistoryIT {
 
     /// If programs overwrite a file on all nodes simultaneously, no node keeps the old revision.
     @Test
-    void lostRevisionIsReportedAsGone() throws Exception {
+    void fileVersionIsReportedAsGoneIfNoNodeStoresIt() throws Exception {
         Area area = SHARED.area();
         String path = area.name() + "/file";
         area.write(cluster.node(1), "file", large(21));

@@ -64,7 +64,7 @@ final class IgnoreIT {
     }
 
     @Test
-    void ignoredEntriesStayLocalToEachNode() throws Exception {
+    void ignoredFilesAndDirectoriesStayLocalToEachNode() throws Exception {
         Area area = SHARED.area();
         rules(cluster.node(1), "*.log\n" + area.name() + "/build/\n");
         for (Node node : cluster.nodes()) {
@@ -148,7 +148,7 @@ final class IgnoreIT {
     /// The file `.lockstepordered` has Windows line endings. One pattern starts with `./`, which gitignore syntax
     /// does not support.
     @Test
-    void statusReportsUnmatchedPatternsInTheLockstepOrderedFile() throws Exception {
+    void statusReportsWriteOrderPatternsThatMatchNoFiles() throws Exception {
         Path list = cluster.node(1).folder().resolve(".lockstepordered");
         Files.writeString(list, "!/\r\n./packages/\r\n");
         try {

@@ -66,7 +66,7 @@ final class LateWriterIT {
     }
 
     @Test
-    void lateWriteBecomesAConflictCopy() throws Exception {
+    void writeToAReplacedButStillOpenFileBecomesAConflictCopy() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base\n");
         area.awaitSameAndKept(SOON);
@@ -86,7 +86,7 @@ final class LateWriterIT {
     }
 
     @Test
-    void lateMmapWriteBecomesAConflictCopy() throws Exception {
+    void mmapWriteBecomesAConflictCopyIfTheFileWasAlreadyReplaced() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.db", "base");
         area.awaitSameAndKept(SOON);
@@ -129,7 +129,7 @@ final class LateWriterIT {
     }
 
     @Test
-    void lateWritesAreKeptAcrossANodeCrash() throws Exception {
+    void writesToAReplacedFileSurviveANodeCrash() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base\n");
         area.awaitSameAndKept(SOON);
@@ -152,7 +152,7 @@ final class LateWriterIT {
     /// The node runs without the capabilities CAP_LEASE and CAP_SYS_PTRACE, as is the default in a container. The
     /// node therefore cannot detect that another user's file is open.
     @Test
-    void writeToAReplacedFileSurvivesWithoutKernelLeases() throws Exception {
+    void writesAreKeptWithoutFileLeasesIfAnOpenFileIsReplaced() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can give files away");
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base\n");
@@ -181,7 +181,7 @@ final class LateWriterIT {
     /// A program on node2 appends to a file after another node has replaced that file. The history must still
     /// return the original content of the replaced revision.
     @Test
-    void writingToAReplacedFileDoesNotCorruptTheHistory() throws Exception {
+    void writingToAReplacedFileDoesNotCorruptTheVersionHistory() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f.log", "base of history\n");
         area.awaitSameAndKept(SOON);

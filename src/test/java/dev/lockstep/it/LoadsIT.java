@@ -88,7 +88,7 @@ final class LoadsIT {
     }
 
     @Test
-    void concurrentWritesToOneFileLeaveOnlyCompleteVersions() throws Exception {
+    void concurrentWritesToOneFileLeaveNoPartialOrMixedFiles() throws Exception {
         int writes = Effort.of(100, 1_500);
         List<Rhythm> writers = new ArrayList<>();
         for (Node node : cluster.nodes()) {
@@ -214,7 +214,7 @@ final class LoadsIT {
 
     /// A file is replaced by a directory while the node is down. The resulting conflict affects only that name.
     @Test
-    void fileReplacedByADirectoryDoesNotBlockOtherFiles() throws Exception {
+    void replacingAFileWithADirectoryDoesNotBlockOtherFiles() throws Exception {
         area.write(cluster.node(1), "f", "before");
         area.awaitSameAndKept(SOON);
         cluster.node(3).kill9();

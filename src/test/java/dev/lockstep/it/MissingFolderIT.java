@@ -97,7 +97,7 @@ final class MissingFolderIT {
     }
 
     @Test
-    void deletionHaltEndsWhenARestoreIsRequested() throws Exception {
+    void restoreRequestBringsBackFilesWhoseDeletionWasHalted() throws Exception {
         Node first = cluster.node(1);
         first.term();
         Shell.in(first.folder(), "rm -r d");

@@ -192,7 +192,7 @@ final class MountsIT {
     /// After the folder has moved to a separate disk, the node refuses to start and prints a command for the
     /// administrator. The test runs that command.
     @Test
-    void historySurvivesMovingTheFolderToAnotherFileSystem() throws Exception {
+    void versionHistorySurvivesMovingTheFolderToAnotherFileSystem() throws Exception {
         cluster = LocalCluster.onHomes(List.of(Files.createDirectory(home.resolve("home1"))));
         Node node = cluster.node(1);
         cluster.startAll();

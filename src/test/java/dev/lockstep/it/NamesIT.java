@@ -25,7 +25,7 @@ final class NamesIT {
 
     /// A replication tool could mistake these names for its own internal files.
     @Test
-    void userFilesMayHaveTheNamesOfInternalFiles() throws Exception {
+    void userFilesAreReplicatedEvenIfNamedLikeInternalFiles() throws Exception {
         Area area = SHARED.area();
         List<String> files = List.of(
                 "raft-notes.txt",
@@ -57,7 +57,7 @@ final class NamesIT {
     }
 
     @Test
-    void namesArriveByteForByte() throws Exception {
+    void unusualFileNamesAreReplicatedByteForByte() throws Exception {
         Area area = SHARED.area();
         List<byte[]> names = new ArrayList<>();
         for (String name : List.of(

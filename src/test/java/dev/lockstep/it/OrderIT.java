@@ -58,7 +58,7 @@ final class OrderIT {
     /// The test deploys releases of an application in quick succession. Every second deployment also deletes the
     /// previous release immediately.
     @Test
-    void programOnAnotherServerNeverSeesAnIncompleteRelease() throws Exception {
+    void otherServersNeverSeeAPartiallyDeployedApplication() throws Exception {
         Area area = SHARED.area();
         int releases = Integer.getInteger("lockstep.rounds", Effort.of(10, 40));
         Queue<Path> missed = new ConcurrentLinkedQueue<>();
@@ -125,7 +125,7 @@ final class OrderIT {
     }
 
     @Test
-    void blockedFileDoesNotDelayFilesOutsideItsOrderedDirectory() throws Exception {
+    void openFileInAGitDirectoryDelaysReplicationOnlyInThatDirectory() throws Exception {
         Area area = SHARED.area();
         LocalCluster cluster = SHARED.cluster();
         Files.createDirectories(area.on(1).resolve("app/.git"));

@@ -44,7 +44,7 @@ final class OwnerNumbersIT {
 
     /// The files exist before the cluster is created.
     @Test
-    void numericOwnersSettingAppliesToPreexistingFiles() throws Exception {
+    void preexistingFilesAreReplicatedWithNumericOwnersIfConfigured() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3)) {
             Shell.in(Files.createDirectories(cluster.node(1).folder()), FILES);
             for (Node node : cluster.nodes()) {
@@ -63,7 +63,7 @@ final class OwnerNumbersIT {
     }
 
     @Test
-    void joiningServersAdoptNumericOwnersFromTheCluster() throws Exception {
+    void joiningServersAdoptTheClusterSettingForNumericFileOwners() throws Exception {
         assumeTrue(Servers.arePossible(), "this user cannot make network namespaces on this system");
         try (Servers servers = Servers.with(3)) {
             Server one = servers.server(1);

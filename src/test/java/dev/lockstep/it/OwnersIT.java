@@ -62,7 +62,7 @@ final class OwnersIT {
 
     /// Applications in containers often run under a numeric user id that has no name on the servers.
     @Test
-    void userIdWithoutAnAccountHasAccessOnAllNodes() throws Exception {
+    void uidWithoutAnAccountCanAccessItsFilesOnAllNodes() throws Exception {
         Area area = SHARED.area();
         String number = "987654";
         Shell.in(cluster.home(), "chmod 711 .");

@@ -85,7 +85,7 @@ final class PowerLossIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void syncedFilesSurviveAndDamagedFilesAreNotReplicated(boolean isFolderAlone) throws Exception {
+    void powerLossNeitherLosesAcknowledgedFilesNorSpreadsDamagedFiles(boolean isFolderAlone) throws Exception {
         found(isFolderAlone);
         Random random = new Random(4);
         for (int round = 0; round < ROUNDS; round++) {

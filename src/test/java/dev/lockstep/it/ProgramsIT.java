@@ -50,7 +50,7 @@ final class ProgramsIT {
     }
 
     @Test
-    void growingFileIsReplacedAtomicallyIfEarlierBytesChange() throws Exception {
+    void fileIsReplacedAtomicallyIfAnEditBothAppendsAndOverwrites() throws Exception {
         Area area = SHARED.area();
         String half = "0".repeat(1_000_000);
         area.write(cluster.node(1), "f", half + "a" + half);

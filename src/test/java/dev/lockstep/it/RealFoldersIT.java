@@ -78,7 +78,7 @@ final class RealFoldersIT {
     }
 
     @Test
-    void realisticTreesArriveIntactAndDoNotBlockOtherEdits() throws Exception {
+    void realisticDirectoryTreesAreReplicatedWithoutBlockingOtherEdits() throws Exception {
         long first = Long.getLong("lockstep.seed", 1);
         for (long seed = first; seed < first + ROUNDS; seed++) {
             Random random = new Random(seed);

@@ -35,7 +35,7 @@ final class ReleasesIT {
     private final AtomicLong reads = new AtomicLong();
 
     @Test
-    void noProgramOnAnyNodeSeesAPartialRelease() throws Exception {
+    void readingProgramsNeverSeeAPartlyPublishedRelease() throws Exception {
         Area area = SHARED.area();
         publish(area, 1);
         awaitRelease(area, 1);

@@ -182,7 +182,7 @@ final class RequestLimitsIT {
     }
 
     @Test
-    void interruptedUploadsAreKeptUpToALimit() throws Exception {
+    void nodeKeepsAtMost64InterruptedUploads() throws Exception {
         int kept = 0;
         for (int i = 0; i < 80; i++) {
             String name = "a-broken-upload-" + i;

@@ -156,7 +156,7 @@ final class RestartIT {
     /// A file `a` is moved into a new directory that is also named `a`. The restarted node faces a cycle: it
     /// cannot create the directory while the file has the name, and cannot move the file without the directory.
     @Test
-    void restartedNodeResolvesCircularMoves() throws Exception {
+    void restartedNodeMovesAFileIntoADirectoryOfTheSameName() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), """
                 for f in same other deep twice into; do printf "content of $f" > $f; done

@@ -68,7 +68,7 @@ final class SavesIT {
 
     /// Three files rotate their names, using a temporary name.
     @Test
-    void rotatingTheNamesOfThreeFilesIsReplicated() throws Exception {
+    void cyclicRenameOfThreeFilesIsReplicated() throws Exception {
         Area area = SHARED.area();
         for (String name : List.of("a", "b", "c")) {
             area.write(cluster.node(1), name, "content of " + name);
@@ -133,7 +133,7 @@ final class SavesIT {
     }
 
     @Test
-    void extremeModificationTimesDoNotOverrideLaterEdits() throws Exception {
+    void laterEditsReplaceFilesWithFarPastOrFutureMtimes() throws Exception {
         Area area = SHARED.area();
         int count = 0;
         for (String when : List.of(
@@ -175,7 +175,7 @@ final class SavesIT {
 
     /// Some programs rename a file with link(2) followed by unlink(2).
     @Test
-    void linkAndUnlinkReplicateLikeARename() throws Exception {
+    void renameByLinkAndUnlinkIsReplicated() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         for (int i = 0; i < 20; i++) {

@@ -69,7 +69,7 @@ final class SetUpIT {
     }
 
     @Test
-    void joinCommandKeepsTheRoleOfAReplacedReader() throws Exception {
+    void printedJoinCommandKeepsTheRoleOfAReplacedReadOnlyNode() throws Exception {
         one.start(init(one));
         two.start(two.joining(one.invite(), "--reader", "--writes"));
         Await.byCommand(
@@ -185,7 +185,7 @@ final class SetUpIT {
 
     /// A second node is set up on the same server, with the HTTP port that the first node already uses.
     @Test
-    void portIsCheckedBeforeTheNodeBecomesAMember() throws Exception {
+    void initAndJoinCommandsFailEarlyIfTheHttpPortIsTaken() throws Exception {
         one.start(init(one));
         Path home = Files.createDirectory(one.folder().resolveSibling("second"));
         String[] second = {
@@ -253,7 +253,7 @@ final class SetUpIT {
 
     /// A stopped demo has left its API address in its state directory, and another node now listens on that port.
     @Test
-    void statusDetectsAStoppedNodeDespiteAReusedPort() throws Exception {
+    void statusCommandDetectsAStoppedNodeEvenIfItsPortWasReused() throws Exception {
         one.start(init(one));
         Path data = one.folder().resolveSibling("data");
         Path stopped = Files.createDirectories(data.resolve(".lockstep/node1"));

@@ -61,7 +61,7 @@ final class SeveralFoldersIT {
     }
 
     @Test
-    void folderThatCannotStartIsReportedByStatusDoctorAndMetrics() throws Exception {
+    void statusAndDoctorCommandsAndMetricsReportAFolderStartupFailure() throws Exception {
         Files.move(home.resolve("disk"), home.resolve("unmounted"));
         start("node");
         awaitReady(sharedPort);
@@ -95,7 +95,7 @@ final class SeveralFoldersIT {
     }
 
     @Test
-    void firstFolderCanBeManagedWithoutAffectingTheSecond() throws Exception {
+    void oneFolderCanBeStoppedAndRemovedWithoutAffectingAnotherFolder() throws Exception {
         Process node = startBoth();
         Files.writeString(shared.resolve("before"), "before");
 
@@ -128,7 +128,7 @@ final class SeveralFoldersIT {
     }
 
     @Test
-    void sharedFolderCanBeRemovedOnlyAfterLeavingTheCluster() throws Exception {
+    void removingAFolderIsRefusedUntilTheNodeLeavesTheCluster() throws Exception {
         startBoth();
         Path other = Files.createDirectory(home.resolve("other"));
         String config = " --config " + other.resolve("other.toml");
@@ -198,7 +198,7 @@ final class SeveralFoldersIT {
     }
 
     @Test
-    void credentialCoversAllFoldersOnlyWithTheAllFoldersOption() throws Exception {
+    void apiCredentialIsValidForOneFolderUnlessCreatedForAllFolders() throws Exception {
         startBoth();
         String one = done("access add one --role read").strip();
         String all = done("access add all --role read --all-folders").strip();

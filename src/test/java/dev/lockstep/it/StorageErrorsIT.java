@@ -104,7 +104,7 @@ final class StorageErrorsIT {
 
     /// The test writes file versions whose total size is three times the size of the disk.
     @Test
-    void oldVersionsArePrunedToFreeSpaceForNewFiles() throws Exception {
+    void oldFileVersionsArePrunedToMakeRoomForNewFiles() throws Exception {
         foundInThisJvm(Disk.ext4(home, "small", 256));
         for (int i = 0; i < 75; i++) {
             byte[] export = new SelfDescribing("export", i, 10_000_000).bytes();
@@ -302,7 +302,7 @@ final class StorageErrorsIT {
 
     /// The file is truncated repeatedly while the node is reading it.
     @Test
-    void truncatingAFileThatTheNodeIsReadingDoesNoHarm() throws Exception {
+    void nodesConvergeEvenIfAFileIsTruncatedWhileBeingRead() throws Exception {
         foundInThisJvm(Disk.ext4(home, "plain", 256));
         byte[] large = new SelfDescribing("n", 1, 8_000_000).bytes();
         for (int round = 0; round < Effort.of(10, 30); round++) {

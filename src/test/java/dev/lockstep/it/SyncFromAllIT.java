@@ -20,7 +20,7 @@ final class SyncFromAllIT {
     private static final Duration SOON = Duration.ofMinutes(1);
 
     @Test
-    void syncWaitsForFilesJustSavedOnAnotherServer() throws Exception {
+    void syncCommandWaitsForFilesJustSavedOnAnotherServer() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), """
                 mkdir job
@@ -42,7 +42,7 @@ final class SyncFromAllIT {
     }
 
     @Test
-    void blockedFileIsReportedAndDoesNotDelayOtherDirectories() throws Exception {
+    void fileOpenForWritingBlocksTheSyncCommandOnlyForItsDirectory() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(1), "mkdir job other; echo one > other/open");
         area.awaitContent("other/open", "one\n");
@@ -61,7 +61,7 @@ final class SyncFromAllIT {
     }
 
     @Test
-    void unresponsiveServerIsReportedAndNotWaitedFor() throws Exception {
+    void syncCommandReportsAndSkipsAnUnresponsiveServer() throws Exception {
         Area area = SHARED.area();
         List<Node> followers = SHARED.cluster().followers();
         Node silent = followers.getFirst();

@@ -24,7 +24,7 @@ final class TreesIT {
     private final LocalCluster cluster = SHARED.cluster();
 
     @Test
-    void deletedFilesStayDeletedAndNamesCanBeUsedAgain() throws Exception {
+    void deletedFileStaysDeletedUntilAUserRecreatesIt() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "other", "one");
         for (Node node : cluster.nodes()) {

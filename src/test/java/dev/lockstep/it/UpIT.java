@@ -130,7 +130,7 @@ final class UpIT {
     }
 
     @Test
-    void memberAdmitsNoServersWithoutAValidSecret() throws Exception {
+    void serversCannotJoinIfTheSecretFileContainsOnlyComments() throws Exception {
         Server member = servers.server(1);
         Server newcomer = servers.server(2);
         Path own = Files.copy(secret, servers.home().resolve("own"));

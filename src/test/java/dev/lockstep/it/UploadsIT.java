@@ -123,7 +123,7 @@ final class UploadsIT {
     }
 
     @Test
-    void requestsForUnusablePathsAreRefused() throws Exception {
+    void uploadsAndDeletionsAreRefusedForInvalidOrConflictingPaths() throws Exception {
         Area area = SHARED.area();
         HttpApiClient httpApi = cluster.node(1).httpApi();
         byte[] body = {1};

@@ -60,7 +60,7 @@ final class WatchIT {
     /// The test causes more events than the kernel can queue. It then creates directories, and edits, renames or
     /// deletes most of the existing files.
     @Test
-    void overflowOfTheEventQueueLosesNothing() throws Exception {
+    void inotifyQueueOverflowLosesNoFileChanges() throws Exception {
         Area area = SHARED.area();
         for (int i = 0; i < 40; i++) {
             area.write(cluster.node(1), "old" + i, "old " + i);
@@ -250,7 +250,7 @@ final class WatchIT {
 
     /// Each file is renamed with link(2) followed by unlink(2).
     @Test
-    void renameByLinkAndUnlinkIsDetected() throws Exception {
+    void fileIsReplicatedWhenRenamedWithLinkAndUnlink() throws Exception {
         Area area = SHARED.area();
         for (int i = 0; i < 50; i++) {
             Shell.in(

@@ -41,7 +41,7 @@ final class ClusterSimulationTest {
     /// The random options include typical applications ([EverydayPrograms]), lock files, and nodes that cannot
     /// use file leases.
     @Test
-    void guaranteesHoldWithRandomCombinationsOfOptions() throws IOException, InterruptedException {
+    void simulationFindsNoViolationsWithRandomCombinationsOfOptions() throws IOException, InterruptedException {
         assertThat(Soak.run(1, COUNT, Soak::withAnyOptions)).isEmpty();
     }
 
@@ -61,7 +61,7 @@ final class ClusterSimulationTest {
     /// No program writes on the machine that runs `sync --from-all`. The test can therefore check the folder of
     /// that machine after every command.
     @Test
-    void syncFromAllFetchesFilesWrittenOnOtherNodes() throws IOException, InterruptedException {
+    void syncCommandFetchesFilesFromOtherNodesWithTheFromAllOption() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED, seed -> SyncFromAllRun.onIdleMachine(ScriptWriter.write(seed, Soak.OPTIONS))))
                 .isEmpty();
     }
@@ -78,13 +78,13 @@ final class ClusterSimulationTest {
 
     /// In a third of the simulated runs, machines lose power.
     @Test
-    void guaranteesHoldDespitePowerLosses() throws IOException, InterruptedException {
+    void simulatedClusterViolatesNoInvariantDespitePowerLosses() throws IOException, InterruptedException {
         assertThat(Soak.run(1, DRAWN, Soak.OPTIONS.withPowerLosses(true))).isEmpty();
     }
 
     /// A disk that loses written data reports the error only once. Later syncs succeed.
     @Test
-    void guaranteesHoldWhenDisksLoseWrites() throws IOException, InterruptedException {
+    void consistencyGuaranteesHoldWhenDisksLoseWrites() throws IOException, InterruptedException {
         assertThat(Soak.run(
                         1,
                         DRAWN,
@@ -141,7 +141,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void guaranteesHoldWithChangingIgnoreRulesAndPowerLosses() throws IOException, InterruptedException {
+    void clusterStaysConsistentDespiteIgnoreRuleChangesAndPowerLosses() throws IOException, InterruptedException {
         assertThat(Soak.run(1, DRAWN, Soak.OPTIONS.withRules(true).withPowerLosses(true)))
                 .isEmpty();
     }
@@ -176,7 +176,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void erasingOldVersionsAlsoWorksOnNewlyJoinedMembers() throws IOException, InterruptedException {
+    void eraseCommandAlsoRemovesFileVersionsFromNewMembers() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 5, seed -> ErasureOracle.addedTo(MemberRoutine.script(seed))))
                 .isEmpty();
     }
@@ -214,7 +214,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    void failingScriptIsMinimizedToTheLineThatCausesTheFailure() {
+    void failingSimulationScriptIsMinimizedToTheFaultyLine() {
         Script script = ScriptWriter.write(7, Soak.OPTIONS);
         Script.Line wanted = script.lines().get(script.lines().size() / 2);
         Script shortest = new Shrinking(tried -> tried.lines().contains(wanted)).shrink(script);

@@ -40,7 +40,7 @@ class DeletedEverywhereTest {
     }
 
     @Test
-    void newFileSurvivesDeletionOfItsDirectoryOnAllServers() {
+    void newFileSurvivesWhenAllServersDeleteItsParentDirectory() {
         for (int seed = 0; seed < SEEDS; seed++) {
             double deletedAtMillis = createAndDelete(seed);
             create(deletedAtMillis + random.nextDouble() * 100, 1 + random.nextInt(MACHINES), "new");

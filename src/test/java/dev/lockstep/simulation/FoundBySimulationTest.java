@@ -148,7 +148,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryThatReplacedAFileSurvivesAPowerLoss() {
+    void newDirectorySurvivesAPowerLossAfterReplacingAFile() {
         acts(700, 2, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 12);
         acts(700, 2, new UserStep.Write(1, 1, 1), 17);
         acts(700, 2, new UserStep.Write(1, 2, 2), 3);
@@ -159,7 +159,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void damageCheckRunsBeforeARemoteRenameIsApplied() {
+    void nodeChecksForPowerLossDamageBeforeApplyingARemoteRename() {
         acts(700, 2, new UserStep.Open(1, at("~c"), UserStep.Opening.TRUNCATE), 0);
         acts(700.826, 2, new UserStep.Write(1, 1, 2), 0);
         happens(1533.615, new Happening.PowerLost(1, 0));
@@ -182,7 +182,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void remoteTouchDoesNotReplicateADamagedFile() {
+    void damagedFileIsNotReplicatedAfterAnotherNodeChangesItsMtime() {
         happens(1527.656, new Happening.PowerLostEverywhere());
         happens(1577.656, new Happening.Started(1));
         happens(1577.656, new Happening.Started(3));
@@ -212,7 +212,7 @@ final class FoundBySimulationTest {
     /// A file `a` is moved into a new directory `a`. Each run kills node 3 at a different disk operation while
     /// the node applies this change.
     @Test
-    void fileSurvivesACrashWhileADirectoryTakesItsName() {
+    void fileSurvivesACrashWhileMovingIntoASameNamedDirectory() {
         for (int step = 1; step < 60; step++) {
             lines.clear();
             acts(700, 1, new UserStep.Open(1, at("a"), UserStep.Opening.TRUNCATE), 0);
@@ -246,7 +246,7 @@ final class FoundBySimulationTest {
     /// node applies this change.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void replacingAParentDirectoryIsCrashSafe(boolean isDirectory) {
+    void replacingADirectoryWithItsOwnChildIsCrashSafe(boolean isDirectory) {
         for (int step = 1; step < 60; step++) {
             lines.clear();
             aNodeIsAwayWhile(at("a/b/x"), isDirectory);
@@ -316,7 +316,7 @@ final class FoundBySimulationTest {
     /// A file is moved to the path of its own parent directory, and no longer exists at its old path. The node
     /// would deadlock if the removal of the directory and the move of the file waited for each other.
     @Test
-    void fileThatReplacesItsParentDirectoryCausesNoDeadlock() {
+    void fileCanReplaceItsParentDirectoryWithoutADeadlock() {
         acts(700.622, 2, new UserStep.MakeDirectories(at("a")), 20);
         happens(15294.534, new Happening.CutOff(1));
         acts(15484.658, 1, new UserStep.MakeDirectories(at("a/b")), 0);
@@ -397,7 +397,7 @@ final class FoundBySimulationTest {
                 60, 509, 801, 1099, 1278, 1580, 1881, 2183, 2709, 2896, 4616, 10585, 11334, 11879, 13416, 14816, 22411,
                 23529, 502713, 503085, 513543, 513973, 20784586, 20784589, 20784691
             })
-    void regressionSeedsWithPowerLossesPass(long seed) {
+    void powerLossSimulationsPassWithSeedsThatOnceFailed(long seed) {
         Script script = ScriptWriter.write(seed, BEFORE_GATHERING.withPowerLosses(true));
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
     }
@@ -411,7 +411,7 @@ final class FoundBySimulationTest {
     /// - 5028188: Two directories appeared to contain each other.
     @ParameterizedTest
     @ValueSource(longs = {601189, 601259, 603076, 603315, 5001714, 5021235, 5028188})
-    void regressionSeedsWithNestedMovesPass(long seed) {
+    void simulationFindsNoViolationsWhenNestedDirectoriesAreMoved(long seed) {
         Script script = ScriptWriter.write(seed, BEFORE_GATHERING.withGathering(true));
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
     }
@@ -437,7 +437,7 @@ final class FoundBySimulationTest {
                 600677, 620727, 622178, 622456, 623616, 623722, 624347, 624794, 631990, 632392, 632578, 632836, 633389,
                 634561, 651263
             })
-    void nestedMovesSurvivePowerLosses(long seed) {
+    void movesIntoAndOutOfSameNamedDirectoriesSurvivePowerLosses(long seed) {
         Script script =
                 ScriptWriter.write(seed, BEFORE_GATHERING.withGathering(true).withPowerLosses(true));
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
@@ -475,7 +475,7 @@ final class FoundBySimulationTest {
     /// - 7896, 11706: A mode was set on a directory that had just been created.
     @ParameterizedTest
     @ValueSource(longs = {34, 658, 1393, 1918, 4712, 5644, 7346, 7492, 7896, 9348, 11706, 12807, 13761})
-    void basicOperationsPassWithTheRegressionSeeds(long seed) {
+    void simulationPassesWithSeedsThatOnceFoundBugs(long seed) {
         Script script = ScriptWriter.write(seed, BEFORE_GATHERING);
         assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
     }
@@ -490,7 +490,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void movedDirectoryIsRecognizedAsTheSameDirectoryAfterAPowerLoss() {
+    void movedDirectoryKeepsItsIdentityAfterAPowerLoss() {
         acts(4190.574, 2, new UserStep.MakeDirectories(at("c")), 0);
         happens(4832.897, new Happening.PowerLost(1, 0));
         acts(5550.298, 3, new UserStep.Open(2, at("c/c"), UserStep.Opening.TRUNCATE), 29);
@@ -555,7 +555,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void subdirectoryReplacesItsParentDespiteAPowerLoss() {
+    void replacingADirectoryWithItsSubdirectorySurvivesAPowerLoss() {
         acts(700, 3, new UserStep.MakeSymlink(at("a"), "b/a"), 0);
         acts(803.691, 4, new UserStep.RemoveTree(at("a")), 9);
         acts(819.749, 4, new UserStep.MakeDirectories(at("a/a")), 0);
@@ -569,7 +569,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryNameConflictCausesNoEndlessIndexUpdates() {
+    void folderIndexStabilizesAfterADirectoryNameConflict() {
         acts(700, 3, new UserStep.MakeDirectories(at("b")), 0);
         acts(700, 2, new UserStep.MakeDirectories(at("a/b")), 0);
         happens(4820.977, new Happening.CutOff(3));
@@ -590,7 +590,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void ignoreRulesUseTheNewPathDuringAMove() {
+    void ignoreRulesAreMatchedAgainstTheNewPathOfAMovedDirectory() {
         acts(3975.618, 3, new UserStep.MakeDirectories(at("a/a/a/a")), 0);
         acts(6610.837, 3, new UserStep.Open(3, at("a/a/a/a/a"), UserStep.Opening.TRUNCATE), 0);
         acts(7399.835, 1, new UserStep.SaveRules("/a/*\n!/a/b\n"), 11);
@@ -601,7 +601,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void newIgnoreRulesApplyEvenIfTheTimestampIsUnchanged() {
+    void editedIgnoreFileTakesEffectEvenIfItsTimestampIsUnchanged() {
         acts(1005.037, 2, new UserStep.SaveRules("b/\n"), 26);
         acts(1036.811, 2, new UserStep.SaveRules("b/\n"), 6);
         acts(1056.699, 2, new UserStep.SaveRules("/c\n"), 2);
@@ -630,7 +630,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void changeIsRetriedLaterIfAnIgnoredFileIsInTheWay() {
+    void remoteChangeIsRetriedIfAnIgnoredFileOccupiesItsPath() {
         acts(700.883, 4, new UserStep.MakeDirectories(at("a")), 8);
         acts(5165.299, 4, new UserStep.SaveRules("*~\nt\n"), 33);
         happens(7718.119, new Happening.Deaf(4));
@@ -659,7 +659,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void damagedFileIsNotReplicatedAfterBeingTemporarilyIgnored() {
+    void damagedFileIsNotReplicatedAfterItsIgnoreRuleIsRemoved() {
         acts(701.356, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(701.356, 2, new UserStep.Open(2, at("a/a"), UserStep.Opening.TRUNCATE), 15);
         acts(701.356, 2, new UserStep.Write(2, 3, 1), 0);
@@ -683,7 +683,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void damageIsDetectedAfterASecondPowerLoss() {
+    void damagedFileIsDetectedAfterASecondPowerLoss() {
         acts(827.012, 2, new UserStep.MakeDirectories(at("a")), 0);
         acts(827.012, 1, new UserStep.Rename(at("a"), at("c"), RenameMode.REPLACE), 6);
         acts(827.907, 2, new UserStep.Open(1, at("a/c"), UserStep.Opening.APPEND), 0);
@@ -702,7 +702,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileRolledBackByAPowerLossIsTreatedAsDamaged() {
+    void fileIsTreatedAsDamagedIfAPowerLossUndoesItsWrites() {
         acts(701.823, 2, new UserStep.MakeDirectories(at("a")), 4);
         acts(701.928, 2, new UserStep.Open(1, at("b"), UserStep.Opening.TRUNCATE), 2);
         acts(701.928, 2, new UserStep.Write(1, 1, 1), 0);
@@ -730,7 +730,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsCheckedForDamageEvenIfItsDirectoryIsNotIndexed() {
+    void powerLossRecoveryAlsoChecksFilesInUnindexedDirectories() {
         acts(3960.173, 3, new UserStep.MakeDirectories(at("a/d")), 0);
         acts(3960.186, 3, new UserStep.Open(1, at("a/d/d"), UserStep.Opening.TRUNCATE), 15);
         acts(3988.410, 3, new UserStep.Close(1), 0);
@@ -762,7 +762,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void subdirectoryReplacesItsParentDespiteACrash() {
+    void replacingADirectoryWithItsSubdirectorySurvivesACrash() {
         acts(700.1724, 1, new UserStep.MakeDirectories(at("a/a")), 0);
         acts(4022.2, 1, new UserStep.Rename(at("a/a"), at("t"), RenameMode.REPLACE), 15);
         acts(6441.9164, 1, new UserStep.Rename(at("t"), at("a"), RenameMode.REPLACE), 8);
@@ -790,7 +790,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directorySwapIsReplicatedDespiteARecreatedChild() {
+    void directorySwapIsReplicatedWhileAnotherNodeRecreatesASubdirectory() {
         acts(700, 2, new UserStep.MakeSymlink(at("b"), "b/a"), 0);
         acts(7146.524, 1, new UserStep.MakeDirectories(at("a")), 12);
         acts(7530.058, 2, new UserStep.Rename(at("b"), at("t"), RenameMode.REPLACE), 0);
@@ -804,7 +804,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void directoryCanReplaceItsParentAfterAChildIsRecreated() {
+    void nodesConvergeWhenASubdirectoryIsRenamedOverItsParent() {
         acts(700, 3, new UserStep.MakeDirectories(at("a/a")), 10);
         acts(700.834, 3, new UserStep.Open(1, at("a/a/a"), UserStep.Opening.TRUNCATE), 0);
         acts(700.834, 3, new UserStep.Write(1, 2, 2), 0);
@@ -829,7 +829,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void mtimeAloneDoesNotMarkAnFsyncedFileAsDamaged() {
+    void fsyncedFileIsNotConsideredDamagedJustBecauseOfItsMtime() {
         happens(247.253, new Happening.PowerLostEverywhere());
         happens(485.580, new Happening.Started(2));
         happens(485.580, new Happening.Started(3));
@@ -879,7 +879,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileEmptiedByAPowerLossIsNotMistakenForAValidEmptyFile() {
+    void emptyFileIsRecognizedAsDamagedAfterAPowerLoss() {
         happens(5066.903, new Happening.PowerLostEverywhere());
         acts(7438.046, 2, new UserStep.Open(9000014, at(".a.swp"), UserStep.Opening.APPEND), 0);
         acts(7438.046, 2, new UserStep.Write(9000014, 9000015, 1), 19);
@@ -942,7 +942,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void fileIsRestoredDespiteAStaleIndexEntry() {
+    void fileIsRestoredAfterAPowerLossDespiteOutdatedLocalMetadata() {
         acts(700.000, 3, new UserStep.MakeDirectories(at("a")), 0);
         acts(700.000, 2, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 20);
         acts(700.000, 2, new UserStep.Write(2, 4, 2), 0);
@@ -984,7 +984,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void duplicateDirectoryIsEmptiedBeforeItIsReplaced() {
+    void nodesConvergeAfterConflictingDirectoryRenamesAndAPowerLoss() {
         acts(1263.773, 2, new UserStep.MakeDirectories(at(".#b")), 6);
         acts(3791.308, 3, new UserStep.MakeDirectories(at(".~lock.a#")), 0);
         happens(3822.958, new Happening.CutOff(2));
@@ -1082,7 +1082,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void syncWaitsForRenamedFilesAfterAPowerLoss() {
+    void syncCommandWaitsForRenamedFilesAfterAPowerLoss() {
         happens(417.730, new Happening.PowerLost(3, 18));
         happens(467.730, new Happening.Started(3));
         acts(700.000, 1, new UserStep.MakeDirectories(at("a/a")), 21);
@@ -1130,7 +1130,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void syncWaitsForAnEditInAMovedDirectory() {
+    void syncCommandWaitsForAnEditInAMovedDirectory() {
         acts(846.144, 1, new UserStep.MakeDirectories(at("a")), 0);
         acts(846.144, 1, new UserStep.Open(1, at("a/a"), UserStep.Opening.TRUNCATE), 0);
         acts(846.722, 1, new UserStep.Rename(at("a"), at("t"), RenameMode.NO_REPLACE), 12);
@@ -1196,7 +1196,7 @@ final class FoundBySimulationTest {
     }
 
     @Test
-    void readOnlyNodeStopsApplyingRevertedIgnoreRules() {
+    void readOnlyNodeDoesNotKeepUsingLocallyEditedIgnoreRules() {
         acts(408.704, 3, new UserStep.SaveRules("b/\n"), 38);
         acts(1158.308, 3, new UserStep.MakeDirectories(at("b")), 0);
         assertHolds(new Setting(7009628, 3, 1000000, false, Long.MAX_VALUE, 2000000, true, true, false, true, true));
@@ -1205,7 +1205,7 @@ final class FoundBySimulationTest {
     /// The power loss removes the file's record from the folder index, and another node has renamed the file in
     /// the meantime.
     @Test
-    void remoteRenameDoesNotTurnFileDamageIntoAnEdit() {
+    void powerLossDamageIsNotReplicatedAfterARemoteRename() {
         acts(700.000, 3, new UserStep.Open(1, at("c"), UserStep.Opening.TRUNCATE), 10);
         acts(700.000, 3, new UserStep.Write(1, 1, 1), 0);
         acts(700.000, 3, new UserStep.Close(1), 0);
@@ -1224,7 +1224,7 @@ final class FoundBySimulationTest {
     /// Node 3 has received a version, but cannot write the version to its folder. Meanwhile, programs overwrite
     /// that version on the other two nodes.
     @Test
-    void downloadedVersionIsKeptWhileTheLocalFileIsOpen() {
+    void downloadedFileVersionIsKeptWhileTheLocalFileIsOpen() {
         acts(8482.455, 2, new UserStep.MakeDirectories(at("a/a")), 0);
         happens(8482.455, new Happening.Syncs(3));
         happens(9538.512, new Happening.Syncs(2));
@@ -1264,7 +1264,7 @@ final class FoundBySimulationTest {
     /// A node has durably recorded the name of a new file. Another node then renames the file. The first node
     /// applies the rename, but a power loss rolls the rename back on its disk.
     @Test
-    void rolledBackRenameIsNotMistakenForAUserRename() {
+    void nodesConvergeAfterAPowerLossUndoesAReplicatedRename() {
         acts(721.003, 2, new UserStep.MakeDirectories(at(".#b")), 21);
         acts(721.003, 2, new UserStep.Open(2, at(".#b/.~lock.a#"), UserStep.Opening.TRUNCATE), 16);
         acts(2099.506, 4, new UserStep.Open(9000001, at(".a.swp"), UserStep.Opening.TRUNCATE), 4);
@@ -1278,7 +1278,7 @@ final class FoundBySimulationTest {
     /// Node 1 deletes a directory that node 3 has moved. The file in that directory remains on node 3, and is
     /// committed again.
     @Test
-    void clusterWideSyncWaitsForAFileThatSurvivedDeletion() {
+    void syncCommandWaitsForAFileThatSurvivedAConcurrentDirectoryDeletion() {
         acts(3218.676, 1, new UserStep.MakeDirectories(at("b")), 0);
         acts(3219.115, 1, new UserStep.Open(2, at("b/a"), UserStep.Opening.TRUNCATE), 29);
         acts(4958.480, 3, new UserStep.MakeDirectories(at("a")), 24);
@@ -1305,7 +1305,7 @@ final class FoundBySimulationTest {
     /// Node 2 cannot detect open files, because it has no file leases. The node hard-links an old version into
     /// its history, and a program then overwrites that version through a file that is still open.
     @Test
-    void oldVersionIsFetchedFromAPeerIfItsLocalCopyWasOverwritten() {
+    void oldFileVersionIsDownloadedIfItsLocalCopyWasOverwritten() {
         acts(700.263, 3, new UserStep.MakeDirectories(at("a/a")), 10);
         acts(700.263, 3, new UserStep.MakeSymlink(at("a/a/a"), "b/a/2"), 14);
         acts(1347.117, 4, new UserStep.Rename(at("a/a"), at("a/a.1"), RenameMode.REPLACE), 0);
@@ -1337,7 +1337,7 @@ final class FoundBySimulationTest {
     /// A program on a read-only node renames a directory while a file in that directory is still open for
     /// writing.
     @Test
-    void erasureWorksAfterARenameOnAReadOnlyNode() {
+    void eraseCommandWorksAfterARenameOnAReadOnlyNode() {
         acts(1558.756, 1, new UserStep.MakeDirectories(at("c/a")), 18);
         acts(2364.329, 1, new UserStep.MakeDirectories(at("d")), 0);
         acts(7824.986, 2, new UserStep.Open(9000005, at("x.pyc"), UserStep.Opening.APPEND), 0);

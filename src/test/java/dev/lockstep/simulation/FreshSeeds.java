@@ -24,7 +24,7 @@ final class FreshSeeds {
             Pattern.compile("seed \\d+: (node \\d proposes damage as an edit: [^;]*sizeBytes=0\\](; | \\(\\d\\)$))+");
 
     @Test
-    void guaranteesHoldForNewRandomSeeds() throws IOException, InterruptedException {
+    void simulationFindsNoUnknownViolationsWithNewRandomSeeds() throws IOException, InterruptedException {
         Soak.silence();
         long first = new SecureRandom().nextLong(1L << 48);
         long endNanos = System.nanoTime()

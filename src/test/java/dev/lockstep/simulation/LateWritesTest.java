@@ -53,7 +53,7 @@ final class LateWritesTest {
 
     @ParameterizedTest
     @CsvSource({"100000, false", "100000, true", "1100000, false", "1100000, true"})
-    void editWithUnchangedSizeAndMtimeIsKept(int bytes, boolean isKilled) {
+    void concurrentEditSurvivesEvenIfFileSizeAndMtimeAreUnchanged(int bytes, boolean isKilled) {
         int copies = 0;
         for (int offset = -1; offset <= 4; offset++) {
             lines.clear();
@@ -89,7 +89,7 @@ final class LateWritesTest {
     }
 
     @Test
-    void bothVersionsSurviveIfTheNodeCrashesWhileReplacingAnOpenFile() {
+    void bothFileVersionsSurviveACrashDuringReplacementOfAnOpenFile() {
         for (int offset = -1; offset <= 16; offset++) {
             lines.clear();
             save(700, 80);
@@ -110,7 +110,7 @@ final class LateWritesTest {
 
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-    void lateWriteIsKeptEvenWithoutFileLeases(boolean isDeleted, boolean isKilled) {
+    void writesToAReplacedFileAreKeptEvenWithoutFileLeases(boolean isDeleted, boolean isKilled) {
         save(700, 80);
         acts(2_000, 2, new UserStep.Open(1, FILE, UserStep.Opening.APPEND), 0);
         if (isDeleted) {

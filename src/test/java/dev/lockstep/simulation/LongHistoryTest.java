@@ -23,7 +23,7 @@ final class LongHistoryTest {
     /// 20 seconds for the result. The background task must finish counting in one round, because each round also
     /// spends half a second on copying files.
     @Test
-    void memberRemovalCheckCountsAllReplicasInOnePass(@TempDir Path snapshots) {
+    void fileReplicasAreCountedInOnePassBeforeAMemberIsRemoved(@TempDir Path snapshots) {
         acts(1, new UserStep.MakeDirectories(RelativePath.of("d")));
         for (int i = 1; i <= FILES; i++) {
             acts(1, new UserStep.Open(i, RelativePath.of("d/f" + i), UserStep.Opening.TRUNCATE));

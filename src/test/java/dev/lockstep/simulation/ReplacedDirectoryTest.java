@@ -34,7 +34,7 @@ class ReplacedDirectoryTest {
     }
 
     @Test
-    void oldDirectoryIsNotRecreatedAfterBeingReplacedAndDeleted() {
+    void directoryStaysDeletedAfterBeingRenamedToMakeWayForAnother() {
         for (int seed = 0; seed < Effort.of(25, 150, 1500); seed++) {
             random = new Random(seed);
             lines.clear();

@@ -31,7 +31,7 @@ class TakenOutDirectoryTest {
     }
 
     @Test
-    void directoryKeepsItsFilesWhenMovedOutAndBack() {
+    void directoryKeepsItsFilesAfterBrieflyLeavingTheReplicatedFolder() {
         for (int seed = 0; seed < RUNS; seed++) {
             takeOutAndPutBack(seed);
             assertThat(paths(seed)).as("seed " + seed).hasSize(FILES + 2);
@@ -39,7 +39,7 @@ class TakenOutDirectoryTest {
     }
 
     @Test
-    void directoryStaysDeletedAfterBeingMovedOutAndBack() {
+    void movingADirectoryOutAndBackDoesNotPreventItsDeletion() {
         for (int seed = 0; seed < RUNS; seed++) {
             double backMillis = takeOutAndPutBack(seed);
             double deletedMillis = backMillis + new Random(seed).nextDouble() * MILLIS_MAX;

@@ -13,7 +13,7 @@ final class LimitsTest {
 
     @ParameterizedTest
     @MethodSource("table")
-    void innerSizeLimitsFitWithinOuterLimits(Limits.Pair pair) {
+    void eachPayloadSizeLimitFitsWithinTheLimitOfItsContainer(Limits.Pair pair) {
         assertThat(pair.innerBytes() + pair.spareBytes())
                 .as("%s fits into %s", pair.inner(), pair.outer())
                 .isLessThanOrEqualTo(pair.outerBytes());

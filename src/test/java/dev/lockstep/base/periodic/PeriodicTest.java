@@ -62,7 +62,7 @@ final class PeriodicTest {
     }
 
     @Test
-    void exceptionCausedByClosingTheLoopIsNotReported() throws Exception {
+    void taskExceptionIsNotReportedIfCausedByShutdown() throws Exception {
         Periodic.Task waits = () -> {
             running.complete(Thread.currentThread());
             try {

@@ -54,7 +54,7 @@ class AdmissionsTest {
     }
 
     @Test
-    void fullInvitationListDropsTheFirstToExpire() {
+    void invitationWithTheEarliestExpiryIsDroppedWhenTheListIsFull() {
         for (int number = 0; number <= Admissions.INVITATIONS_MAX; number++) {
             apply(new Command.Invite(secret(number), 1000 + number));
         }

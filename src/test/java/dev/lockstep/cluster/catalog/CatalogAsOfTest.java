@@ -95,7 +95,7 @@ final class CatalogAsOfTest {
     }
 
     @Test
-    void viewCanExcludeTheRecentChangesOfOneNode() {
+    void catalogViewCanExcludeTheRecentChangesOfOneNode() {
         Scene scene = new Scene();
         scene.file("kept", "by node 1");
         scene.file("edited", "before");

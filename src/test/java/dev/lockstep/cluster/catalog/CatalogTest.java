@@ -58,7 +58,7 @@ final class CatalogTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void catalogsThatApplyTheSameCommitsAreEqual(long seed) throws IOException {
+    void catalogsAreEqualAfterApplyingTheSameRaftLogEntries(long seed) throws IOException {
         Random random = new Random(seed);
         RandomProposals proposals = new RandomProposals(random);
         Set<String> seen = new HashSet<>();
@@ -221,7 +221,7 @@ final class CatalogTest {
     }
 
     @Test
-    void invalidCommandsDoNotCorruptTheCatalog() {
+    void invalidRaftCommandsDoNotCorruptTheFileCatalog() {
         Random random = new Random(11);
         Scene scene = new Scene();
         RandomProposals proposals = new RandomProposals(random);
@@ -255,7 +255,7 @@ final class CatalogTest {
     }
 
     @Test
-    void replayedCommitReturnsTheSameFileData() {
+    void applyingARaftLogEntryTwiceLeavesTheCatalogUnchanged() {
         Scene scene = new Scene();
         Bytes content = Bytes.utf8("one");
         var proposal = new Proposal(new OperationId(NODE1, 1, 1), List.of(scene.create("a", "one")), List.of(content));
@@ -273,7 +273,7 @@ final class CatalogTest {
     }
 
     @Test
-    void outdatedCatalogCatchesUpByReplayingTheLog() throws IOException {
+    void outdatedFileCatalogCatchesUpByReplayingTheRaftLog() throws IOException {
         Random random = new Random(5);
         RandomProposals proposals = new RandomProposals(random);
         Catalog whole = new Catalog(new MemoryStore());
@@ -346,7 +346,7 @@ final class CatalogTest {
     }
 
     @Test
-    void catalogRemembersTheLostStateDirectoriesOfANode() {
+    void catalogRecordsTheIdsOfANodesLostStateDirectories() {
         Catalog catalog = new Catalog(new MemoryStore());
         NodeId node = new NodeId("node3");
         StoreId first = new StoreId("0123456789abcdef");
@@ -365,7 +365,7 @@ final class CatalogTest {
     }
 
     @Test
-    void pinnedCatalogViewIsUnaffectedByLaterCommits() throws IOException {
+    void catalogSnapshotIsUnaffectedByLaterCommits() throws IOException {
         try (Catalog catalog = new Catalog(RocksStore.open(directory.resolve("rocks")))) {
             Scene scene = new Scene(catalog);
             scene.file("a", "one");

@@ -57,7 +57,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void creationIsRefusedIfTheParentIsAFile() {
+    void conditionalFileCreationIsRefusedIfTheParentIsNotADirectory() {
         Change create = when(List.of(nothingAt("x/f")), scene.create("x/f", "one"));
         scene.file("x", "leaf");
 
@@ -65,7 +65,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void aStaleEditIsRefused() {
+    void conditionalEditIsRefusedIfTheFileHasChanged() {
         Entry seen = scene.file("a", "one");
         Change edit = when(List.of(asSeen("a")), scene.edit(seen, "two"));
         scene.propose(NODE1, scene.edit(seen, "three"));
@@ -75,7 +75,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void editOfAMovedFileIsRefused() {
+    void conditionalEditIsRefusedIfTheFileWasMoved() {
         Entry seen = scene.file("a", "one");
         Change edit = when(List.of(asSeen("a")), scene.edit(seen, "two"));
         scene.propose(NODE1, scene.move(seen, "b"));
@@ -99,7 +99,7 @@ final class ConditionalRulesTest {
     }
 
     @Test
-    void wholeConditionalChangeIsRolledBackIfOnePartIsRefused() {
+    void conditionalChangeIsRolledBackCompletelyIfOnePartIsRefused() {
         Entry file = scene.file("f", "one");
         scene.file("d/inner", "two");
         Entry directory = scene.at("d");

@@ -68,7 +68,7 @@ final class ConflictNameTest {
     }
 
     @Test
-    void invalidUtf8BytesInANameArePreserved() {
+    void conflictCopyNamePreservesInvalidUtf8Bytes() {
         byte[] wanted = new byte[255];
         Arrays.fill(wanted, (byte) 0xbf);
 

@@ -65,7 +65,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void historyLimitIsFixedUntilFolderSizeIsTracked() {
+    void versionHistoryHasAFixedLimitUntilFolderSizeTrackingStarts() {
         long moment = fillFolder();
         deleteFolder();
         assertThat(edited.catalog.<Long>read(Catalog.View::historyRecords)).isEqualTo(LIMITS.totalMax());
@@ -75,7 +75,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void frequentSavesDoNotEvictTheHistoryOfADeletedFolder() {
+    void frequentSavesDoNotEvictTheVersionHistoryOfDeletedFiles() {
         long moment = fillFolder();
         edited.beginPeriod();
         deleteFolder();
@@ -86,7 +86,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void frequentAtomicSavesDoNotEvictOtherHistory() {
+    void frequentSavesDoNotEvictOldVersionsOfOtherFiles() {
         edited.beginPeriod();
         long moment = fillFolder();
         IntStream.range(0, FILES).forEach(i -> edited.write("d/f" + i, "encrypted", 2));
@@ -100,7 +100,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void historyLimitShrinksOnlyAfterThePeakSizeExpires() {
+    void versionHistoryLimitDropsOnlyLongAfterTheFolderShrinks() {
         edited.beginPeriod();
         long moment = fillFolder();
         deleteFolder();
@@ -117,7 +117,7 @@ final class HistoryBoundsTest {
     }
 
     @Test
-    void duplicateBeginPeriodCommandIsIgnored() {
+    void duplicateCommandToStartASizeTrackingPeriodIsIgnored() {
         edited.beginPeriod();
         edited.apply(new HistoryCommand.BeginPeriod(1, 5, new FolderSize(9, 9)));
         assertThat(edited.catalog.<FolderSize>read(Catalog.View::largestSize)).isEqualTo(FolderSize.EMPTY);
@@ -126,7 +126,7 @@ final class HistoryBoundsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void installingSnapshotsDoesNotAffectHistoryRetention(long seed, @TempDir Path directory) throws IOException {
+    void installingRaftSnapshotsDoesNotChangeWhichFileVersionsAreKept(long seed, @TempDir Path directory) throws IOException {
         RandomProposals proposals = new RandomProposals(new Random(seed));
         MemoryStore store = new MemoryStore();
         Catalog other = new Catalog(store, LIMITS);

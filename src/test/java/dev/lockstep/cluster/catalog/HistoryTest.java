@@ -116,7 +116,7 @@ final class HistoryTest {
     }
 
     @Test
-    void historyFollowsAMovedFile() {
+    void movedFileKeepsItsVersionHistory() {
         Entry file = scene.file("a", "one");
         scene.outcome(NODE1, scene.move(file, "d/b"));
 
@@ -127,7 +127,7 @@ final class HistoryTest {
     }
 
     @Test
-    void moveThatWouldCreateACycleIsNotRecorded() {
+    void versionHistoryOmitsAMoveOfADirectoryIntoItself() {
         Entry outer = scene.directory("a");
         scene.file("a/b/c", "one");
         scene.outcome(NODE1, scene.move(outer, "a/b/d"));
@@ -136,7 +136,7 @@ final class HistoryTest {
     }
 
     @Test
-    void conflictCopyIsLabeledInTheHistory() {
+    void conflictCopyIsLabeledInTheVersionHistory() {
         Entry file = scene.file("a", "one");
         edit(scene, "a", "two");
         scene.outcome(NODE1, scene.edit(file, "three"));
@@ -169,7 +169,7 @@ final class HistoryTest {
     }
 
     @Test
-    void proposalTimeIsStoredInTheHistoryButNotInTheCatalogEntry() {
+    void proposalTimestampAffectsTheVersionHistoryButNotTheFileMetadata() {
         Change create = scene.create("a", "one");
         Scene other = new Scene();
         scene.propose(new Proposal(new OperationId(NODE1, 1, 1), List.of(create), List.of(), 1_234_567, ""));
@@ -183,7 +183,7 @@ final class HistoryTest {
     // --- limits ---
 
     @Test
-    void oldestVersionsOfAFileAreEvictedIfTheFileHasTooManyVersions() {
+    void oldestFileVersionsAreEvictedWhenThePerFileLimitIsExceeded() {
         Scene bounded = bounded(new HistoryLimits(3, 100, 1_000));
         bounded.file("a", "0");
         for (int i = 1; i <= 20; i++) {
@@ -196,7 +196,7 @@ final class HistoryTest {
     }
 
     @Test
-    void historyKeepsOnlyTheLatestDeletionsOfAPath() {
+    void versionHistoryKeepsOnlyTheLatestDeletionsOfAPath() {
         Scene bounded = bounded(new HistoryLimits(100, 2, 1_000));
         Entry old = bounded.file("elsewhere", "old");
         for (int i = 0; i < 5; i++) {
@@ -233,7 +233,7 @@ final class HistoryTest {
     }
 
     @Test
-    void historyLimitStillAppliesAfterInstallingAnOlderSnapshot() throws IOException {
+    void fileVersionLimitStillAppliesAfterInstallingAnOlderSnapshot() throws IOException {
         Scene bounded = bounded(new HistoryLimits(100, 100, 2));
         bounded.file("a", "one");
         bounded.outcome(NODE1, bounded.edit(bounded.at("a"), "two"));
@@ -254,7 +254,7 @@ final class HistoryTest {
     }
 
     @Test
-    void catalogRemembersAnIgnoredFileUntilItsHistoryIsEvicted() {
+    void newlyIgnoredFileIsRememberedUntilItsVersionHistoryIsEvicted() {
         Scene bounded = bounded(new HistoryLimits(100, 1, 100));
         bounded.file(".lockstepignore", "a");
         Entry first = bounded.file("a", "one");
@@ -290,7 +290,7 @@ final class HistoryTest {
     }
 
     @Test
-    void revisionsOfDeletedAndCurrentFilesAreFoundByPath() {
+    void versionLookupByPathFindsBothDeletedAndExistingFiles() {
         scene.file("a", "one");
         scene.outcome(NODE1, scene.delete(scene.at("a")));
         scene.file("a", "two");
@@ -309,7 +309,7 @@ final class HistoryTest {
     }
 
     @Test
-    void oldVersionsAreListedInTheOrderInWhichTheyWereSuperseded() {
+    void oldFileVersionsAreSortedByWhenTheyWereReplaced() {
         scene.file("a", "one");
         scene.file("b", "one");
         edit(scene, "b", "two");
@@ -325,7 +325,7 @@ final class HistoryTest {
     }
 
     @Test
-    void snapshotIncludesTheHistory() throws IOException {
+    void snapshotIncludesTheVersionHistory() throws IOException {
         scene.file("a", "one");
         edit(scene, "a", "two");
         scene.file("d/gone", "three");
@@ -345,7 +345,7 @@ final class HistoryTest {
     }
 
     @Test
-    void deletedFileWithAnOverlongPathHasNoHistory() {
+    void versionHistoryOmitsDeletedFilesWithOverlongPaths() {
         String deep = String.join("/", java.util.Collections.nCopies(20, "x".repeat(250)));
         scene.file(deep, "one");
         scene.outcome(NODE1, scene.delete(scene.at(deep)));
@@ -355,7 +355,7 @@ final class HistoryTest {
     }
 
     @Test
-    void overlayMergesUncommittedWritesWithStoredRecords() {
+    void databaseReadsCombineUncommittedWritesWithStoredRecords() {
         MemoryStore store = new MemoryStore();
         store.commit(new OrderedStore.Batch()
                 .put(Bytes.utf8("b"), Bytes.utf8("1"))

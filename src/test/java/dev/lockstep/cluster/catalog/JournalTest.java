@@ -146,7 +146,7 @@ final class JournalTest {
     }
 
     @Test
-    void journalStartsAfterTheLastUnrecordedCommit() throws IOException {
+    void journalStartsAfterTheLastCommitOfAReleaseWithoutJournaling() throws IOException {
         MemoryStore store = new MemoryStore();
         Scene scene = new Scene(new Catalog(store));
         scene.file("a", "one");
@@ -167,7 +167,7 @@ final class JournalTest {
     }
 
     @Test
-    void overlongPathLeavesAGapInTheJournal() {
+    void changeJournalOmitsACommitWithAnOverlongPath() {
         Scene scene = new Scene();
         scene.file("a", "one");
         scene.file(String.join("/", Collections.nCopies(17, "x".repeat(250))), "two");

@@ -52,7 +52,7 @@ final class MarksTest {
     }
 
     @Test
-    void catalogTracksWhichRevisionsWereOnlyAppends() {
+    void catalogRecordsWhichFileVersionsWereExtendedOnlyByAppends() {
         Revision first = scene.file("d/f", "a").revision();
         Revision saved = edit("ab").revision();
         Revision grown = edit("abc", Change.Mark.GROWN).revision();
@@ -62,7 +62,7 @@ final class MarksTest {
     }
 
     @Test
-    void restorePrefersCompleteVersionsToUnfinishedVersions() {
+    void restorePrefersCompleteFileVersionsToPartlyWrittenVersions() {
         scene.propose(Scene.NODE1, marked(scene.create("d/f", "mon"), Change.Mark.UNFINISHED));
         Entry monday = edit("monday", Change.Mark.UNFINISHED);
         assertThat(restored()).isEqualTo(Scene.content("mon"));
@@ -77,7 +77,7 @@ final class MarksTest {
     }
 
     @Test
-    void finishingAnOldVersionLeavesTheNewerVersionUnfinished() {
+    void markingAnOldFileVersionCompleteDoesNotAffectTheNewerVersion() {
         scene.file("d/f", "one");
         Entry first = edit("t", Change.Mark.UNFINISHED);
         edit("th", Change.Mark.UNFINISHED);
@@ -86,7 +86,7 @@ final class MarksTest {
     }
 
     @Test
-    void partlyWrittenVersionsDoNotEvictTheCompleteVersionFromTheHistory() {
+    void versionHistoryKeepsTheCompleteFileVersionDespiteManyPartialVersions() {
         scene.file("d/f", "last night");
         for (int part = 0; part < 20; part++) {
             edit("part " + part, Change.Mark.UNFINISHED);
@@ -97,7 +97,7 @@ final class MarksTest {
     }
 
     @Test
-    void discardedVersionsAreKeptOnlyInTheHistory() {
+    void discardedEditsAreKeptOnlyInTheVersionHistory() {
         Entry old = scene.file("d/f", "one");
         long moment = scene.catalog.appliedIndex();
         Entry winner = edit("two");
@@ -125,7 +125,7 @@ final class MarksTest {
     }
 
     @Test
-    void deletedFileStaysRestorableAfterManyRevertedChanges() {
+    void deletedFileStaysRestorableAfterManyWritesToItsPathAreReverted() {
         scene.propose(Scene.NODE1, scene.delete(scene.file("d/f", "contract")));
         for (int i = 0; i < 10; i++) {
             scene.propose(

@@ -30,7 +30,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void renamedFileKeepsItsEntryIdAndContentRevision() {
+    void renamedFileKeepsItsIdAndContentRevision() {
         Entry seen = scene.file("a", "one");
 
         Applied applied = scene.propose(NODE2, scene.move(seen, "b"));
@@ -57,7 +57,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void moveCreatesMissingDirectories() {
+    void movingAFileCreatesMissingParentDirectories() {
         Entry seen = scene.file("a", "one");
 
         scene.propose(NODE1, scene.move(seen, "x/y/a"));
@@ -66,7 +66,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void twoEntriesSwapTheirNames() {
+    void twoFilesCanSwapNames() {
         Entry a = scene.file("a", "one");
         Entry b = scene.file("b", "two");
 
@@ -160,7 +160,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void movingAFileOntoAnIdenticalFileKeepsBothFiles() {
+    void moveCreatesAConflictCopyEvenIfTheTargetFileIsIdentical() {
         scene.file("b", "same");
         Entry moved = scene.file("a", "same");
 
@@ -204,7 +204,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void movingAnEntryToTheSamePathChangesNothing() {
+    void movingAFileToItsCurrentPathChangesNothing() {
         Entry seen = scene.file("a", "one");
 
         Applied applied = scene.propose(NODE1, scene.move(seen, "a"));
@@ -215,7 +215,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void batchMoveSkipsADeletedFile() {
+    void multiFileMoveSkipsAFileThatAnotherNodeDeleted() {
         Entry gone = scene.file("gone", "one");
         Entry here = scene.file("here", "two");
         scene.propose(NODE1, scene.delete(gone));
@@ -264,7 +264,7 @@ final class MoveRulesTest {
     }
 
     @Test
-    void proposalCanReuseTheOldNameOfAMovedFile() {
+    void oneProposalCanRenameAFileAndReuseItsName() {
         Entry seen = scene.file("a", "one");
 
         scene.propose(NODE1, scene.move(seen, "a.old"), scene.create("a", "two"));

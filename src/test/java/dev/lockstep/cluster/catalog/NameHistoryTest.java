@@ -83,7 +83,7 @@ final class NameHistoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Word", "Blender", "vim", "Photoshop"})
-    void allVersionsAreFoundAfterFileAndDirectoryAreRenamed(String program) {
+    void fileKeepsItsVersionHistoryWhenItOrItsDirectoryIsRenamed(String program) {
         scene.directory("team");
         save(program, "team/other", "another document", "with the same temporary names");
         save(program, "team/draft", "1", "2", "3");
@@ -101,7 +101,7 @@ final class NameHistoryTest {
     }
 
     @Test
-    void previousVersionLookupSkipsTheEditorsTemporaryFile() {
+    void previousFileVersionIsNeverAnEditorsTemporaryFile() {
         scene.file("report", "1");
         scene.propose(Scene.NODE1, scene.edit(scene.file("temporary", "half of 2"), "2"));
         move("report", "backup");
@@ -111,7 +111,7 @@ final class NameHistoryTest {
     }
 
     @Test
-    void pathHistoryOmitsEditsMadeAtAnotherPath() {
+    void versionHistoryOfAPathOmitsEditsAfterTheFileMovedAway() {
         scene.directory("shop");
         scene.file("shop/main.php", "1");
         scene.directory("new");

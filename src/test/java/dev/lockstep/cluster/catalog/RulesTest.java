@@ -25,7 +25,7 @@ final class RulesTest {
     private final Scene scene = new Scene();
 
     @Test
-    void newEntryUsesTheLogIndexAsItsRevision() {
+    void newFileUsesTheRaftLogIndexAsItsRevision() {
         Applied applied = scene.propose(NODE1, scene.create("a.txt", "one"));
 
         Entry made = scene.at("a.txt");
@@ -44,7 +44,7 @@ final class RulesTest {
     }
 
     @Test
-    void creationAddsMissingParentDirectories() {
+    void creatingAFileAlsoCreatesMissingParentDirectories() {
         Applied applied = scene.propose(NODE1, scene.create("a/b/c", "one"));
 
         assertThat(scene.tree()).containsExactly("a/", "a/b/", "a/b/c");
@@ -79,7 +79,7 @@ final class RulesTest {
     }
 
     @Test
-    void creationInADeletedDirectoryRecreatesTheDirectory() {
+    void creatingAFileRecreatesItsDeletedParentDirectory() {
         Entry gone = scene.directory("d");
         Change create = scene.create("d/f", "one");
         scene.propose(NODE2, scene.delete(gone));
@@ -91,7 +91,7 @@ final class RulesTest {
     }
 
     @Test
-    void fileGetsAConflictNameIfAnotherNodeUsesItsPathAsADirectory() {
+    void fileBecomesAConflictCopyIfItsPathBecomesAParentDirectory() {
         Change create = scene.create("x/f", "one");
         Entry leaf = scene.file("x", "leaf");
 
@@ -106,7 +106,7 @@ final class RulesTest {
     }
 
     @Test
-    void editOfTheCurrentRevisionIsAccepted() {
+    void editIsAcceptedIfBasedOnTheCurrentFileVersion() {
         Entry seen = scene.file("a", "one");
 
         Applied applied = scene.propose(NODE2, scene.edit(seen, "two"));
@@ -135,7 +135,7 @@ final class RulesTest {
     }
 
     @Test
-    void staleEditUpdatesOnlyAttributesIfTheContentMatches() {
+    void staleEditChangesOnlyFileAttributesIfTheContentIsAlreadyCurrent() {
         Entry seen = scene.file("a", "one");
         scene.propose(NODE1, scene.edit(seen, "two"));
         Revision current = scene.at("a").revision();
@@ -166,7 +166,7 @@ final class RulesTest {
     }
 
     @Test
-    void conflictCopyFollowsTheFileToItsNewDirectory() {
+    void conflictCopyIsCreatedNextToTheMovedFile() {
         Entry seen = scene.file("a", "one");
         Change late = scene.edit(seen, "late");
         scene.propose(NODE1, scene.edit(seen, "two"), scene.createDirectory("d"));
@@ -211,7 +211,7 @@ final class RulesTest {
     }
 
     @Test
-    void deletionInsideAMovedDirectoryIsAccepted() {
+    void fileDeletionIsAcceptedAfterTheParentDirectoryWasMoved() {
         Entry seen = scene.file("d/a", "one");
         Change delete = scene.delete(seen);
         scene.propose(NODE1, scene.move(scene.at("d"), "e"));
@@ -231,7 +231,7 @@ final class RulesTest {
     }
 
     @Test
-    void untrackingAFileIsRejectedIfTheIgnoreRulesChanged() {
+    void requestToUntrackAFileIsRejectedIfTheIgnoreRulesChanged() {
         Entry rules = scene.file(".lockstepignore", "a");
         Entry seen = scene.file("a", "one");
 
@@ -244,7 +244,7 @@ final class RulesTest {
     }
 
     @Test
-    void outdatedIgnoreRuleCannotRemoveAFileFromTheCatalog() {
+    void outdatedIgnoreRuleCannotExcludeAFileFromReplication() {
         Entry seen = scene.file("a", "one");
         Entry rules = scene.file(".lockstepignore", "a");
         scene.outcome(NODE1, scene.move(rules, "rules"));
@@ -255,7 +255,7 @@ final class RulesTest {
     }
 
     @Test
-    void ignoredFileStaysInTheCatalogIfEditedConcurrently() {
+    void untrackingAnIgnoredFileIsRejectedIfAnotherNodeEditedItFirst() {
         scene.file(".lockstepignore", "a");
         Entry seen = scene.file("a", "one");
         scene.outcome(NODE2, scene.edit(seen, "two"));
@@ -264,7 +264,7 @@ final class RulesTest {
     }
 
     @Test
-    void deletionResultIdentifiesTheDeletedContent() {
+    void deletionResultContainsTheContentHashOfTheDeletedFile() {
         Entry seen = scene.file("a", "one");
 
         Applied applied = scene.propose(NODE2, scene.delete(seen));
@@ -277,7 +277,7 @@ final class RulesTest {
     }
 
     @Test
-    void secondDeletionIsAcceptedAndChangesNothing() {
+    void deletingAnAlreadyDeletedFileSucceedsAndChangesNothing() {
         Entry seen = scene.file("a", "one");
         Change delete = scene.delete(seen);
         scene.propose(NODE1, delete);
@@ -289,7 +289,7 @@ final class RulesTest {
     }
 
     @Test
-    void directoryWithEntriesIsNotDeleted() {
+    void nonEmptyDirectoryIsNotDeleted() {
         Entry child = scene.file("d/a", "one");
         Entry directory = scene.at("d");
 
@@ -321,7 +321,7 @@ final class RulesTest {
     }
 
     @Test
-    void creatingAnIdenticalFileTwiceYieldsOneEntry() {
+    void creatingTheSameFileOnTwoNodesYieldsOneFile() {
         Entry first = scene.file("a", "one");
 
         Outcome outcome = scene.outcome(NODE2, scene.create("a", "one"));
@@ -369,7 +369,7 @@ final class RulesTest {
     }
 
     @Test
-    void newFileBecomesAConflictCopyIfADirectoryExists() {
+    void newFileBecomesAConflictCopyIfADirectoryHasItsName() {
         scene.directory("d");
 
         scene.propose(NODE2, scene.create("d", "file"));
@@ -378,7 +378,7 @@ final class RulesTest {
     }
 
     @Test
-    void fileGetsAConflictNameIfANewDirectoryHasTheSameName() {
+    void fileBecomesAConflictCopyIfANewDirectoryTakesItsName() {
         Entry file = scene.file("d", "file");
 
         Applied applied = scene.propose(NODE2, scene.createDirectory("d"));
@@ -391,7 +391,7 @@ final class RulesTest {
     }
 
     @Test
-    void fileReplacedByADirectoryGetsAConflictName() {
+    void fileBecomesAConflictCopyWhenADirectoryReplacesIt() {
         Entry file = scene.file("d", "file");
         Change.Put put = new Change.Put(
                 scene.entryPath("d"),
@@ -406,7 +406,7 @@ final class RulesTest {
     }
 
     @Test
-    void fileThatBecomesASymlinkKeepsTheSameEntryId() {
+    void fileKeepsItsIdWhenItBecomesASymlink() {
         Entry file = scene.file("a", "one");
         Change.Put put = new Change.Put(
                 scene.entryPath("a"),
@@ -497,7 +497,7 @@ final class RulesTest {
     }
 
     @Test
-    void attributeChangeOfADeletedEntryIsRejected() {
+    void chmodOfADeletedFileIsRejected() {
         Entry seen = scene.file("a", "one");
         scene.propose(NODE1, scene.delete(seen));
 
@@ -505,7 +505,7 @@ final class RulesTest {
     }
 
     @Test
-    void fileCreatedAndDeletedInOneCommitIsReportedAsChanged() {
+    void commitReportsAChangeIfItCreatesAndDeletesTheSameFile() {
         EntryPath entryPath = scene.entryPath("a");
         EntryId first = new EntryId(1);
 

@@ -185,7 +185,7 @@ public abstract class ConsensusContractTest {
 
     /// The large commands must also survive a restart, in which all nodes read their logs again.
     @Test
-    void logAcceptsACommandOfTheMaximumSizeAndRefusesALargerCommand() throws IOException {
+    void raftLogAcceptsCommandsOnlyUpToTheMaximumSize() throws IOException {
         Member leader = leader();
         Member follower = followers().getFirst();
         List<String> taken = new ArrayList<>();
@@ -365,7 +365,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void unreadableCommandIsRefused() {
+    void raftLogRefusesAnEmptyCommand() {
         for (Member member : cluster.founders()) {
             assertThat(cluster.ended("the proposal", cluster.log(member).propose(Bytes.EMPTY)))
                     .isCompletedExceptionally();
@@ -375,7 +375,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void nodeRestoresLostStateFromALocalSnapshot() throws IOException {
+    void nodeRestoresItsLostStateMachineFromALocalSnapshot() throws IOException {
         proposeAll(one, commands("many", MORE_THAN_THE_LOG_KEEPS));
         awaitCompacted(two, one);
         cluster.stop(two);
@@ -386,7 +386,7 @@ public abstract class ConsensusContractTest {
     }
 
     @Test
-    void idleClusterKeepsWorkingAfterTheLogIsDiscarded() throws IOException {
+    void idleClusterKeepsWorkingAfterTheRaftLogIsCompacted() throws IOException {
         Member away = followers().getFirst();
         cluster.stop(away);
         Member here = leaderAmongRunning(away);

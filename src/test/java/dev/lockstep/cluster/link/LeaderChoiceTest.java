@@ -28,7 +28,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void serverIsRatedByItsLatencyToAMajority() {
+    void leaderCandidateIsRatedByItsLatencyToAMajority() {
         List<Duration> others = List.of(Duration.ofMillis(90), Duration.ofMillis(1), Duration.ofMillis(30));
 
         assertThat(LeaderChoice.reach(5, others)).contains(Duration.ofMillis(30));
@@ -49,7 +49,7 @@ final class LeaderChoiceTest {
     }
 
     @Test
-    void currentLeaderStaysWhileTheManuallyChosenLeaderIsOffline() {
+    void leaderDoesNotChangeWhileThePreferredLeaderIsOffline() {
         reaches.remove(BRANCH);
 
         assertThat(afterEnoughRounds(OFFICE1, Optional.of(BRANCH))).isEmpty();

@@ -45,7 +45,7 @@ final class NetworkLinksTest {
     }
 
     @Test
-    void slowPeerIsTemporarilyRankedLast() {
+    void slowPeerIsTemporarilyTheLastChoiceForDownloads() {
         links.to(A).markSlow();
         assertThat(links.bestSourceFirst(List.of(A, B))).containsExactly(B, A);
 
@@ -55,7 +55,7 @@ final class NetworkLinksTest {
     }
 
     @Test
-    void downloadSwitchesOnlyToAClearlyBetterSource() {
+    void downloadSwitchesToAnotherPeerOnlyIfThatPeerIsClearlyFaster() {
         far(A, 100_000);
         far(B, 150_000);
         assertThat(links.isBetterSource(B, A, true, true)).isFalse();

@@ -43,7 +43,7 @@ final class CatchUpTest {
     }
 
     @Test
-    void nodeIsNotCaughtUpWhileTheFolderLagsBehindTheLog() throws InterruptedException {
+    void nodeIsNotCaughtUpUntilRaftLogEntriesReachTheFolder() throws InterruptedException {
         log.appliedIndex = 7;
         log.committed = CompletableFuture.completedFuture(7L);
         handledIndex = 6;

@@ -50,7 +50,7 @@ final class DepartureTest {
     }
 
     @Test
-    void filesStoredOnlyOnTheLeavingMemberAreReported() {
+    void memberRemovalReportsFilesThatNoOtherServerStores() {
         Departure departure = ofC(new Holdings(10, 3, 3, List.of("film", "an old version of a")), A, B, C);
         assertThat(departure.isPreparing()).isTrue();
         assertThat(departure.losses())

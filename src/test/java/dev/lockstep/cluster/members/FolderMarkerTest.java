@@ -65,7 +65,7 @@ final class FolderMarkerTest {
     }
 
     @Test
-    void markerDetectsTheStateDirectoryOfAnotherNode() throws Exception {
+    void folderMarkerRevealsThatTheStateDirectoryBelongsToAnotherNode() throws Exception {
         marker.write(new DurableFiles(), folderPath, hidden);
         assertThat(FolderMarker.isOfAnotherNode(folderPath, hidden)).isFalse();
 
@@ -88,7 +88,7 @@ final class FolderMarkerTest {
 
     /// A crash while the marker file is converted may leave both the extended attribute and the file.
     @Test
-    void markerFileOfAnOlderReleaseIsConvertedToAnExtendedAttribute() throws Exception {
+    void legacyFolderMarkerFileIsConvertedToAnExtendedAttribute() throws Exception {
         String old = "# This folder is kept the same on several nodes by Lockstep. Do not remove this file.\n"
                 + "cluster " + marker.cluster() + "\nnode node1\nstore 00112233445566ff\n";
         for (String name : List.of(".lockstep", ".lockstep/marker")) {
@@ -108,7 +108,7 @@ final class FolderMarkerTest {
     }
 
     @Test
-    void lostMarkerIsRestoredUnlessTheFolderWasMovedOrReplaced() throws Exception {
+    void folderMarkerAttributeIsRestoredUnlessTheFolderWasMovedOrReplaced() throws Exception {
         marker.write(new DurableFiles(), folderPath, hidden);
         try (FolderRoot folder = NativeFolderRoot.open(folderPath);
                 FolderRoot state = NativeFolderRoot.open(hidden)) {
@@ -156,7 +156,7 @@ final class FolderMarkerTest {
     }
 
     @Test
-    void markerIsAFileIfTheFileSystemHasNoExtendedAttributes() throws Exception {
+    void folderIsMarkedWithAFileIfExtendedAttributesAreUnsupported() throws Exception {
         try (FolderRoot folder = withoutAttributes(folderPath);
                 FolderRoot state = withoutAttributes(hidden)) {
             MarkerKeeper beside = new MarkerKeeper(marker, folder, state, List.of());

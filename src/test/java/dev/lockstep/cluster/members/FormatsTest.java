@@ -50,7 +50,7 @@ final class FormatsTest {
     }
 
     @Test
-    void newFormatIsUsedOnlyAfterEveryMemberReportsSupport() {
+    void newLogFormatIsUsedOnlyAfterEveryMemberReportsSupport() {
         assertThat(formats.mayPropose(1)).isTrue();
         assertThat(formats.mayPropose(2)).isFalse();
         formats.reported(WEB2.store(), 2);
@@ -91,7 +91,7 @@ final class FormatsTest {
     }
 
     @Test
-    void largeProposalsRequireSupportFromEveryMember() {
+    void proposalSizeLimitRisesOnceEveryMemberSupportsLogFormat4() {
         formats.reported(WEB2.store(), 3);
         assertThat(formats.changesMax()).isEqualTo(64);
         assertThat(creations(64).at(1)).as("the format").isEqualTo((byte) 1);
@@ -113,7 +113,7 @@ final class FormatsTest {
     }
 
     @Test
-    void numericOwnersRequireAllMembersToBeUpgraded() {
+    void numericFileOwnerIdsRequireAllMembersToBeUpgraded() {
         assertThat(OwnerAgreement.obstacle(formats))
                 .contains("the version of web2 is not known; start or remove that node first");
         formats.reported(WEB2.store(), CommandCodec.MANY_CHANGES);
@@ -140,7 +140,7 @@ final class FormatsTest {
     }
 
     @Test
-    void formatStaysAllowedOnceItHasBeenUsed() {
+    void newLogFormatStaysAllowedOnceItHasBeenUsed() {
         apply(create());
         apply(edit("two", 0600));
         assertThat(formats.mayPropose(2)).isTrue();
@@ -149,7 +149,7 @@ final class FormatsTest {
     /// The catalog `older` simulates a member that supports only format 1. For every command, that member must
     /// reach the same result as the other members. It must never receive a command in a newer format.
     @Test
-    void membersWithDifferentVersionsReachTheSameCatalogState() {
+    void olderAndNewerReleasesReachTheSameCatalogState() {
         Catalog older = new Catalog(new MemoryStore());
         Random random = new Random(5);
         both(older, create());

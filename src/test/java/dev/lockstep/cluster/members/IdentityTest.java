@@ -25,7 +25,7 @@ final class IdentityTest {
     private Path directory;
 
     @Test
-    void identityIsUnchangedAfterBeingWrittenToDiskAndReadBack() throws IOException {
+    void nodeIdentitySurvivesARoundTripToDisk() throws IOException {
         for (Identity identity : List.of(identity(List.of(SELF), 0), identity(List.of(), 2))) {
             identity.write(new DurableFiles(), directory);
             assertThat(Identity.read(directory)).contains(identity);

@@ -46,7 +46,7 @@ class JoiningTest {
     }
 
     @Test
-    void singleNodeClusterCannotBeFoundedTwice() throws IOException, StartRefused {
+    void singleNodeClusterCannotBeCreatedTwice() throws IOException, StartRefused {
         try (Joining founding = new Joining(home(), HERE, HERE)) {
             founding.found();
         }
@@ -134,7 +134,7 @@ class JoiningTest {
     }
 
     @Test
-    void nodeDoesNotStartIfTheKeyIsMissing() throws IOException, StartRefused {
+    void nodeDoesNotStartIfItsPrivateKeyIsMissing() throws IOException, StartRefused {
         try (Joining founding = new Joining(home(), HERE, HERE)) {
             founding.found();
         }
@@ -145,7 +145,7 @@ class JoiningTest {
     }
 
     @Test
-    void printedInvitationTokenCanBeParsedAgain() {
+    void invitationTokenSurvivesARoundTripThroughText() {
         Invitation made = Invitation.by(new StoreId("a".repeat(32)));
         assertThat(Invitation.parse(made.toString())).isEqualTo(made);
         assertThatThrownBy(() -> Invitation.parse("3f9c"))

@@ -49,13 +49,13 @@ final class KeyRenewalTest {
     }
 
     @Test
-    void nodeKeepsItsOldIdentityUntilTheClusterRemovesIt() throws Exception {
+    void nodeKeepsItsOldKeyWhileKeyRotationIsUnfinished() throws Exception {
         assertThat(LocalStore.open(home, files).id()).isEqualTo(old);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {KeyFile.FILE, JoinTerms.FILE, Identity.FILE})
-    void keyRenewalCompletesAfterACrashAtAnyRename(String file) throws Exception {
+    void keyRenewalCompletesAfterACrashWhileReplacingStateFiles(String file) throws Exception {
         assertThat(KeyRenewal.recordRemoval(home.state())).isTrue();
         for (boolean isAfter : List.of(false, true)) {
             assertThatThrownBy(() -> LocalStore.open(home, killedAt(home.state().resolve(file), isAfter)))

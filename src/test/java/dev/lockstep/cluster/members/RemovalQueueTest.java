@@ -38,7 +38,7 @@ final class RemovalQueueTest {
     }
 
     @Test
-    void removalOfAVoterIsDelayedUntilThePreviousRemovalHasFinished() {
+    void votingMembersAreRemovedOneAtATime() {
         assertThat(obstacleOfB(leaving(A), THREE, true, Duration.ZERO)).contains("a is leaving");
         assertThat(obstacleOfB(leaving(A), WITHOUT_A, true, Duration.ZERO)).isEmpty();
         assertThat(obstacleOfB(leaving(A).at(VoterRemoval.Stage.GIVEN_UP), THREE, true, Duration.ZERO))
@@ -46,7 +46,7 @@ final class RemovalQueueTest {
     }
 
     @Test
-    void interruptedRemovalDoesNotBlockTheNextRemoval() {
+    void interruptedMemberRemovalDoesNotBlockTheNextRemovalForever() {
         assertThat(obstacleOfB(leaving(A), THREE, false, Duration.ZERO)).isEmpty();
         assertThat(obstacleOfB(leaving(A), THREE, true, RemovalQueue.STEP_MAX)).isEmpty();
         assertThat(obstacleOfB(leaving(B), THREE, true, Duration.ZERO)).isEmpty();
@@ -63,7 +63,7 @@ final class RemovalQueueTest {
     }
 
     @Test
-    void keyRenewalBlocksVoterRemovalOnlyUntilATimeout() {
+    void voterRemovalStopsWaitingForAKeyRenewalAfterATimeout() {
         assertThat(obstacleOfB(RENEWAL, WITHOUT_A, false, RemovalQueue.RETURN_MAX))
                 .isEmpty();
     }

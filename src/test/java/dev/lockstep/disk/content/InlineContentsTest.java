@@ -41,7 +41,7 @@ final class InlineContentsTest {
     }
 
     @Test
-    void oldestContentIsEvictedWhenTheMemoryLimitIsExceeded() {
+    void memoryCacheEvictsTheOldestFileDataWhenFull() {
         InlineContents contents = new InlineContents();
         Bytes large = Bytes.wrap(new byte[10 << 20]);
         contents.add(CONTENT.digest(), BYTES, 1);
@@ -58,7 +58,7 @@ final class InlineContentsTest {
     /// Evicting a file content that is not in the folder yet is expensive. The content would have to be saved to
     /// disk, and read back later.
     @Test
-    void evictionPrefersContentThatIsAlreadyOnDisk() {
+    void cacheFirstEvictsFileContentThatIsAlreadyOnDisk() {
         InlineContents contents = new InlineContents();
         Bytes large = Bytes.wrap(new byte[10 << 20]);
         Bytes larger = Bytes.wrap(new byte[11 << 20]);

@@ -18,7 +18,7 @@ class MovedContentsTest {
 
     /// The test simulates a first attempt that was killed after it had copied one of the two files.
     @Test
-    void historyDirectoryMoveResumesAfterAnInterruption() throws Exception {
+    void movingTheVersionHistoryResumesAfterAnInterruption() throws Exception {
         Path from = Files.createDirectories(home.resolve("state/history"));
         Path to = Files.createDirectories(home.resolve("folder/hidden/history"));
         Files.writeString(from.resolve("one"), "one");

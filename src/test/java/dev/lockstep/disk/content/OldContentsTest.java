@@ -53,7 +53,7 @@ final class OldContentsTest {
     }
 
     @Test
-    void stagedContentCanBeMovedToTheHistory() throws IOException {
+    void stagedFileCanBeMovedToTheVersionHistory() throws IOException {
         Digest digest = Digest.of(content(1));
         store.stage(digest, content(1));
         store.staged().moveToHistory(digest);
@@ -68,7 +68,7 @@ final class OldContentsTest {
     /// call may mark a revision as never written (`wasPlaced` is false) only if its file was still in the staging
     /// directory.
     @Test
-    void historyRecordsWhetherAVersionReachedTheFolder() throws IOException {
+    void versionHistoryRecordsWhetherAFileVersionWasWrittenToTheFolder() throws IOException {
         Digest placed = aPlacedContent();
         store.staged().moveToHistory(placed);
         assertThat(store.old().after(null, 10_000)).anyMatch(one -> one.digest().equals(placed) && one.wasPlaced());
@@ -92,7 +92,7 @@ final class OldContentsTest {
     }
 
     @Test
-    void damagedContentCannotBeOpened() throws IOException {
+    void corruptedFileVersionCannotBeOpened() throws IOException {
         Content.File content =
                 new Content.File(Digest.of(content(0)), content(0).size());
         keep(1);

@@ -49,7 +49,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void removingTheLongestVersionAlsoRemovesItsPrefixes() throws IOException {
+    void removingTheLongestFileVersionRemovesShorterVersionsSharingItsStorage() throws IOException {
         assertThat(scene.store.old().after(null, 10_000))
                 .extracting(OldContent::diskBytes)
                 .containsExactlyInAnyOrder(4096L, 0L, 0L);
@@ -64,7 +64,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void historyFileIsNotDeletedIfDataWasJustAppendedToIt() throws IOException {
+    void versionHistoryKeepsAStoredFileIfDataWasJustAppended() throws IOException {
         assertThat(scene.store.old().after(null, 10_000)).hasSize(3);
         Files.writeString(shared, "d", StandardOpenOption.APPEND);
 
@@ -74,7 +74,7 @@ final class PrefixesTest {
     }
 
     @Test
-    void damagedHistoryFileIsNotServed() throws IOException {
+    void oldFileVersionsAreNotServedIfTheirStoredCopyIsDamaged() throws IOException {
         Files.writeString(shared, "Xbc");
 
         assertThat(Verified.isWhole(scene.store, REVISIONS.getFirst())).isFalse();

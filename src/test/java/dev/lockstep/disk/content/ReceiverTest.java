@@ -74,7 +74,7 @@ final class ReceiverTest {
     /// Another thread may have renamed the file without syncing the directory yet. `syncIfPresent` must therefore
     /// sync the directory itself.
     @Test
-    void fsyncingAnAlreadyStagedFileAlsoFsyncsItsDirectory() throws IOException {
+    void fsyncOfAStagedFileIncludesItsDirectory() throws IOException {
         assertThat(store.staged().syncIfPresent(CONTENT.digest())).isFalse();
         store.stage(CONTENT.digest(), BYTES);
         calls.clear();
@@ -83,7 +83,7 @@ final class ReceiverTest {
     }
 
     @Test
-    void contentWithWrongDigestIsRejectedAndLeavesNoFile() throws IOException {
+    void downloadIsRejectedAndDeletedIfItsDigestIsWrong() throws IOException {
         try (Receiver receiver = store.receive(CONTENT)) {
             receiver.write(Bytes.utf8("a content of same size").buffer());
             assertThatThrownBy(receiver::finish)
@@ -117,7 +117,7 @@ final class ReceiverTest {
     }
 
     @Test
-    void incompleteContentIsRejected() throws IOException {
+    void partiallyReceivedFileIsRejected() throws IOException {
         try (Receiver receiver = store.receive(CONTENT)) {
             receiver.write(BYTES.slice(0, 5).buffer());
             assertThatThrownBy(receiver::finish).isInstanceOf(IOException.class);

@@ -96,7 +96,7 @@ final class StoredFilesTest {
     }
 
     @Test
-    void historyFileIsRemovedIfCorruptedAfterVerification() throws IOException {
+    void oldFileVersionIsDiscardedIfCorruptedAfterItsChecksumWasVerified() throws IOException {
         mayRead.complete(true);
         try (StoreFixture scene = new StoreFixture(directory, this::counting)) {
             Digest digest = keep(new byte[10]);

@@ -17,7 +17,7 @@ final class UnsentRecordsTest {
     Path home;
 
     @Test
-    void reopenedQueueContainsOnlyCompleteUnsentRecords() throws IOException {
+    void reopenedSendQueueOmitsSentAndPartlyWrittenRecords() throws IOException {
         Path file = home.resolve("undone-index/unsent");
         try (NativeFolderRoot state = NativeFolderRoot.open(home)) {
             UnsentRecords first = new UnsentRecords(state);

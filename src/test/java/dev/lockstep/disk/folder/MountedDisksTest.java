@@ -117,7 +117,7 @@ class MountedDisksTest {
 
     /// A mounted disk can be inaccessible if it is a user's private FUSE mount, or if the FUSE daemon has exited.
     @Test
-    void syncSkipsAnUnusedInaccessibleDisk() throws Exception {
+    void fsyncSkipsAnInaccessibleDiskUnlessTheNodeWroteToIt() throws Exception {
         for (Errno closed : List.of(Errno.PERMISSION, Errno.DEVICE_FAILED, Errno.NOT_FOUND)) {
             root.disks().sync(point -> {
                 throw FolderException.of(closed, "open", point);

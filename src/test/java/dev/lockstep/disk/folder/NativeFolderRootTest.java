@@ -55,7 +55,7 @@ final class NativeFolderRootTest {
     }
 
     @Test
-    void statReturnsTheTypeAndAttributesOfAnEntry() throws IOException {
+    void statReturnsTheFileTypeAndAttributes() throws IOException {
         Path file = Files.writeString(dir.resolve("f"), "12345");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         Files.createSymbolicLink(dir.resolve("l"), Path.of("nowhere"));
@@ -112,7 +112,7 @@ final class NativeFolderRootTest {
     /// Another program renames a directory that the thread has cached, and creates a symlink with the old name.
     /// The thread's operations may still act on the renamed directory, but must never follow the symlink.
     @Test
-    void symlinkThatReplacesACachedDirectoryIsNotFollowed() throws IOException {
+    void symlinkIsNotFollowedAfterReplacingACachedDirectory() throws IOException {
         Files.createDirectories(dir.resolve("a"));
         Files.writeString(dir.resolve("a/f"), "");
         try (var _ = root.stay()) {

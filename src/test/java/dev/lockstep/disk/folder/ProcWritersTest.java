@@ -27,7 +27,7 @@ final class ProcWritersTest {
     }
 
     @Test
-    void processThatOnlyReadsIsNotAWriter() throws IOException {
+    void processIsNotCountedAsAWriterIfItOnlyReads() throws IOException {
         try (RandomAccessFile _ = new RandomAccessFile(file.toFile(), "r")) {
             assertThat(found()).isNotEqualTo(ProcWriters.Found.SOME);
         }
@@ -42,7 +42,7 @@ final class ProcWritersTest {
     }
 
     @Test
-    void processWithASharedMmapIsAWriterEvenAfterClosingTheFile() throws IOException {
+    void sharedMmapCountsAsAWriterEvenAfterTheFileIsClosed() throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
                 channel.map(FileChannel.MapMode.READ_WRITE, 0, 3, arena);

@@ -64,7 +64,7 @@ final class ReadOnlyDirectoriesTest {
     }
 
     @Test
-    void entriesCanBeCreatedAndRemovedInAReadOnlyDirectory() throws Exception {
+    void nodeCanCreateAndRemoveFilesInAReadOnlyDirectory() throws Exception {
         asUser(root -> {
             assertThatThrownBy(() -> Files.createFile(home.resolve("closed/by-hand")))
                     .isInstanceOf(IOException.class);

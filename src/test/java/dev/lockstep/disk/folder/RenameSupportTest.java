@@ -45,13 +45,13 @@ class RenameSupportTest {
 
     /// Between btrfs subvolumes, a rename fails with a cross-device error only if the source file exists.
     @Test
-    void crossDeviceErrorIsDetectedWithinOneMount() throws Exception {
+    void renameProbeDetectsCrossDeviceErrorsBetweenBtrfsSubvolumes() throws Exception {
         assertThat(supportOf(Errno.OTHER_DEVICE, Set.of(RenameMode.values()))).isEqualTo(RenameSupport.OTHER_PART);
         assertThat(supportOf(Errno.OTHER_DEVICE, Set.of(RenameMode.EXCHANGE))).isEqualTo(RenameSupport.OTHER_PART);
     }
 
     @Test
-    void unsupportedRenameModesAreDetected() throws Exception {
+    void nodeDetectsAFileSystemWithoutRenameat2Flags() throws Exception {
         assertThat(supportOf(Errno.UNSUPPORTED, Set.of(RenameMode.NO_REPLACE, RenameMode.EXCHANGE)))
                 .isEqualTo(RenameSupport.PLAIN);
         assertThat(supportOf(Errno.UNSUPPORTED, Set.of(RenameMode.EXCHANGE))).isEqualTo(RenameSupport.PLAIN);

@@ -72,7 +72,7 @@ class IgnoreRulesTest {
                 "*|x|true",
                 "a[|a[|false",
             })
-    void ruleMatchesTheSamePathsAsInGit(String rule, String path, boolean isIgnored) throws Exception {
+    void ignorePatternsMatchTheSamePathsAsInGit(String rule, String path, boolean isIgnored) throws Exception {
         assertThat(isIgnored(rule, path)).isEqualTo(isIgnored);
     }
 
@@ -180,7 +180,7 @@ class IgnoreRulesTest {
     }
 
     @Test
-    void ignoreFileInTheRootIsNeverIgnored() {
+    void ignoreRulesNeverExcludeTheTopLevelIgnoreFile() {
         assertThat(isIgnored("*", ".lockstepignore")).isFalse();
         assertThat(isIgnored("*", "d/.lockstepignore")).isTrue();
     }

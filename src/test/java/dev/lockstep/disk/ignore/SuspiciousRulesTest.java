@@ -112,7 +112,7 @@ class SuspiciousRulesTest {
                 " # a comment",
                 "**/t/**",
             })
-    void correctRuleIsNotReported(String line) throws Exception {
+    void correctIgnoreRuleCausesNoWarning(String line) throws Exception {
         make("notes.txt");
         assertThat(doubts(line + "\n")).isEmpty();
     }
@@ -128,13 +128,13 @@ class SuspiciousRulesTest {
                 "* copy*|d/page copy 2.txt",
                 "build dist|build dist/",
             })
-    void suspiciousRuleIsNotReportedIfItMatchesAFile(String line, String path) throws Exception {
+    void unusualIgnoreRuleCausesNoWarningIfItMatchesAFile(String line, String path) throws Exception {
         make(path, "build/", "dist/", "copy");
         assertThat(doubts(line + "\n")).isEmpty();
     }
 
     @Test
-    void ignoreRuleIsReportedIfItListsTwoDirectories() throws Exception {
+    void ignoreRuleCausesAWarningIfOneLineListsTwoDirectories() throws Exception {
         make("build/", "dist/");
         assertThat(doubts("build dist\n"))
                 .singleElement()
@@ -144,7 +144,7 @@ class SuspiciousRulesTest {
 
     @ParameterizedTest
     @CsvSource({"M\u00fcll/, Mu\u0308ll/", "Mu\u0308ll/, M\u00fcll/"})
-    void unicodeNormalizationMismatchIsReported(String line, String path) throws Exception {
+    void ignoreRuleCausesAWarningIfUnicodeNormalizationPreventsAMatch(String line, String path) throws Exception {
         make("d/" + path);
         assertThat(doubts(line + "\n"))
                 .singleElement()
@@ -153,7 +153,7 @@ class SuspiciousRulesTest {
     }
 
     @Test
-    void ruleThatIsNotUtf8IsReported() throws Exception {
+    void nonUtf8IgnoreRuleCausesAWarning() throws Exception {
         make("M\u00fcll/");
         Bytes latin = Bytes.wrap("M\u00fcll/\n".getBytes(StandardCharsets.ISO_8859_1));
         assertThat(doubts(latin, PATIENCE))
@@ -171,7 +171,7 @@ class SuspiciousRulesTest {
     }
 
     @Test
-    void warningSaysMayMatchNothingAfterASearchTimeout() throws Exception {
+    void warningOnlySaysAnIgnoreRuleMayBeUnusedAfterATimeout() throws Exception {
         for (int i = 0; i < 1000; i++) {
             make("f" + i);
         }
@@ -183,7 +183,7 @@ class SuspiciousRulesTest {
 
     @ParameterizedTest
     @EnumSource
-    void validIgnoreFileCausesNoWarningRegardlessOfEncodingAndLineEndings(SavedForm form) throws IOException {
+    void encodingAndLineEndingsCauseNoWarningInAValidIgnoreFile(SavedForm form) throws IOException {
         Bytes saved = Bytes.wrap(form.of("# Logs\n*.log\n\nbuild/\n!keep.log\n"));
         IgnoreRules rules = IgnoreRules.parse(saved);
 
@@ -196,7 +196,7 @@ class SuspiciousRulesTest {
     }
 
     @Test
-    void ruleKeepsATrailingNonBreakingSpace() {
+    void ignoreRuleKeepsATrailingNonBreakingSpace() {
         assertThat(IgnoreRules.parse(Bytes.utf8("draft\u00a0\n")).isIgnored(RelativePath.of("draft\u00a0"), false))
                 .isTrue();
     }

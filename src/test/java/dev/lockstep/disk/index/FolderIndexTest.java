@@ -51,7 +51,7 @@ final class FolderIndexTest {
     }
 
     @Test
-    void totalFileSizeIsRecomputedForAnIndexInTheOldFormat() {
+    void totalFileSizeIsRecomputedIfTheStoredIndexLacksIt() {
         MemoryIndexStore store = new MemoryIndexStore();
         FolderIndex index = new FolderIndex(store);
         while (index.fileBytes() == 0) {

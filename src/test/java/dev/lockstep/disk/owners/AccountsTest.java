@@ -14,7 +14,7 @@ final class AccountsTest {
     private final Accounts users = Accounts.users(System::nanoTime, () -> false);
 
     @Test
-    void namelessOwnerIsReplicatedAsANumericId() {
+    void fileOwnerIsReplicatedAsAUidIfItHasNoUsername() {
         for (int id : new int[] {NAMELESS, LARGE}) {
             String agreed = users.agreedName(id);
             assertThat(agreed).isEqualTo("+" + Integer.toUnsignedString(id));
@@ -36,7 +36,7 @@ final class AccountsTest {
     }
 
     @Test
-    void unnamedUidCanOwnNewFiles() {
+    void uidWithoutAnAccountCanOwnNewFiles() {
         LocalUsers here = new LocalUsers(System::nanoTime);
         Attributes owned = here.ofNew(NAMELESS, Kind.FILE, new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 0777, 2, 0, 0));
         assertThat(owned.owner()).isEqualTo("+" + NAMELESS);

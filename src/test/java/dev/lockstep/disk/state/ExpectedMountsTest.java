@@ -38,7 +38,7 @@ final class ExpectedMountsTest {
     }
 
     @Test
-    void errorIsReportedIfTheDiskHoldingTheStateDirectoryIsNotMounted() throws IOException {
+    void nodeReportsAnErrorIfItsStateDirectoryDiskIsUnmounted() throws IOException {
         setMounted(true);
         mounts.remember(home);
         assertThat(mounts.obstacle(home)).isEmpty();

@@ -90,7 +90,7 @@ final class RunningTimeTest {
     }
 
     @Test
-    void fileAgeIsCappedAtTheTimeSinceFirstStart() {
+    void fileAgeIsCappedAtTheTotalRunningTimeOfTheNode() {
         pass(DAY);
         assertAge(now() - DAY.multipliedBy(400).toNanos(), DAY);
     }
@@ -109,7 +109,7 @@ final class RunningTimeTest {
     }
 
     @Test
-    void runningTimeIsResetIfTheSavedValueIsDamaged() throws Exception {
+    void totalUptimeIsResetIfTheSavedValueIsDamaged() throws Exception {
         restart(Duration.ZERO);
         Files.writeString(directory.resolve("running"), "garbage");
         start();

@@ -38,7 +38,7 @@ class ServiceNotifierTest {
     }
 
     @Test
-    void sendingToAMissingSocketDoesNotThrow() {
+    void notifyingSystemdDoesNotThrowIfTheSocketIsMissing() {
         new ServiceNotifier(directory.resolve("missing").toString()).send("READY=1");
         new ServiceNotifier("/" + "long".repeat(100)).send("READY=1");
     }

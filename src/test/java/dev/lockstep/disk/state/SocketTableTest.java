@@ -19,7 +19,7 @@ final class SocketTableTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "127.1.2.3", "::1"})
-    void ownerOfASocketIsFoundUntilTheSocketIsClosed(String host) throws Exception {
+    void socketOwnerCanBeLookedUpOnlyWhileTheSocketIsOpen(String host) throws Exception {
         int self = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName(host))) {
             assertThat(TABLE.listener(server.getLocalPort())).hasValue(self);

@@ -53,7 +53,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void stateDirectoryIsPrivateAndContainsThePidAndTheApiAddress() throws Exception {
+    void stateDirectoryHasMode700AndStoresThePidAndApiAddress() throws Exception {
         NodeConfig config = config("f", "s");
         try (StateDirectory state = open(config)) {
             assertThat(Files.getPosixFilePermissions(state.path()))
@@ -93,7 +93,7 @@ final class StateDirectoryTest {
     /// Once a node has run, a missing folder must not be recreated as an empty directory. The folder may be on a
     /// disk that is merely unmounted.
     @Test
-    void missingFolderIsNotRecreatedAfterTheNodeHasRun() throws Exception {
+    void restartingNodeRefusesToRecreateAMissingFolder() throws Exception {
         NodeConfig config = config("f", "s");
         try (StateDirectory state = open(config)) {
             state.nextStart(AT_SECOND_100);
@@ -129,7 +129,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void errorNamesTheDamagedStartCounterFile() throws Exception {
+    void errorIncludesThePathIfTheStartupCounterFileIsDamaged() throws Exception {
         try (StateDirectory state = open(config("f", "s"))) {
             Path file = state.part(StateDirectory.INCARNATION);
             Files.writeString(file, "seven");
@@ -159,7 +159,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void numericOwnersRaiseTheFormatVersionPermanently() throws Exception {
+    void usingNumericOwnerIdsPermanentlyUpgradesTheStateDirectoryFormat() throws Exception {
         NodeConfig config = config("f", "s");
         try (StateDirectory directory = open(config)) {
             assertThat(CheckedFile.read(config.state(), "format").orElseThrow()).startsWith("format 1\n");
@@ -200,7 +200,7 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void errorForAnOccupiedPortNamesTheListeningProcess() throws Exception {
+    void portInUseErrorNamesTheProcessThatUsesThePort() throws Exception {
         PortHolder ports = new PortHolder(Machine.real());
         int port = FreePorts.next();
         try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {

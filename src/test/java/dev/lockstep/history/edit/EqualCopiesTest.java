@@ -126,7 +126,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void oldConflictCopyIsDeletedAfterADayWithoutDifferences() {
+    void oldConflictCopyIsDeletedAfterMatchingTheOriginalForADay() {
         edit("f", "one");
         String copy = conflict("f", "two");
         now = now.plus(Duration.ofDays(3));
@@ -156,7 +156,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void conflictCopyIsDeletedWhenARenameMakesItRedundant() {
+    void conflictCopyIsDeletedWhenAnIdenticalFileReplacesTheOriginal() {
         edit("f", "one");
         String copy = conflict("f", "two");
         edit("new", "two");
@@ -243,7 +243,7 @@ final class EqualCopiesTest {
     }
 
     @Test
-    void failedDeletionIsRetriedAfterTheNextCommit() {
+    void redundantConflictCopyIsDeletedAfterTheNextCommitIfDeletionFailed() {
         isBusy = true;
         edit("f", "one");
         String copy = conflict("f", "two");

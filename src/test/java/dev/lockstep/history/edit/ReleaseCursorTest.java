@@ -27,7 +27,7 @@ final class ReleaseCursorTest {
 
     @ParameterizedTest
     @ValueSource(ints = {40, 400})
-    void cursorListsATreeBottomUpInBatches(int files) {
+    void directoryTreeIsListedBottomUpInBatches(int files) {
         edited.write("other/file", "text", 0);
         for (int i = 0; i < files; i++) {
             edited.write("top/" + (i % 2 == 0 ? "m" + i % 4 + "/" : "") + (i % 3 == 0 ? "a" : "z") + i, "text", 0);

@@ -114,7 +114,7 @@ final class ErasureTest {
     }
 
     @Test
-    void erasingADeletedDirectoryRemovesFileNamesAndContents() throws IOException {
+    void eraseCommandRemovesFileNamesAndContentsOfADeletedDirectory() throws IOException {
         save("secrets/db.env", "one", "two");
         save("secrets2", "old", "new");
         edited.delete("secrets/db.env", 2);
@@ -131,7 +131,7 @@ final class ErasureTest {
     }
 
     @Test
-    void erasureIncludesVersionsUnderAFormerName() {
+    void eraseCommandAlsoRemovesFileVersionsFromBeforeARename() {
         save("draft", "one", "two");
         edited.move("draft", "final", 2);
         save("final", "current");
@@ -140,7 +140,7 @@ final class ErasureTest {
     }
 
     @Test
-    void erasureKeepsVersionsNewerThanTheGivenLogIndex() {
+    void eraseCommandKeepsFileVersionsNewerThanTheGivenLogIndex() {
         save("file", "one", "two");
         long moment = catalog.appliedIndex();
         save("file", "three");
@@ -151,7 +151,7 @@ final class ErasureTest {
     }
 
     @Test
-    void erasureReportsButKeepsCopiesAtOtherPaths() {
+    void eraseCommandListsCopiesOfTheFileWithoutErasingThem() {
         save("secret", "one", "two", "three", "clean");
         save("copy", "one");
         save("former", "two", "other");
@@ -160,7 +160,7 @@ final class ErasureTest {
     }
 
     @Test
-    void erasureIncludesDeletedEditorBackups() throws IOException {
+    void eraseCommandAlsoPurgesDeletedEditorBackupsOfTheFile() throws IOException {
         save("db.env", "password");
         edited.move("db.env", "db.env~", 2);
         save("db.env", "clean");
@@ -171,7 +171,7 @@ final class ErasureTest {
     }
 
     @Test
-    void erasureKeepsAVersionMovedToAnotherPath() throws IOException {
+    void eraseCommandKeepsAFileVersionThatWasMovedElsewhere() throws IOException {
         save("incoming", "one", "two");
         edited.move("incoming", "archived", 2);
         edited.delete("archived", HOUR);
@@ -182,7 +182,7 @@ final class ErasureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"old/sub/secret", "new/sub/secret", "new"})
-    void erasureAcceptsTheOldOrNewPathAfterARename(String path) {
+    void eraseCommandAcceptsTheOldOrNewPathOfARenamedDirectory(String path) {
         save("old/sub/secret", "password");
         edited.delete("old/sub/secret", 2);
         edited.delete("old/sub", 2);
@@ -192,7 +192,7 @@ final class ErasureTest {
     }
 
     @Test
-    void changesMadeAfterPlanningAnErasureAreKept() {
+    void eraseCommandIgnoresFileChangesMadeAfterItsPlanningStep() {
         save("d/file", "one", "two");
         save("outside", "old", "new");
         ErasurePlan plan = plan("d", Long.MAX_VALUE);
@@ -205,7 +205,7 @@ final class ErasureTest {
     }
 
     @Test
-    void largeErasureCanResumeBetweenBatches() throws IOException {
+    void eraseCommandErasesALargeDirectoryInResumableBatches() throws IOException {
         for (int i = 0; i < ErasureParts.PART_SIZE / 2; i++) {
             save("old/sub/secret" + i, "text " + i);
             edited.delete("old/sub/secret" + i, 2);
@@ -218,7 +218,7 @@ final class ErasureTest {
     }
 
     @Test
-    void erasingAPathTwiceSucceedsButErasingAnUnknownPathFails() {
+    void eraseCommandAcceptsAlreadyErasedPathsButRejectsUnknownPaths() {
         save("file", "one");
         edited.delete("file", 2);
         erase("file");
@@ -227,7 +227,7 @@ final class ErasureTest {
     }
 
     @Test
-    void staleConfirmationDoesNotFinishANewerErasure() {
+    void eraseCommandIgnoresAConfirmationOfAnEarlierEraseCommand() {
         save("file", "one", "two");
         erase("file");
         HistoryCommand early = progress().confirmationBy(MEMBER);
@@ -239,7 +239,7 @@ final class ErasureTest {
     }
 
     @Test
-    void erasureIsRepeatedIfErasedDataReentersTheLog() {
+    void eraseCommandRunsAgainIfErasedDataReentersTheRaftLog() {
         edited.node = new NodeId("away");
         save("file", "password", "clean");
         erase("file");

@@ -31,7 +31,7 @@ final class ChangesTest {
     }
 
     @Test
-    void journalUsesSmallerPagesForLongPaths() {
+    void changeJournalReturnsFewerLinesPerPageIfPathsAreLong() {
         for (int i = 1; i <= 300; i++) {
             edited.write("d/".repeat(1_000) + i, "text", i);
         }
@@ -63,7 +63,7 @@ final class ChangesTest {
     }
 
     @Test
-    void lookupByTimeToleratesOneWrongClock() {
+    void commitLookupByTimeToleratesOneNodeWithAWrongClock() {
         for (int i = 1; i <= 100; i++) {
             edited.write("a", "text " + i, 10_000_000 + i * 1_000L + (i % 3 == 0 ? 3_600_000 : 0));
         }

@@ -33,7 +33,7 @@ final class UsageCountTest {
     }
 
     @Test
-    void usageReportListsTheLargestEntriesFirst() {
+    void usageReportListsTheLargestFilesAndDirectoriesFirst() {
         edited.write("note", "1", 1);
         edited.write("note", "22", 2);
         edited.write("videos/2026/film", "x".repeat(100), 3);
@@ -60,7 +60,7 @@ final class UsageCountTest {
     }
 
     @Test
-    void historyUsageCountsSharedBytesOnlyOnce() {
+    void diskUsageCountsBytesSharedByFileVersionsOnlyOnce() {
         edited.write("log", "x".repeat(40_000), 1);
         edited.write("log", "x".repeat(50_000), 2, Change.Mark.GROWN);
         edited.write("log", "x".repeat(60_000), 3, Change.Mark.GROWN);

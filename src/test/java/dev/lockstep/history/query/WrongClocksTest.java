@@ -30,7 +30,7 @@ final class WrongClocksTest {
     }
 
     @Test
-    void deletionsAreListedSeparatelyAfterABackwardClockJump() {
+    void fileDeletionsAreNotGroupedAcrossABackwardClockJump() {
         write("plan", "notes");
         edited.delete("plan", NOON);
         edited.delete("notes", NOON - HOUR);
@@ -41,7 +41,7 @@ final class WrongClocksTest {
     }
 
     @Test
-    void deletionListIsCompleteDespiteAnotherNodesWrongClock() {
+    void deletedFilesAreListedEvenIfAPeerHasAWrongClock() {
         write("a1", "a2", "b1", "b2");
         edited.delete("a1", NOON);
         NodeId first = edited.node;

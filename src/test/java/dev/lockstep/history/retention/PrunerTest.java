@@ -124,7 +124,7 @@ final class PrunerTest {
 
     /// Some file systems report no size: ramfs, tmpfs without a size limit, and some FUSE file systems.
     @Test
-    void diskThatReportsNoSizeIsNotTreatedAsFull() throws IOException {
+    void diskIsNotConsideredFullIfItReportsZeroCapacity() throws IOException {
         change("a", 5);
         disk.sizeBytes = 0;
         Pruner pruner = pruner(ALL);
@@ -146,7 +146,7 @@ final class PrunerTest {
     }
 
     @Test
-    void nothingIsPrunedWhileTheHistoryIsWithinItsLimits() throws IOException {
+    void oldFileVersionsAreKeptIfNoRetentionLimitIsExceeded() throws IOException {
         change("file", 5);
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 5 * BLOCK, 5));
         pruner.reclaimSpace(0);
@@ -170,7 +170,7 @@ final class PrunerTest {
 
     /// A version is kept for its first minute in the history, no matter how often the file is saved.
     @Test
-    void burstOfNewVersionsDoesNotEvictADeletedFileFromHistory() throws IOException {
+    void deletedFileStaysInVersionHistoryWhenAnotherFileIsSavedOften() throws IOException {
         change("contract", 0);
         delete("contract", 0);
         change("log", 50);
@@ -184,7 +184,7 @@ final class PrunerTest {
     /// After a restart, the node cannot tell whether a pending proposal needs a recent version. Recent versions
     /// are therefore kept even if the disk is full.
     @Test
-    void deletedFileStaysInHistoryDespiteFrequentSavesAndARestart() throws IOException {
+    void deletedFileSurvivesVersionHistoryPruningRightAfterARestart() throws IOException {
         change("contract", 0);
         delete("contract", 0);
         change("log", 50);
@@ -202,14 +202,14 @@ final class PrunerTest {
     }
 
     @Test
-    void numberOfOldVersionsIsLimited() throws IOException {
+    void numberOfOldFileVersionsIsLimited() throws IOException {
         change("log", 30);
         pruner(new Retention(Duration.ofDays(1), 1L << 40, 7)).reclaimSpace(0);
         assertThat(kept("log", 30)).hasSize(7).contains(29);
     }
 
     @Test
-    void contentLargerThanTheSizeLimitIsPrunedFirst() throws IOException {
+    void fileVersionIsPrunedFirstIfItAloneExceedsTheSizeLimit() throws IOException {
         change("file", 3);
         String large = "film ".repeat(10 * BLOCK);
         edited.write("film", large, nextMillis());
@@ -222,7 +222,7 @@ final class PrunerTest {
     }
 
     @Test
-    void expiredVersionsArePrunedRegardlessOfPriority() throws IOException {
+    void expiredFileVersionsArePrunedRegardlessOfRetentionPriority() throws IOException {
         change("file", 2);
         later = Duration.ofDays(2);
         pruner(ALL).reclaimSpace(0);
@@ -231,7 +231,7 @@ final class PrunerTest {
 
     /// The node is restarted with a clock that is two months ahead.
     @Test
-    void clockThatJumpsAheadDoesNotExpireVersions() throws IOException {
+    void forwardClockJumpDoesNotExpireOldFileVersions() throws IOException {
         DurableFiles files = new DurableFiles();
         RunningTime.open(directory, files, System::nanoTime, InstantSource.system())
                 .close();
@@ -246,7 +246,7 @@ final class PrunerTest {
     }
 
     @Test
-    void versionsYoungerThanAMinuteAreKept() throws IOException {
+    void fileVersionsAreNotPrunedDuringTheirFirstMinute() throws IOException {
         change("file", 3);
         later = Duration.ofSeconds(10);
         pruner(new Retention(Duration.ZERO, 0, 0)).reclaimSpace(0);
@@ -254,7 +254,7 @@ final class PrunerTest {
     }
 
     @Test
-    void prunerKeepsContentThatTheFolderStillNeeds() throws IOException {
+    void prunerKeepsAnOldVersionIfACurrentFileIsIdentical() throws IOException {
         change("file", 3);
         edited.write("copy", text("file", 1), nextMillis());
         pruner(new Retention(Duration.ofDays(1), 0, 0)).reclaimSpace(0);
@@ -285,7 +285,7 @@ final class PrunerTest {
     }
 
     @Test
-    void nothingIsPrunedUntilTheCatalogHasCaughtUp() throws IOException {
+    void fileVersionsAreNotPrunedUntilTheNodeHasCaughtUp() throws IOException {
         change("file", 3);
         compared = new CompletableFuture<>();
         compared.completeExceptionally(new IOException("stopping"));
@@ -294,7 +294,7 @@ final class PrunerTest {
     }
 
     @Test
-    void historyLimitsAreSuspendedWhileFsyncFails() throws IOException {
+    void oldFileVersionsAreNotPrunedWhileFsyncFails() throws IOException {
         change("file", 3);
         isSyncingFailing = true;
         pruner(new Retention(Duration.ofDays(1), 0, 0)).reclaimSpace(0);
@@ -314,7 +314,7 @@ final class PrunerTest {
     // --- small disks ---
 
     @Test
-    void historyUsesAtMostHalfOfTheAvailableSpace() throws IOException {
+    void versionHistoryUsesAtMostHalfOfTheAvailableDiskSpace() throws IOException {
         change("file", 20);
         disk.sizeBytes = 30 * BLOCK;
         pruner(ALL).reclaimSpace(0);
@@ -343,7 +343,7 @@ final class PrunerTest {
     }
 
     @Test
-    void deletedFilesAreKeptEvenIfTheyFillMostOfTheDisk() throws IOException {
+    void versionHistoryKeepsDeletedFilesEvenOnAMostlyFullDisk() throws IOException {
         deleteWholeFolder(80);
         disk.sizeBytes = 100 * BLOCK;
         Pruner pruner = pruner(LOW_FLOOR);
@@ -353,7 +353,7 @@ final class PrunerTest {
     }
 
     @Test
-    void deletedFilesArePrunedFromHistoryToKeepATenthOfTheDiskFree() throws IOException {
+    void deletedFilesArePrunedUntilATenthOfTheDiskIsFree() throws IOException {
         deleteWholeFolder(80);
         Files.write(directory.resolve("state/other"), new byte[15 * BLOCK]);
         disk.sizeBytes = 100 * BLOCK;
@@ -364,7 +364,7 @@ final class PrunerTest {
     }
 
     @Test
-    void earlyPruningWarningSurvivesARestart() throws IOException {
+    void warningAboutPrematurelyPrunedFileVersionsSurvivesARestart() throws IOException {
         deleteWholeFolder(10);
         Retention limited = new Retention(Duration.ofDays(1), 4 * BLOCK, 2, false, true);
         Pruner pruner = pruner(limited);
@@ -376,7 +376,7 @@ final class PrunerTest {
     }
 
     @Test
-    void deletionsRemainUndoableAfterIntermediateVersionsArePruned() throws IOException {
+    void deletedFilesRemainRestorableAfterIntermediateFileVersionsArePruned() throws IOException {
         edited.write("first", "first", startMillis - 3_600_000);
         change("log", 20);
         Pruner pruner = pruner(new Retention(Duration.ofDays(1), 1L << 40, 5));
@@ -395,7 +395,7 @@ final class PrunerTest {
     }
 
     @Test
-    void wholeHistoryCanBePrunedToFitANewFile() throws IOException {
+    void allOldFileVersionsCanBePrunedToFitANewFile() throws IOException {
         change("file", 20);
         later = Duration.ofSeconds(10);
         // One sixteenth of the disk is reserved for the log.
@@ -425,7 +425,7 @@ final class PrunerTest {
     }
 
     @Test
-    void oversizedFileDoesNotTriggerHistoryPruning() throws IOException {
+    void oldVersionsAreNotPrunedForAFileThatCanNeverFit() throws IOException {
         change("file", 10);
         disk.sizeBytes = 20 * BLOCK;
         Bytes large = Bytes.utf8("n".repeat(21 * BLOCK));
@@ -436,7 +436,7 @@ final class PrunerTest {
     }
 
     @Test
-    void pruningKeepsTheContentOfAPendingProposal() throws IOException {
+    void pruningKeepsFileDataThatIsAboutToBeCommitted() throws IOException {
         Bytes counted = Bytes.utf8("c".repeat(4 * BLOCK));
         receive(counted);
         store.staged().moveToHistory(Digest.of(counted));
@@ -457,7 +457,7 @@ final class PrunerTest {
     // --- copies ---
 
     @Test
-    void prunedVersionsAreNotRefetchedWhileTheHistoryIsFull() throws IOException {
+    void prunedFileVersionsAreNotRefetchedWhileTheVersionHistoryIsFull() throws IOException {
         change("log", 50);
         edited.write("contract", "signed", nextMillis());
         edited.delete("contract", nextMillis());

@@ -44,7 +44,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void deletedFileOutranksOldVersionsOfABusyFile() {
+    void deletedFileIsRetainedLongerThanOldVersionsOfFrequentlyEditedFiles() {
         edited.write("contract", "signed", START);
         edited.delete("contract", START + minutes(1));
         changeOften("log", 200);
@@ -56,7 +56,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void retentionThinsOutOlderVersions() {
+    void retentionKeepsFewerOldFileVersionsThanRecentFileVersions() {
         changeOften("log", 1_000);
         long now = START + minutes(1_000);
         List<Long> worth = worth("log", 999, now);
@@ -84,7 +84,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void chmodDoesNotLowerThePriorityOfThePreviousVersion() {
+    void chmodDoesNotLowerTheRetentionPriorityOfThePreviousFileVersion() {
         edited.write("file", "one", START);
         edited.write("file", "two", START + minutes(1));
         edited.write("file", "three", START + minutes(2));
@@ -95,7 +95,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void onlyTheLastDeletedVersionGetsHighPriority() {
+    void repeatedlyDeletedFileGetsHighRetentionPriorityOnlyForItsLastVersion() {
         edited.write("file", "one", START - minutes(2));
         edited.delete("file", START - minutes(1));
         for (int i = 0; i < 5; i++) {
@@ -111,7 +111,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void contentOutsideTheHistoryHasTheLowestRetentionPriority() {
+    void onlyOldFileVersionsGetARetentionPriority() {
         edited.write("file", "one", START);
         edited.write("file", "two", START + minutes(1));
 
@@ -121,7 +121,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void appendingDoesNotChangeTheRetentionPriority() {
+    void appendingToAFileDoesNotChangeItsRetentionPriority() {
         edited.write("log", "one", START);
         edited.write("log", "one, two", START + minutes(1));
 
@@ -129,7 +129,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void halfWrittenOverwritesHaveLowRetentionPriority() {
+    void halfWrittenFileVersionsHaveLowRetentionPriority() {
         edited.write("dump", "monday", START);
         edited.write("dump", "tue", START + minutes(1), Change.Mark.UNFINISHED);
         edited.write("dump", "tuesday", START + minutes(2), Change.Mark.GROWN);
@@ -143,7 +143,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void wrongTimestampDoesNotCauseTheLowestRetentionPriority() {
+    void fileVersionsDoNotGetTheLowestRetentionPriorityDespiteWrongTimestamps() {
         edited.write("file", "one", 0);
         edited.write("file", "two", Long.MAX_VALUE);
         edited.write("file", "three", START);
@@ -156,7 +156,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void mostRecentlyDeletedFileHasTheHigherPriority() {
+    void recentlyDeletedFileHasAHigherRetentionPriority() {
         edited.write("old", "old", START - minutes(1_000_000));
         edited.delete("old", START);
         edited.write("new", "new", START + 1);
@@ -165,7 +165,7 @@ final class RetentionRankTest {
     }
 
     @Test
-    void priorityTableKeepsTheHighestValuesAfterSpillingToDisk() {
+    void retentionRankTableKeepsEachMaximumRankAfterSpillingToDisk() {
         WorthTable table = new WorthTable(MemoryIndexStore.scope());
         int count = WorthTable.HEAP_CONTENTS_MAX + 100;
         IntStream.rangeClosed(1, count).forEach(i -> table.add(Edited.digest("v" + i), i));

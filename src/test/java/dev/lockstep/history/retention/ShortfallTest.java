@@ -48,7 +48,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void peersAreAskedAgainIfNoneHasTheContent() {
+    void nodeAsksAgainIfNoPeerHasTheMissingFileContent() {
         Shortfall shortfall = lacking(ONE, Optional.empty());
         assertThat(shortfall.due(0, 10)).containsExactly(DIGEST);
         shortfall.answered(DIGEST, held(List.of(), List.of(THREE)), false, 0);
@@ -63,7 +63,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void serverRefetchesItsLostCopyImmediately() {
+    void serverDownloadsFileDataAgainImmediatelyAfterLosingIt() {
         for (NodeId self : List.of(ONE, TWO)) {
             Shortfall shortfall = new Shortfall(self, new Keepers(ALL, Optional.empty()));
             shortfall.addUnnoticed(CONTENT, LINE, 0);
@@ -86,7 +86,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void peersArePolledMoreOftenIfContentMayBeRecoverable() {
+    void peersArePolledMoreOftenIfMissingFileDataMayStillExist() {
         assertThat(questions(held(List.of(), List.of())))
                 .as("no node has the content")
                 .isEqualTo(2);
@@ -106,7 +106,7 @@ final class ShortfallTest {
     }
 
     @Test
-    void anotherServerTakesOverIfReplicationKeepsFailing() {
+    void anotherServerCopiesUnderReplicatedContentAfterRepeatedFailures() {
         for (NodeId self : List.of(ONE, THREE)) {
             Shortfall shortfall = lacking(self, Optional.empty());
             for (int attempt = 0; attempt < 5; attempt++) {
@@ -117,12 +117,12 @@ final class ShortfallTest {
     }
 
     @Test
-    void contentNeedsNoMoreCopiesOnceAMajorityStoresIt() {
+    void fileIsSufficientlyReplicatedOnceAMajorityOfNodesStoresIt() {
         assertThat(answered(ONE, Optional.empty(), TWO, THREE).isEmpty()).isTrue();
     }
 
     @Test
-    void copyOnALeavingServerDoesNotCountAsRedundancy() {
+    void fileCopyDoesNotCountIfItsServerIsLeavingTheCluster() {
         assertThat(answered(ONE, Optional.of(TWO), TWO, THREE).mine(10)).hasSize(1);
         assertThat(answered(ONE, Optional.of(TWO), TWO, THREE).leaving()).isEmpty();
         assertThat(answered(ONE, Optional.of(TWO), TWO).leaving()).containsExactly(LINE);

@@ -84,7 +84,7 @@ final class WitnessStoreTest implements WitnessStore.Servers {
     }
 
     @Test
-    void witnessKeepsContentThatAMemberStillNeeds() throws Exception {
+    void witnessNodeKeepsFileContentThatAMemberIsAboutToPropose() throws Exception {
         lackNothing = true;
         isClaimed = true;
 
@@ -92,7 +92,7 @@ final class WitnessStoreTest implements WitnessStore.Servers {
     }
 
     @Test
-    void contentThatNoServerNeedsIsRemovedAfterAnHour() throws Exception {
+    void witnessDeletesUnneededFileDataAfterAnHour() throws Exception {
         store.staged().moveToHistory(DIGEST);
         lackNothing = true;
         assertThat(isKeptAfter(WitnessStore.ROUNDS_MAX)).isTrue();

@@ -26,7 +26,7 @@ final class RewindCostTest {
     private final Edited edited = new Edited(new Catalog(store));
 
     @Test
-    void planningARewindNeedsAtMostFourCatalogReadsPerFile() {
+    void planningAFolderRewindNeedsAtMostFourDatabaseReadsPerFile() {
         String kept = "a/b/c/d/e/f/";
         String deleted = kept + "g/h/";
         for (int i = 0; i < FILES; i++) {

@@ -23,7 +23,7 @@ final class RewindSelectionTest {
     private final Edited edited = new Edited(new Catalog(new MemoryStore(), new HistoryLimits(1_000, 100, 40)));
 
     @Test
-    void rewindSkipsFilesWhoseOldVersionsWereEvicted() {
+    void folderRewindSkipsAFileIfItsOldVersionWasPruned() {
         edited.beginPeriod();
         List.of("contract", "edited", "replaced").forEach(name -> edited.write(name, "first", 1));
         long moment = edited.catalog.appliedIndex();

@@ -169,7 +169,7 @@ final class RewindTest {
     }
 
     @Test
-    void rewindDoesNotOverwriteConcurrentChanges() {
+    void rewindCommandDoesNotOverwriteConcurrentFileChanges() {
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
             Cluster cluster = new Cluster(seed);
             cluster.change(60);
@@ -203,7 +203,7 @@ final class RewindTest {
 
     /// The changes of the selected node are reverted, unless another node has changed the same file later.
     @Test
-    void rewindRevertsOnlyTheChangesOfTheSelectedNode() {
+    void rewindCommandRevertsOnlyEditsMadeOnTheSelectedNode() {
         Cluster cluster = new Cluster(1);
         for (int file = 0; file < 1_000; file++) {
             cluster.write(NODES.getFirst(), file, "first");

@@ -64,7 +64,7 @@ final class BarrierReachTest {
     }
 
     @Test
-    void syncResultListsServersThatAreStillJoining() {
+    void syncCommandListsServersThatAreStillJoining() {
         Member witness = member(3);
         Member promoted = member(4);
         Member learner = member(5);
@@ -82,7 +82,7 @@ final class BarrierReachTest {
     }
 
     @Test
-    void syncRequestIsRetriedIfAServerIsStillStarting() throws InterruptedException {
+    void syncCommandRetriesIfAPeerIsStillStarting() throws InterruptedException {
         assertThat(notPlaced(2, Duration.ofMinutes(1))).isEmpty();
         assertThat(calls).hasValue(3);
     }

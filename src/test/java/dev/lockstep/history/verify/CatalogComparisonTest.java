@@ -46,14 +46,14 @@ final class CatalogComparisonTest {
     }
 
     @Test
-    void noDigestsAreStoredDuringLogReplay() throws IOException {
+    void catalogDigestsAreNotRecordedDuringRaftLogReplay() throws IOException {
         catalog.advance(EVERY + 5);
         comparison.applied(EVERY);
         assertThat(same()).isEmpty();
     }
 
     @Test
-    void oldestCatalogDigestsAreDroppedWhenTooManyAreStored() throws IOException {
+    void oldestMetadataChecksumsAreDroppedWhenTooManyAreStored() throws IOException {
         for (int i = 1; i <= CatalogComparison.KEPT_MAX + 3; i++) {
             advance(i * EVERY);
         }
@@ -70,7 +70,7 @@ final class CatalogComparisonTest {
     }
 
     @Test
-    void nodeThatDiffersFromTheMajorityStops() throws IOException {
+    void nodeStopsIfItsReplicatedStateDiffersFromTheMajority() throws IOException {
         advance(EVERY);
         assertThat(comparison
                         .judge(Map.of(NODE2, other(EVERY), NODE3, other(EVERY)), 3)
@@ -82,14 +82,14 @@ final class CatalogComparisonTest {
 
     /// If only two nodes answer and they disagree, it is impossible to tell which catalog is correct.
     @Test
-    void nodeStopsOnACatalogMismatchWithoutATiebreaker() {
+    void nodeStopsIfItsCatalogDiffersFromTheOnlyRespondingPeer() {
         advance(EVERY);
         assertThat(comparison.judge(Map.of(NODE2, other(EVERY)), 3)).isPresent();
         assertThat(comparison.judge(Map.of(NODE2, other(EVERY)), 2)).isPresent();
     }
 
     @Test
-    void digestComparisonWaitsUntilThisNodeCatchesUp() {
+    void nodeComparesMetadataChecksumsOnlyAfterReachingThePeersLogIndex() {
         advance(EVERY);
         assertThat(comparison.judge(Map.of(NODE2, other(2 * EVERY)), 3)).isEmpty();
         advance(2 * EVERY);

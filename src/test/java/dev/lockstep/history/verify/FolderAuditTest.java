@@ -33,7 +33,7 @@ final class FolderAuditTest {
     /// loop needs from the caches of the folder index.
     @ParameterizedTest
     @ValueSource(ints = {300, 3_000})
-    void auditingTheFolderDoesNotNeedAnIndexLookupForEachFile(int files) throws IOException {
+    void folderAuditNeedsNoIndexLookupPerFile(int files) throws IOException {
         Edited edited = new Edited();
         CountingStore store = new CountingStore();
         try (NativeFolderRoot root = NativeFolderRoot.open(folder)) {

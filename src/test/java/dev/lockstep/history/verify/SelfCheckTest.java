@@ -166,7 +166,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void restartedCheckSkipsFilesAlreadyChecked() throws Exception {
+    void selfCheckSkipsAlreadyVerifiedFilesAfterARestart() throws Exception {
         runningTime = Duration.ofHours(2);
         check.step();
         for (int i = 0; i < 3; i++) {
@@ -181,7 +181,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void selfCheckReadsEachFileAndOldVersionExactlyOnce() throws Exception {
+    void selfCheckReadsEachCurrentAndOldFileVersionExactlyOnce() throws Exception {
         for (int i = 5; i < 2 * FileCursor.PAGE_RECORDS + 1; i++) {
             write("f" + i, "content x", "content x");
         }
@@ -202,7 +202,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void selfCheckSkipsVerifiedVersionsAfterARestart() throws Exception {
+    void selfCheckSkipsAlreadyVerifiedFileVersionsAfterARestart() throws Exception {
         history.add(Digest.of(Bytes.utf8("older")));
         runningTime = Duration.ofHours(2);
         while (oldRead.isEmpty()) {
@@ -228,7 +228,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void selfCheckRepairsOrReportsDifferences() throws Exception {
+    void selfCheckReportsOnlyInconsistenciesThatItCannotRepair() throws Exception {
         runningTime = Duration.ofHours(2);
         differences.add("f1 is here twice");
         check.step();
@@ -262,7 +262,7 @@ final class SelfCheckTest {
     }
 
     @Test
-    void throttleLimitsReadingToFivePercentOfTheTime() {
+    void backgroundCheckSpendsAtMostFivePercentOfTheTimeReading() {
         long[] nowNanos = {0};
         Duration[] waited = {Duration.ZERO};
         ReadThrottle pace = new ReadThrottle(() -> nowNanos[0], time -> waited[0] = waited[0].plus(time));

@@ -22,7 +22,7 @@ final class AlertRulesTest {
 
     /// Each row of the table in docs/monitor.md lists metrics, their meaning, and their alert condition.
     @Test
-    void everyDocumentedAlertConditionHasARule() throws IOException {
+    void everyDocumentedAlertConditionHasAPrometheusRule() throws IOException {
         String expressions = Files.readString(RULES)
                 .lines()
                 .filter(line -> line.contains("expr:"))
@@ -39,7 +39,7 @@ final class AlertRulesTest {
     }
 
     @Test
-    void everyAlertRuleChecksThePerFolderMetricsToo() throws IOException {
+    void alertRulesCheckBothNodeAndPerFolderMetrics() throws IOException {
         assertThat(Files.readString(RULES).lines().filter(line -> line.contains("expr:")))
                 .allSatisfy(rule -> assertThat(found(METRIC, rule))
                         .allMatch(metric -> rule.contains(metric.replaceFirst("_(folder_)?", "_folder_"))));

@@ -147,7 +147,7 @@ final class ApiServerIT {
     @ValueSource(
             strings = {"evil.example:%d", "evil.example", "127.0.0.1.evil.example", "localhost.evil.example:%d", "[::2]"
             })
-    void foreignHostHeaderIsRefusedOnEveryPath(String host) throws IOException {
+    void everyEndpointRefusesAnUnknownHostHeader(String host) throws IOException {
         for (String path : List.of("/v1/status", "/healthz", "/metrics", "/nowhere")) {
             assertThat(ask(request("GET", path, Map.of("Host", host.formatted(port)), ""))
                             .status())
@@ -261,7 +261,7 @@ final class ApiServerIT {
         "cross-site,  no-cors,  /v1/status, 403",
         "same-site,   no-cors,  /healthz,   403"
     })
-    void otherWebsitesMayOnlyLinkToTheDashboard(String site, String mode, String path, int status) throws IOException {
+    void crossSiteRequestsAreRefusedExceptLinksToTheDashboard(String site, String mode, String path, int status) throws IOException {
         Answer answer = ask(request("HEAD", path, Map.of("Sec-Fetch-Site", site, "Sec-Fetch-Mode", mode), ""));
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.head()).contains("Cross-Origin-Resource-Policy: same-origin");

@@ -70,7 +70,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void everyChangeIsReportedOnceAndInOrder() throws Exception {
+    void changeFeedReportsEveryFileChangeOnceAndInOrder() throws Exception {
         long since = json("/v1/changes").path("index").asLong();
         Files.createDirectory(folder.resolve("d"));
         sync();
@@ -117,7 +117,7 @@ final class ChangeResourcesIT {
 
     /// Moving a directory is reported as one change. The files in the directory are not reported separately.
     @Test
-    void pathFilterMatchesTheMoveOfAParentDirectory() throws Exception {
+    void filteredChangeListIncludesTheMoveOfAParentDirectory() throws Exception {
         Files.createDirectories(folder.resolve("new/certs"));
         Files.writeString(folder.resolve("new/certs/a.pem"), "one");
         long since = sync();
@@ -157,7 +157,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void fileListingReturnsAStartIndexForTheChangeFeed() throws Exception {
+    void fileListingReturnsTheStartPositionForTheChangeFeed() throws Exception {
         Files.createDirectories(folder.resolve("d/e"));
         Files.writeString(folder.resolve("d/e/a"), "one");
         sync();
@@ -187,7 +187,7 @@ final class ChangeResourcesIT {
     }
 
     @Test
-    void waitingForAFutureLogIndexFailsWithStatus504() throws Exception {
+    void requestForAnUnreachedRaftLogIndexReturnsHttp504() throws Exception {
         Files.writeString(folder.resolve("a"), "one");
 
         assertThat(get("/v1/placed/" + sync() + "?wait=20").statusCode()).isEqualTo(204);

@@ -95,7 +95,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void archiveContainsTheSelectedFilesAndDirectoryTrees() throws Exception {
+    void zipDownloadContainsTheSelectedFilesAndDirectories() throws Exception {
         node().write("zip/a.txt", "zip/Größe/b.txt", "zip/..\\c");
         Files.write(node().folder().resolve("zip/Größe/large.jpg"), LARGE);
         Files.createDirectory(node().folder().resolve("zip/empty"));
@@ -116,7 +116,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void copyingPreservesContentAndModeButNeverOverwrites() throws Exception {
+    void copyRequestPreservesContentAndPermissionsAndNeverOverwritesAFile() throws Exception {
         node().write("copy/small");
         Files.setPosixFilePermissions(
                 Files.write(node().folder().resolve("copy/large"), LARGE),
@@ -143,7 +143,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void byteRangeIsSentOnlyIfTheRevisionIsUnchanged() throws Exception {
+    void rangeRequestReturnsPartialContentUnlessTheIfRangeHeaderIsStale() throws Exception {
         ask("PUT", "/v1/files/range/film.MP4", LARGE);
         String file = "/v1/files/range/film.MP4";
 
@@ -169,7 +169,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void paginatedListingContinuesAfterTheGivenName() throws Exception {
+    void directoryListingCanBePaginatedByFileName() throws Exception {
         node().write("list/a", "list/a b", "list/ab", "list/b", "list/c");
 
         JsonNode first = node().json("/v1/list/list?limit=1");
@@ -291,7 +291,7 @@ final class EverydayWorkIT {
     }
 
     @Test
-    void singleChangeCanBeUndoneUnlessTheFileChangedAgain() throws Exception {
+    void fileChangeCanBeUndoneUnlessTheFileWasEditedAgain() throws Exception {
         node().write("undo/edited", "undo/twice", "undo/gone/deleted");
         for (String name : List.of("edited", "twice")) {
             node().ask("PUT", "/v1/files/undo/" + name, "second");

@@ -22,7 +22,7 @@ final class GrafanaIT {
     private Path home;
 
     @Test
-    void everyPanelShowsAllFolders() throws Exception {
+    void everyGrafanaPanelShowsDataForEachReplicatedFolder() throws Exception {
         assumeTrue(
                 Stream.of(String.valueOf(System.getenv("PATH")).split(File.pathSeparator))
                         .anyMatch(directory -> Files.isExecutable(Path.of(directory, "promtool"))),

@@ -209,7 +209,7 @@ final class LocalUsersIT {
     }
 
     @Test
-    void permissionErrorNamesTheFileOwnerAndTheAdministrators() throws Exception {
+    void permissionErrorListsTheFileOwnerAndTheAdministrators() throws Exception {
         assertThat(as("nobody", "GET /v1/files/open/own", ""))
                 .contains(
                         "open/own belongs to daemon and is private (0600); the administrators are root and the members"
@@ -276,7 +276,7 @@ final class LocalUsersIT {
     /// The file is first readable by everybody, and is then made private. Its old revision must become private
     /// too.
     @Test
-    void currentPermissionsAlsoProtectOldRevisions() throws Exception {
+    void oldFileVersionsBecomePrivateWhenTheFileIsMadePrivate() throws Exception {
         make("open", "rwxr-xr-x", "open/closed", "rw-r--r--");
         assertThat(as("root", "POST /v1/sync", "{}")).startsWith("HTTP/1.1 200");
         String revision = as("nobody", "GET /v1/files/open/closed", "").replaceAll("(?s).*ETag: \"([^\"]*)\".*", "$1");
@@ -289,7 +289,7 @@ final class LocalUsersIT {
     }
 
     @Test
-    void archiveContainsOnlyFilesThatTheUserMayRead() throws Exception {
+    void downloadedArchiveContainsOnlyFilesThatTheUserMayRead() throws Exception {
         String archive = as("nobody", "GET /v1/archive", "");
 
         assertThat(archive)

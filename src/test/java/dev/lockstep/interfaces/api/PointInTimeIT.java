@@ -210,7 +210,7 @@ final class PointInTimeIT {
     }
 
     @Test
-    void replacedFileCanBeRewoundAndRestored() throws Exception {
+    void oldFileCanBeRestoredAfterAnotherFileTakesItsName() throws Exception {
         Path report = node().folder().resolve("report");
         node().write("report");
         long then = node().sync();

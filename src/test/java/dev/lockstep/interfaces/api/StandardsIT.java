@@ -252,7 +252,7 @@ final class StandardsIT {
     }
 
     @Test
-    void statusReportsAnInvalidRuleForGeneratedFiles() throws Exception {
+    void statusReportsAnInvalidPatternInTheListOfGeneratedFiles() throws Exception {
         node().write("generated/a.tmp");
         Files.writeString(node().folder().resolve(".lockstepgenerated"), "*.tmp # of the editor\n");
 
@@ -276,7 +276,7 @@ final class StandardsIT {
     }
 
     @Test
-    void strictWaitCommandFailsIfAFileCannotBeWritten() throws Exception {
+    void waitCommandFailsInStrictModeIfAFileCannotBeWritten() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can make a file immutable");
         node().write("wait/fixed/file", "wait/free/file");
         sh("chattr +i $F/wait/fixed/file");

@@ -33,7 +33,7 @@ final class HelpTextsTest {
     }
 
     @Test
-    void everyExampleIsAValidCommandLine() {
+    void everyHelpTextExampleIsAValidCommandLine() {
         assertThat(HelpTexts.topics().stream().flatMap(topic -> topic.examples().stream()))
                 .allSatisfy(example -> {
                     String[] words = example.replaceAll("^lockstep | >.*", "").split(" ");

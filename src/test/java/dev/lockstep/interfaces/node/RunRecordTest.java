@@ -58,14 +58,14 @@ final class RunRecordTest {
     }
 
     @Test
-    void firstRunNeedsNoRecovery() throws Exception {
+    void nodeSkipsCrashRecoveryOnItsFirstStart() throws Exception {
         assertThat(RunRecord.begun(booted("one"), _ -> 0, config.home(), Optional.empty())
                         .isRecovering())
                 .isFalse();
     }
 
     @Test
-    void processCrashAloneDoesNotTriggerRecovery() throws Exception {
+    void processCrashDoesNotTriggerPowerLossRecovery() throws Exception {
         assertThat(next("one", before).isRecovering()).isFalse();
     }
 
@@ -90,7 +90,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void lateDiskSyncDoesNotInvalidateACleanShutdown() throws Exception {
+    void fsyncAfterACleanShutdownDoesNotTriggerPowerLossRecovery() throws Exception {
         assertThat(next("two", before.ended().synced(8, 80)).isRecovering()).isFalse();
     }
 
@@ -112,7 +112,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void restartingInAnotherMountNamespaceDoesNotTriggerRecovery() throws Exception {
+    void newMountNamespaceDoesNotTriggerPowerLossRecovery() throws Exception {
         RunRecord.MountId other = new RunRecord.MountId(before.folder().device(), "mnt:[1]/99");
         RunRecord moved = new RunRecord(before.boot(), other, before.state(), false, false, 7, 70);
         assertThat(next("one", moved).isRecovering()).isFalse();
@@ -169,7 +169,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void nextRunContinuesInterruptedRecovery() throws Exception {
+    void interruptedPowerLossRecoveryContinuesAfterARestart() throws Exception {
         RunRecord recovering = next("two", before);
         assertThat(next("two", recovering).isRecovering()).isTrue();
         assertThat(next("two", recovering.synced(9, 90)).isRecovering()).isFalse();
@@ -191,7 +191,7 @@ final class RunRecordTest {
 
     /// A machine without a battery-backed clock boots with the time of its last shutdown.
     @Test
-    void powerLossTimeEstimateToleratesAClockThatIsBehind() throws Exception {
+    void powerLossTimeIsEstimatedEvenIfTheClockIsBehind() throws Exception {
         before.write(new DurableFiles(), config.state());
         Path written = Files.createDirectories(config.state().resolve("index")).resolve("000004.log");
         long lastMillis = 1_800_000_000_000L;
@@ -206,7 +206,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void editsMadeAfterBootAreNotMistakenForPowerLossDamage() throws Exception {
+    void editsAfterARebootAreNotMistakenForPowerLossDamage() throws Exception {
         before.write(new DurableFiles(), config.state());
         assertThat(lossMillis(1_800_000_000_000L)).isEqualTo(1_800_000_000_000L);
         assertThat(lossMillis(1_800_000_000_000L))
@@ -226,7 +226,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void savedRunRecordIsReadBackUnchanged() throws Exception {
+    void savedShutdownRecordIsReadBackUnchanged() throws Exception {
         assertThat(RunRecord.read(home)).isEmpty();
         before.write(new DurableFiles(), home);
         assertThat(RunRecord.read(home)).contains(before);
@@ -235,7 +235,7 @@ final class RunRecordTest {
     }
 
     @Test
-    void damagedOrMissingRunRecordStartsFullRecovery() throws Exception {
+    void nodeRunsFullRecoveryIfItsShutdownRecordIsDamagedOrMissing() throws Exception {
         Files.writeString(home.resolve("run"), "garbage");
         assertThat(next("one", RunRecord.read(home).orElseThrow()).isRecovering())
                 .isTrue();

@@ -31,7 +31,7 @@ final class UndoneKeeperTest {
     }
 
     @Test
-    void revertedFilesAreKeptEvenAboveTheSizeLimit() throws IOException {
+    void backupsOfRevertedFilesAreKeptEvenAboveTheSizeLimit() throws IOException {
         Path copy = copy("2020-01-01_00.00.00/film");
         try (RandomAccessFile sparse = new RandomAccessFile(copy.toFile(), "rw")) {
             sparse.setLength(UndoneKeeper.BYTES_MAX + 1);

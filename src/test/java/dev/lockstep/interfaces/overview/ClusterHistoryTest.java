@@ -30,7 +30,7 @@ final class ClusterHistoryTest {
     }
 
     @Test
-    void clusterReportsTheShortestHistoryOfAnyServer() {
+    void clusterReportsTheMinimumVersionRetentionPeriodAcrossAllServers() {
         List<MemberFacts> members = List.of(
                 server("web1", 30, 10, ""), server("web2", 25, 20, "history-bytes"), server("witness", 90, 90, ""));
         ClusterFacts facts = new ClusterFacts(

@@ -34,7 +34,7 @@ final class LargeTransferTest {
     }
 
     @Test
-    void oneTransferIsListedForSeveralReceivers() {
+    void fileTransferIsListedOnceEvenWithSeveralReceivers() {
         List<MemberFacts> members = List.of(
                 member("web1", true, incoming("film", "", 10), incoming("other", "", 1)),
                 member("web2", true, incoming("film", "film.mov", 20)),

@@ -41,7 +41,7 @@ final class OfferedPlaceTest {
     }
 
     @Test
-    void newServerIsOfferedDirectoriesSharedByOtherServers() {
+    void newServerIsOfferedTheDirectoryPathsThatOtherServersReplicate() {
         assertThat(offeredTo("new"))
                 .containsExactly(
                         new OfferedPlace("/etc/nginx/sites", "sites", List.of("web1", "off")),
@@ -50,7 +50,7 @@ final class OfferedPlaceTest {
     }
 
     @Test
-    void serverIsNotOfferedDirectoriesThatItAlreadyReplicates() {
+    void replicationSuggestionsOmitDirectoriesThatTheServerAlreadyReplicates() {
         assertThat(offeredTo("web2")).extracting(OfferedPlace::name).containsExactly("aliases");
     }
 

@@ -241,7 +241,7 @@ final class VerdictTest {
     }
 
     @Test
-    void lostFilesAreNotAlsoReportedAsUnwritable() {
+    void filesMissingOnAllServersAreNotAlsoReportedAsUnwritable() {
         member(
                 "web1",
                 Speed.NONE,
@@ -263,7 +263,7 @@ final class VerdictTest {
     }
 
     @Test
-    void summaryOfAHealthyClusterShowsTheFolderSizeAndFaultTolerance() {
+    void healthyClusterReportsItsFolderSizeAndFaultTolerance() {
         well("web1", "web2", "build", "studio", "vault");
         Verdict verdict = verdict();
         assertThat(verdict.kind()).isEqualTo("well");
@@ -276,7 +276,7 @@ final class VerdictTest {
     }
 
     @Test
-    void conflictsAreMentionedInAdditionToTheHealthSummary() {
+    void healthReportMentionsTheNumberOfFileConflicts() {
         well("web1", "web2", "build");
         conflicts = 3;
         assertThat(verdict().also()).containsExactly("3 files were changed on two nodes at the same time.");
@@ -312,7 +312,7 @@ final class VerdictTest {
     }
 
     @Test
-    void briefOutageDuringARestartNeedsNoAction() {
+    void healthSummarySuggestsNoActionForABrieflyUnreachableNode() {
         well("web1", "web2");
         silent("vault", 4_000);
         assertThat(verdict().tone()).isEqualTo("busy");
@@ -378,7 +378,7 @@ final class VerdictTest {
     }
 
     @Test
-    void verdictSuggestsRecoveryCommandsForMissingFiles() {
+    void healthReportSuggestsRecoveryCommandsForMissingFiles() {
         well("web1", "web2");
         member(
                 "studio",
@@ -414,7 +414,7 @@ final class VerdictTest {
     }
 
     @Test
-    void adviceForInotifyLimitIncludesASysctlCommand() {
+    void healthReportSuggestsASysctlCommandWhenTheInotifyLimitIsReached() {
         member(
                 "web1",
                 Speed.NONE,
@@ -426,7 +426,7 @@ final class VerdictTest {
     }
 
     @Test
-    void entriesThatCannotBeWrittenAreReportedWithTheReason() {
+    void unwritableFilesAreReportedWithTheReason() {
         well("web1", "web2");
         member("build", Speed.NONE, report -> report.setToPlace(3).setRefused(3).setRefusal("rename x: not permitted"));
         assertThat(verdict().kind()).isEqualTo("stuck");
@@ -435,7 +435,7 @@ final class VerdictTest {
     }
 
     @Test
-    void verdictShowsTheProgressOfAJoiningNode() {
+    void statusSummaryShowsTheProgressOfAJoiningNode() {
         well("web1", "web2");
         member(
                 "web3",
@@ -500,7 +500,7 @@ final class VerdictTest {
     /// written to its folder, (2) a local change is not yet committed, (3) a large file is still being read, or
     /// (4) its status report is late.
     @Test
-    void foldersAreNotReportedAsIdenticalWhileAnyMemberIsBusyOrUnresponsive() {
+    void busyOrSlowMemberPreventsReportingTheFoldersAsIdentical() {
         well("web1", "web2");
         List<Consumer<Wire.NodeReport.Builder>> differences = List.of(
                 report -> report.setPlacedIndex(COMMITTED - 1),
@@ -546,7 +546,7 @@ final class VerdictTest {
     }
 
     @Test
-    void verdictSuggestsSavingAFileIfTheFolderIsEmpty() {
+    void statusSummarySuggestsCreatingAFileIfTheFolderIsEmpty() {
         well("web1", "web2", "build");
         entries = 0;
         assertThat(verdict().kind()).isEqualTo("first");
@@ -600,7 +600,7 @@ final class VerdictTest {
 
     /// The incompatible version is reported even if no other member is reachable.
     @Test
-    void incompatibleVersionIsReportedBeforeOtherProblems() {
+    void incompatibleSoftwareVersionIsReportedBeforeOtherProblems() {
         well("web1");
         silent("web2", MINUTE);
         silent("build", MINUTE);

@@ -45,7 +45,7 @@ final class VolumesTest {
     }
 
     @Test
-    void volumeRemainsInUseAfterDriverRestartButNotAfterReboot() throws IOException {
+    void volumeIsReleasedByARebootButNotByADriverRestart() throws IOException {
         assertThat(mount(false)).isEqualTo(home.resolve("volumes/uploads"));
         startThere("run").reconcile();
         assertThatThrownBy(() -> here.remove(NAME))
@@ -58,7 +58,7 @@ final class VolumesTest {
     }
 
     @Test
-    void volumeRemovalIgnoresMountsOnFormerMembers() throws IOException {
+    void volumeCanBeRemovedIfOnlyAFormerMemberHasItMounted() throws IOException {
         mount(false);
         cluster.members.remove("web2");
         here.remove(NAME);
@@ -66,7 +66,7 @@ final class VolumesTest {
     }
 
     @Test
-    void mountNeedsAQuorumUnlessStaleFilesAreAllowed() throws IOException {
+    void mountingAVolumeNeedsAQuorumUnlessStaleFilesAreAllowed() throws IOException {
         cluster.hasMajority = false;
         assertThatThrownBy(() -> mount(true))
                 .as("the volume's directory is not on this machine")
@@ -131,7 +131,7 @@ final class VolumesTest {
     }
 
     @Test
-    void delayedRemovalDoesNotDeleteANewVolumeWithTheSameName() throws IOException {
+    void slowVolumeRemovalDoesNotDeleteARecreatedVolume() throws IOException {
         Operation again = () -> {
             here.remove(NAME);
             here.create(NAME, Map.of());
@@ -164,7 +164,7 @@ final class VolumesTest {
     }
 
     @Test
-    void restoreIsRefusedIfVolumesWouldBeNested() throws IOException {
+    void removedVolumeCannotBeRestoredIfItWouldContainAnotherVolume() throws IOException {
         here.remove(NAME);
         here.create(new VolumeName("uploads/claim"), Map.of());
         assertThatThrownBy(() -> here.restore(NAME)).hasMessageContaining("with the volume uploads/claim");

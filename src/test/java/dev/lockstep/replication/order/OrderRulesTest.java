@@ -80,7 +80,7 @@ final class OrderRulesTest {
         skipped repo/x @1..3; new_file repo/pack !COPYING @4 | edit repo/ref @2       | 600     | send
         edit repo/data !UNREAD @1..3                    | new_file repo/done @2       | 600     | ORDERED_DIRECTORY repo/data
         """)
-    void changeWaitsOnlyForItsPossibleDependencies(String earlier, String change, long seconds, String expected) {
+    void fileChangeWaitsOnlyForChangesThatItMayDependOn(String earlier, String change, long seconds, String expected) {
         List<PendingChange<String>> changes = ChangeText.parse(earlier + ";" + change);
         OrderPass<String> pass = new OrderPass<>(changes, _ -> true, seconds * SECOND);
         Map<String, OrderVerdict> verdicts = new HashMap<>();
@@ -103,7 +103,7 @@ final class OrderRulesTest {
         edit repo/e !UNWRITABLE; edit repo/f            | -1
         edit a/e !NOT_PLANNED                           | 50
         """)
-    void retryDelayDependsOnTheReasonForWaiting(String changes, long millis) {
+    void retryDelayDependsOnWhyAFileChangeIsBlocked(String changes, long millis) {
         OrderPass<String> pass = new OrderPass<>(ChangeText.parse(changes), _ -> true, 0);
         pass.turns().forEach(pass::decide);
 
@@ -118,7 +118,7 @@ final class OrderRulesTest {
         symlink now >r @1..4; deletion repo/a @2                 | now repo/a
         new_file r/f @1..4; symlink now >r @2; deletion old @3   | r/f now old
         """)
-    void repeatedlyEditedFilesAreSentBeforeSymlinksAndDeletions(String changes, String order) {
+    void symlinksAndDeletionsAreSentAfterFilesWithEarlierUnsentEdits(String changes, String order) {
         assertThat(new OrderPass<>(ChangeText.parse(changes), _ -> true, 0).turns())
                 .map(turn -> turn.change().subject())
                 .containsExactly(order.split(" ", -1));

@@ -59,7 +59,7 @@ final class ProposerTest {
     }
 
     @Test
-    void sessionIsLostIfAnotherProposalWithTheSameIdIsCommitted() {
+    void clientSessionEndsIfADifferentProposalCommitsWithTheSameId() {
         Receipt own = propose(Bytes.utf8("after the revert"));
 
         Proposer.Consequence effect = proposer.answered(Receipt.of(own.operation(), Bytes.utf8("before the revert")));

@@ -105,7 +105,7 @@ final class ReconcilerTest {
     }
 
     @Test
-    void veryLongCycleOfRenamesIsProposedInSeveralParts() {
+    void longRenameCycleIsSplitIntoSeveralProposals() {
         show(series(600, 0));
         proposed.clear();
         Map<String, String> turned = series(600, 1);

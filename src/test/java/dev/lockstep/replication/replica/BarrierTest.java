@@ -42,7 +42,7 @@ final class BarrierTest {
     }
 
     @Test
-    void syncCompletesOnlyAfterEarlierChangesAreCommitted() throws Exception {
+    void syncCommandCompletesOnlyAfterEarlierFileChangesAreCommitted() throws Exception {
         CompletableFuture<Void> held = solo.holdProposals();
         int before = solo.proposals();
         Files.writeString(solo.folder.resolve("f"), "saved before the barrier");
@@ -82,7 +82,7 @@ final class BarrierTest {
 
     /// A program keeps one file open for longer than a normal save takes.
     @Test
-    void syncReportsThatAnOpenFileBlocksARemoteEdit() throws Exception {
+    void syncCommandReportsThatAnOpenFileBlocksARemoteEdit() throws Exception {
         solo.peerCreates("open", "one");
         solo.awaitSettled();
         long before = solo.logIndex();
@@ -112,7 +112,7 @@ final class BarrierTest {
     /// The parent directory cannot be created, so the node never even tries to write the file. The sync has to
     /// return anyway.
     @Test
-    void syncReportsAnIncomingDirectoryThatCannotBeCreated() throws Exception {
+    void syncCommandReportsADirectoryThatCannotBeCreatedLocally() throws Exception {
         solo.stop();
         solo.seen = root -> FaultyRoot.of(root, faults);
         solo.start();

@@ -43,7 +43,7 @@ final class BusyFilesTest {
 
     /// Without the debounce delay, a file that changes constantly would cause an endless series of proposals.
     @Test
-    void fileModifiedDuringACommitIsProposedAfterTheDebounceDelay() throws Exception {
+    void debounceDelayAlsoAppliesToEditsMadeDuringACommit() throws Exception {
         int proposals = writeDuringProposal(Hint.Cause.CLOSED, Hint.Cause.MODIFIED);
         awaitDecided();
         assertThat(solo.status().isSettled()).isFalse();
@@ -64,7 +64,7 @@ final class BusyFilesTest {
     }
 
     @Test
-    void saveDuringACommitSkipsTheDebounceDelay() throws Exception {
+    void fileIsProposedWithoutDebounceDelayIfSavedDuringACommit() throws Exception {
         writeDuringProposal(Hint.Cause.CLOSED, Hint.Cause.CLOSED);
         assertCommitted("third");
     }

@@ -122,7 +122,7 @@ final class ChangingFilesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100_000, LARGE})
-    void syncSkipsAConstantlyChangingFileButWaitsForOtherFiles(int sizeBytes) throws IOException {
+    void syncCommandWaitsForAllFilesExceptConstantlyChangingFiles(int sizeBytes) throws IOException {
         start(sizeBytes);
         writeDuringReads();
         Files.writeString(solo.folder.resolve("page"), "new");
@@ -136,7 +136,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void syncSkipsANewFileThatKeepsChanging() throws IOException {
+    void syncCommandSkipsANewFileThatKeepsChanging() throws IOException {
         solo.start();
         Files.write(image, new byte[LARGE]);
         writeDuringReads();
@@ -158,7 +158,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void directorySyncReportsOnlyItsOwnUnstableFiles() throws IOException {
+    void syncCommandReportsConstantlyChangingFilesOnlyInTheRequestedDirectory() throws IOException {
         start(LARGE);
         writeDuringReads();
         RelativePath directory = IMAGE.parent();
@@ -190,7 +190,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void unstableFileIsCommittedSoonAfterItStopsChanging() throws IOException {
+    void constantlyChangingFileIsCommittedSoonAfterTheWritesStop() throws IOException {
         start(LARGE);
         writeDuringReads();
         awaitListed();
@@ -202,7 +202,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void syncWaitsForAFileThatHasStoppedChanging() throws IOException {
+    void syncCommandCommitsAFileThatHasStoppedChanging() throws IOException {
         start(LARGE);
         writeDuringReads();
         awaitListed();
@@ -231,7 +231,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void remoteEditIsReportedAsBlockedWhileTheFileKeepsChanging() throws IOException {
+    void constantLocalWritesAreReportedAsBlockingARemoteEdit() throws IOException {
         start(LARGE);
         writeDuringReads();
         awaitListed();
@@ -257,7 +257,7 @@ final class ChangingFilesTest {
     }
 
     @Test
-    void fileIsNotReportedAsUnstableIfEveryWriteIsCommitted() throws IOException {
+    void statusDoesNotWarnAboutAFileWhoseWritesAreAllCommitted() throws IOException {
         start(LARGE);
         for (int step = 0; step < 20; step++) {
             write();

@@ -26,7 +26,7 @@ final class CompareAgainTest {
     private Path home;
 
     @Test
-    void repairAddsAMissedDuplicateFileToTheCatalog() throws Exception {
+    void repairCommitsAFileWronglyIndexedAsADuplicateOfAnotherFile() throws Exception {
         SoloFolder solo = new SoloFolder(home);
         Files.writeString(solo.folder.resolve("first"), "text");
         solo.start();

@@ -78,7 +78,7 @@ final class DeletedDirectoryTest {
     }
 
     @Test
-    void undetectedNewFileSurvivesRemoteDeletionOfTheDirectory() throws IOException {
+    void unscannedNewFileSurvivesIfAnotherNodeDeletesItsDirectory() throws IOException {
         Files.writeString(directory.resolve("new"), "mine");
         peerDeletesAll();
         solo.awaitSettled();
@@ -87,7 +87,7 @@ final class DeletedDirectoryTest {
     }
 
     @Test
-    void undetectedEditSurvivesRemoteDeletionOfTheDirectory() throws IOException {
+    void unscannedFileEditSurvivesIfAnotherNodeDeletesTheDirectory() throws IOException {
         Files.writeString(directory.resolve("f7"), "my edit");
         peerDeletesAll();
         solo.awaitSettled();
@@ -120,7 +120,7 @@ final class DeletedDirectoryTest {
     /// The node removes the directory by renaming it out of the folder. A program that has it as its working
     /// directory can still write to it afterwards.
     @Test
-    void directoryIsRestoredIfAProgramAddsAFileDuringRemoval() throws IOException {
+    void deletedDirectoryIsRecreatedIfAProgramConcurrentlyAddsAFile() throws IOException {
         afterRename = () -> {
             try (Stream<Path> paths = Files.walk(solo.state)) {
                 Path taken =

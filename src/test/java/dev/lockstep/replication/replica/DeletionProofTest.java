@@ -92,7 +92,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsHaltIfAScanFindsMostFilesMissing() throws Exception {
+    void nodeStopsReplicatingDeletionsIfAScanFindsMostFilesMissing() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -107,7 +107,7 @@ class DeletionProofTest {
     /// The scan does not visit the files in a missing directory one by one. They still have to be included in the
     /// number of missing files.
     @Test
-    void deletionsHaltIfLargeDirectoriesAreMissing() throws Exception {
+    void deletionsAreNotReplicatedIfLargeDirectoriesAreMissing() throws Exception {
         makeFiles("a", 100);
         makeFiles("b", 100);
         makeFiles("c", 40);
@@ -121,7 +121,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsHaltIfMostFilesAreMissingAtStartup() throws Exception {
+    void deletionsAreNotReplicatedIfMostFilesAreMissingAtStartup() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -151,7 +151,7 @@ class DeletionProofTest {
     /// This simulates a restore from a backup that has created the directories but only a few of the files.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void deletionsHaltAfterAnIncompleteRestoreFromBackup(boolean isOnPurpose) throws Exception {
+    void deletionsAreNotReplicatedAutomaticallyAfterAnIncompleteBackupRestore(boolean isOnPurpose) throws Exception {
         solo.start();
         solo.peerMakesDirectory("d");
         solo.peerMakesDirectory("d/in");
@@ -177,7 +177,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void replacingFilesWithCopiesDoesNotHaltDeletions() throws Exception {
+    void replacingFilesWithCopiesIsNotMistakenForAMassDeletion() throws Exception {
         makeFiles("d/in", 200);
         solo.start();
         solo.stop();
@@ -188,7 +188,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void massDeletionProceedsIfInotifyReportsItDuringStartup() throws Exception {
+    void massDeletionIsReplicatedIfInotifyReportsItDuringStartup() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -201,7 +201,7 @@ class DeletionProofTest {
     /// A node without inotify watches scans every ten seconds. Such a scan finds the missing files again before
     /// their deletions are committed.
     @Test
-    void confirmedDeletionsAreNotHaltedAgain() throws Exception {
+    void massDeletionNeedsToBeConfirmedOnlyOnce() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -216,7 +216,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsBelowTheThresholdAreNotHalted() throws Exception {
+    void deletionsAreReplicatedIfTheyStayBelowTheMassDeletionThreshold() throws Exception {
         makeFiles("many", 250);
         solo.start();
         removeFiles("many", 120);
@@ -230,7 +230,7 @@ class DeletionProofTest {
     /// This simulates a scan that runs while a directory is being renamed, and finds neither the old nor the new
     /// name. The test requests no further scan, so the node has to scan again by itself.
     @Test
-    void deletionsResumeAutomaticallyWhenMissingFilesReappear() throws Exception {
+    void massDeletionGuardClearsItselfWhenTheMissingFilesReappear() throws Exception {
         makeFiles("d", 200);
         solo.start();
         Path aside = Files.move(solo.folder.resolve("d"), home.resolve("aside"));
@@ -242,7 +242,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsAreNoLongerHaltedOnceTheMissingFilesReturn() throws Exception {
+    void nodeUnblocksFileDeletionsOnceTheMissingFilesReappear() throws Exception {
         makeFiles("d", 200);
         solo.start();
         Path aside = Files.move(solo.folder.resolve("d"), home.resolve("aside"));
@@ -271,7 +271,7 @@ class DeletionProofTest {
     /// The test simulates an inotify overflow as soon as the scan finds the first file missing. There are many
     /// files, so the scan is still running then.
     @Test
-    void massDeletionProceedsIfTheInotifyQueueOverflowsAfterwards() throws Exception {
+    void massDeletionIsReplicatedEvenIfInotifyOverflowsDuringTheScan() throws Exception {
         makeFiles("d", 1000);
         onceMissed("d/f0", () -> solo.replica().hint(new Hint.EverythingDirty("overflow")));
         solo.start();
@@ -284,7 +284,7 @@ class DeletionProofTest {
     /// The files were deleted while the node was stopped. An inotify overflow during the first scan therefore
     /// does not prove that a user deleted them on purpose.
     @Test
-    void offlineMassDeletionIsHaltedDespiteAnInotifyOverflow() throws Exception {
+    void inotifyOverflowDoesNotBypassTheMassDeletionCheckAtStartup() throws Exception {
         makeFiles("d", 200);
         solo.start();
         solo.stop();
@@ -297,7 +297,7 @@ class DeletionProofTest {
 
     /// Restoring some of the missing files does not permit the deletion of the rest.
     @Test
-    void deletionsStayHaltedUntilAllMissingFilesAreRestored() throws Exception {
+    void massDeletionStaysBlockedUntilAllMissingFilesAreRestored() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -335,7 +335,7 @@ class DeletionProofTest {
     /// A user runs `mv d t; mkdir d; mv t d/in`. The scan sees the final state before all inotify events have
     /// arrived.
     @Test
-    void directoryThatIsBeingMovedIsNotDeleted() throws Exception {
+    void scanDoesNotMistakeADirectoryMoveForADeletion() throws Exception {
         makeFiles("d", 1);
         CompletableFuture<Void> drained = new CompletableFuture<>();
         solo.start();
@@ -361,7 +361,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void massDeletionProceedsIfInotifyReportsIt() throws Exception {
+    void massDeletionIsReplicatedIfInotifyReportsTheDeletedFiles() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -371,7 +371,7 @@ class DeletionProofTest {
 
     /// This simulates a large directory that is being deleted while the folder is scanned.
     @Test
-    void lateInotifyEventsResumeHaltedDeletions() throws Exception {
+    void haltedFileDeletionsResumeWhenTheirInotifyEventsArrive() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -382,7 +382,7 @@ class DeletionProofTest {
 
     /// This happens, for example, if a directory with 100,000 files is deleted during a periodic scan.
     @Test
-    void massDeletionIsNotHaltedIfTheInotifyQueueOverflowsDuringTheScan() throws Exception {
+    void massDeletionIsReplicatedEvenIfInotifyOverflowsDuringAScan() throws Exception {
         makeFiles("d", 200);
         // The scan reaches `d/f6` late. By then it has already noticed more than 100 of the 150 deletions.
         loseEventsOnceMissed("d/f6");
@@ -394,7 +394,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void inotifyOverflowDoesNotHaltAMassDeletion() throws Exception {
+    void massDeletionIsReplicatedDespiteAnInotifyQueueOverflow() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -410,7 +410,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void massDeletionIsHaltedIfInotifyWasNotWatchingTheFolder() throws Exception {
+    void massDeletionIsNotReplicatedIfInotifyWasNotWatchingTheFolder() throws Exception {
         makeFiles("d", 200);
         solo.start();
         removeFiles("d", 150);
@@ -436,7 +436,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsHaltWhileTheMarkerFileIsMissingFromTheFolder() throws Exception {
+    void deletionsAreNotReplicatedWhileTheFolderMarkerFileIsMissing() throws Exception {
         makeFiles("d", 5);
         solo.start();
         Path marker = solo.folder.resolve(".lockstep");
@@ -451,7 +451,7 @@ class DeletionProofTest {
     /// While deletions are halted, the overwritten file stays in the catalog. The rename that reuses its name
     /// therefore has to wait too.
     @Test
-    void replacingAFileWhileDeletionsAreHaltedCausesNoConflict() throws Exception {
+    void replacingAFileCausesNoConflictWhileDeletionReplicationIsPaused() throws Exception {
         makeFiles("d", 5);
         solo.start();
         Path marker = solo.folder.resolve(".lockstep");
@@ -468,7 +468,7 @@ class DeletionProofTest {
     }
 
     @Test
-    void deletionsHaltIfTheFolderRootIsReplaced() throws Exception {
+    void deletionsAreNotReplicatedIfTheFolderRootIsReplaced() throws Exception {
         makeFiles("d", 5);
         solo.start();
         Path aside = Files.move(solo.folder, home.resolve("aside"));
@@ -508,7 +508,7 @@ class DeletionProofTest {
     /// The marker file `.lockstep` disappears after the scan has found a file missing, but before the deletion is
     /// proposed.
     @Test
-    void deletionsHaltIfTheMarkerFileDisappearsAfterTheScan() throws Exception {
+    void nodeHaltsDeletionsIfTheLockstepMarkerFileDisappearsAfterAScan() throws Exception {
         makeFiles("d", 5);
         Path marker = solo.folder.resolve(".lockstep");
         Path aside = home.resolve("marker");

@@ -100,7 +100,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void missingDiskCausesNoDeletionsAtStartup() throws Exception {
+    void unmountedDiskCausesNoFileDeletionsAtStartup() throws Exception {
         solo.stop();
         disk.unmount();
         solo.launch();
@@ -176,7 +176,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void remoteRenameWorksAcrossLocalDisks() throws Exception {
+    void remoteRenameIsAppliedEvenIfItCrossesALocalMountPoint() throws Exception {
         solo.peerMoves("media/a", "a");
         solo.peerMoves("other", "media/other");
         solo.peerMoves("media/deep", "deep");
@@ -229,7 +229,7 @@ class DiskInFolderTest {
 
     /// This simulates a process that was killed after it had moved the old file to the disk's staging directory.
     @Test
-    void restartRecoversAStagedEditOnASecondDisk() throws Exception {
+    void restartRecoversAnEditedFileFromAMountedDisksStagingDirectory() throws Exception {
         solo.stop();
         Path hidden = Files.createDirectories(media.resolve(".lockstep"));
         StagedName name = StagedName.gone(
@@ -258,7 +258,7 @@ class DiskInFolderTest {
     }
 
     @Test
-    void filesKeepTheirIdsWhenCopiedOffAMountedDisk() throws Exception {
+    void filesKeepTheirIdsIfLocalCopiesReplaceAnUnmountedDisk() throws Exception {
         EntryId before = solo.entry("media/a").id();
         long revision = solo.entry("media/a").revision().logIndex();
         disk.unmount();

@@ -83,7 +83,7 @@ final class FolderCatchUpTest {
     }
 
     @Test
-    void nodeHasNotCaughtUpWhileAFileIsStillBeingDownloaded() {
+    void catchUpIsIncompleteWhileAFileIsStillDownloading() {
         peerCreatesLargeFile();
         startIndex = OptionalLong.of(solo.logIndex());
 

@@ -60,7 +60,7 @@ final class FreshWritesTest {
     /// In this test the node sees the empty file twice: during the scan, and when it tries to write another
     /// node's edit of the file.
     @Test
-    void conflictDoesNotCommitATemporarilyEmptyFile() throws Exception {
+    void temporarilyEmptyFileIsNotSavedAsAConflictCopy() throws Exception {
         solo.stop();
         solo.peerEdits("a", "of a peer");
         int before = solo.proposals();

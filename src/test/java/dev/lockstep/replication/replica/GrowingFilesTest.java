@@ -118,7 +118,7 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void rewriteCausesNoConflictIfTheFileWasReopened() throws Exception {
+    void rewritingAFileCausesNoConflictAfterARemoteAppendIsApplied() throws Exception {
         try (FileChannel _ = open()) {
             peerAppends("ann\nbob\n");
         }

@@ -74,7 +74,7 @@ class HintsTest {
     }
 
     @Test
-    void eventQueueOverflowCausesAFullScan() {
+    void tooManyQueuedInotifyEventsCauseAFullScan() {
         Hints hints = new Hints();
         for (int i = 0; i < 2 * MANY; i++) {
             assertThat(hints.add(hint(i))).isEqualTo(i == 0);

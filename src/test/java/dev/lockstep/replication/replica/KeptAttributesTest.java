@@ -74,7 +74,7 @@ final class KeptAttributesTest {
     }
 
     @Test
-    void receivedFileInheritsOnlyTheSelinuxLabel() throws Exception {
+    void receivedFileInheritsOnlyTheSelinuxLabelFromItsDirectory() throws Exception {
         Files.createDirectory(solo.folder.resolve("web"));
         label("web");
         set("web", TAG, "invoice");

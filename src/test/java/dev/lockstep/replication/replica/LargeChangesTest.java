@@ -60,7 +60,7 @@ final class LargeChangesTest {
     /// The files are rewritten with the same bytes, so the node reads them again but has nothing to propose.
     /// These bytes must not count towards the memory limit for proposals.
     @Test
-    void rereadingManyUnchangedFilesDoesNotBlockWritesThroughTheApi() throws Exception {
+    void apiWritesStillSucceedAfterManyUnchangedFilesAreRescanned() throws Exception {
         for (int i = 0; i < 300; i++) {
             Files.writeString(solo.folder.resolve("f" + i), i + "x".repeat(20_000));
         }
@@ -116,7 +116,7 @@ final class LargeChangesTest {
     /// If the deletion did not wait, the cluster would refuse it because of the new file, and the directory would
     /// reappear.
     @Test
-    void pendingFileCommitDoesNotResurrectADeletedDirectory() throws Exception {
+    void directoryStaysDeletedEvenIfAFileInItWasBeingCommitted() throws Exception {
         Files.createDirectory(solo.folder.resolve("x"));
         solo.start();
         CompletableFuture<Void> mayCommit = solo.holdProposals();
@@ -132,7 +132,7 @@ final class LargeChangesTest {
     }
 
     @Test
-    void deletingTheOldParentPreservesTheIdsOfMovedEntries() throws Exception {
+    void movedDirectoriesKeepTheirIdsWhenTheirFormerParentIsDeleted() throws Exception {
         make("from", 2500);
         Files.createDirectory(solo.folder.resolve("to"));
         solo.start();
@@ -169,7 +169,7 @@ final class LargeChangesTest {
 
     /// The status has to explain why the deleted directory still exists.
     @Test
-    void remotelyDeletedDirectoryIsKeptAndReportedIfItContainsASocket() throws Exception {
+    void localSocketBlocksARemoteDirectoryDeletionAndIsReported() throws Exception {
         make("run", 1);
         solo.start();
         solo.awaitSettled();

@@ -71,7 +71,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void fetchedContentsDoNotStayInMemory() throws Exception {
+    void downloadedFileDataDoesNotAccumulateInMemory() throws Exception {
         solo.start();
         peer.padding = 32_000;
         peer.installSnapshot(PeerFiles.paths("uploads", 600, 20));
@@ -125,7 +125,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void manySymlinksCanWaitForTheSameTarget() throws Exception {
+    void manySymlinksAreCreatedOnlyAfterTheirTargetDirectoryIsComplete() throws Exception {
         solo.start();
         solo.isLogCut = true;
         IntStream.range(0, 3 * WINDOW).forEach(i -> peer.link("link" + i, "uploads"));
@@ -139,7 +139,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void unwritableFilesBlockNeitherOtherFilesNorTheSyncCommand() throws Exception {
+    void unwritableFilesDoNotBlockOtherFilesOrTheSyncCommand() throws Exception {
         solo.peerMakesDirectory("open");
         solo.start();
         faults.set("mkdir", Errno.NO_SPACE);
@@ -155,7 +155,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void doneMarkerIsWrittenAfterTheEarlierFiles() throws Exception {
+    void nodeWritesAFileOnlyAfterAllPreviouslyCommittedFiles() throws Exception {
         solo.start();
         peer.withheld.add(paths.getFirst());
         paths.forEach(peer::commit);
@@ -235,7 +235,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void syncWaitsUntilAllLocalDeletionsAreCommitted() throws Exception {
+    void syncCommandWaitsUntilAllLocalDeletionsAreCommitted() throws Exception {
         write(paths);
         solo.start();
         for (String path : paths) {
@@ -267,7 +267,7 @@ final class LargeFolderTest {
     }
 
     @Test
-    void filesReplacedByIdenticalCopiesKeepTheirIds() throws Exception {
+    void filesKeepTheirIdsWhenReplacedByIdenticalCopies() throws Exception {
         write(paths);
         solo.start();
         List<EntryId> before = ids(paths);
@@ -357,7 +357,7 @@ final class LargeFolderTest {
     // --- requests ---
 
     @Test
-    void cancelledSyncDoesNotStartAScan() throws Exception {
+    void cancelledSyncCommandDoesNotStartAFolderScan() throws Exception {
         write(paths);
         solo.start();
         solo.pass(Duration.ofSeconds(1));

@@ -56,7 +56,7 @@ final class LateOutcomeTest {
     }
 
     @Test
-    void lateCommitCausesNoConflictAfterACrash() throws Exception {
+    void inFlightEditCausesNoConflictAfterACrash() throws Exception {
         int before = solo.allProposals();
         solo.launchAfterKill();
         solo.replica().caughtUp();
@@ -69,7 +69,7 @@ final class LateOutcomeTest {
     /// The catalog stores only a limited number of outcomes. Here the first proposal after the restart evicts the
     /// outcome of the edit, so the node never sees that outcome.
     @Test
-    void snapshotContainingALocalEditCausesNoConflict() throws Exception {
+    void localEditCausesNoConflictIfItReturnsInARaftSnapshot() throws Exception {
         int before = solo.allProposals();
         solo.launch();
         awaitProposal(before);
@@ -83,7 +83,7 @@ final class LateOutcomeTest {
     }
 
     @Test
-    void restartedNodeDetectsChangesWhileAnOldProposalIsPending() throws Exception {
+    void restartedNodeDetectsFileChangesWhileAPreRestartProposalIsPending() throws Exception {
         int before = solo.allProposals();
         Files.writeString(solo.folder.resolve("new"), "content");
         solo.launch();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// staging directory if its name was needed.
 final class LegacySetAsideTest {
     @Test
-    void upgradeRecoversADirectoryLeftInStaging(@TempDir Path home) throws Exception {
+    void upgradeRecoversADirectoryThatAnOlderReleaseMovedAside(@TempDir Path home) throws Exception {
         SoloFolder solo = new SoloFolder(home);
         Files.writeString(Files.createDirectory(solo.folder.resolve("a")).resolve("known"), "one");
         solo.start();

@@ -46,7 +46,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void firstLockFileWinsWithoutAConflictCopy() throws Exception {
+    void concurrentlyCreatedLockFilesCauseNoConflictCopy() throws Exception {
         openAtTheSameTime();
         solo.awaitSettled();
         assertThat(solo.files()).isEqualTo(Map.of(LOCK, "theirs"));
@@ -54,7 +54,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void deletedRemoteLockFileDoesNotBlockALocalOne() throws Exception {
+    void localLockFileIsAcceptedAfterTheRemoteLockFileIsDeleted() throws Exception {
         CompletableFuture<Void> held = openButHold();
         solo.peerCreates(LOCK, "theirs");
         solo.peerDeletes(LOCK);
@@ -97,7 +97,7 @@ final class LockFilesTest {
     /// The cluster rejects this node's lock file while the node is down. After the restart, only the folder index
     /// shows that the proposal was sent.
     @Test
-    void rejectedLockFileIsReplacedAfterARestart() throws Exception {
+    void remoteLockFileReplacesARejectedLocalLockFileAfterARestart() throws Exception {
         CompletableFuture<Void> held = openButHold();
         solo.peerCreates(LOCK, "theirs");
         solo.stop();
@@ -187,7 +187,7 @@ final class LockFilesTest {
 
     /// A swap file may contain the only copy of unsaved text.
     @Test
-    void historyKeepsTheLosingVimSwapFileAfterAConflict() throws Exception {
+    void versionHistoryKeepsAVimSwapFileThatLosesAConflict() throws Exception {
         RelativePath path = RelativePath.of(".notes.txt.swp");
         saveAtTheSameTime(".notes.txt.swp", () -> Files.writeString(solo.folder.resolve(".notes.txt.swp"), "ours"));
 
@@ -203,7 +203,7 @@ final class LockFilesTest {
     }
 
     @Test
-    void renamingToAGeneratedFileCreatesNoConflictCopy() throws Exception {
+    void cacheFileGetsNoConflictCopyAfterConcurrentAtomicSaves() throws Exception {
         Path temporary =
                 Files.createDirectory(solo.folder.resolve("templates_c")).resolve("wrt6a1");
         Files.writeString(temporary, "ours");

@@ -77,7 +77,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void fileThatStaysOpenIsProposedWhenTheProgramPausesWriting() throws Exception {
+    void openFileIsReplicatedWhenTheProgramPausesWriting() throws Exception {
         create();
         append("one ");
         await("one ");
@@ -101,7 +101,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void syncCommitsThePartialContentOfAnOpenFile() throws Exception {
+    void syncCommandCommitsAPartlyWrittenFile() throws Exception {
         create();
         append("one ");
         pass(PAUSE_NANOS);
@@ -111,7 +111,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void fullSyncDoesNotWaitForOpenFiles() throws Exception {
+    void syncCommandWithFullScanDoesNotWaitForOpenFiles() throws Exception {
         create();
         append("one ");
         CompletableFuture<Void> passed = solo.replica().barrier(true);
@@ -122,7 +122,7 @@ final class NewFilesTest {
 
     /// Git writes its objects this way: it completes a temporary file, and then hard-links it to the final name.
     @Test
-    void newHardLinkIsProposedPromptly() throws Exception {
+    void newHardLinkIsCommittedWithoutWaitingForACloseEvent() throws Exception {
         Path written = Files.writeString(home.resolve("written"), "whole");
         Files.createLink(file, written);
         Files.delete(written);
@@ -133,7 +133,7 @@ final class NewFilesTest {
 
     /// The file was created before its directory was watched, so there is no event for its creation.
     @Test
-    void largeFileInANewDirectoryIsProposedOnlyWhenClosed() throws Exception {
+    void nodeCommitsALargeFileInANewDirectoryOnlyWhenClosed() throws Exception {
         path = RelativePath.of("d/a");
         file = Files.createDirectory(solo.folder.resolve("d")).resolve("a");
         String begun = "x".repeat(SmallContents.EACH_BYTES_MAX + 1);
@@ -151,7 +151,7 @@ final class NewFilesTest {
     }
 
     @Test
-    void replacingAnOpenFileIsProposedImmediately() throws Exception {
+    void fileIsReplicatedImmediatelyIfRenamedOverAPartlyWrittenFile() throws Exception {
         create();
         append("one ");
         pass(PAUSE_NANOS);

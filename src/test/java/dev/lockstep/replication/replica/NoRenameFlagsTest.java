@@ -59,7 +59,7 @@ class NoRenameFlagsTest {
     }
 
     @Test
-    void remoteChangesAreAppliedWithHardLinksIfRenameFlagsAreUnsupported() throws Exception {
+    void nodeFallsBackToHardLinksIfRenameFlagsAreUnsupported() throws Exception {
         changesOfOthersArePlaced();
         assertThat(faults.met()).isPositive();
     }

@@ -45,13 +45,13 @@ final class OvertakenEditsTest {
     }
 
     @Test
-    void delayedDuplicateEditCausesNoConflict() throws Exception {
+    void delayedEditCausesNoConflictIfAnotherNodeMadeTheSameEdit() throws Exception {
         edit("release 2");
         assertThat(solo.files()).containsOnlyKeys("page").containsValue("release 3");
     }
 
     @Test
-    void delayedLocalRevertBecomesAConflictCopy() throws Exception {
+    void restoringOldContentCreatesAConflictCopyIfRemoteEditsCommitFirst() throws Exception {
         edit("release 0");
         assertThat(solo.files()).hasSize(2).containsEntry("page", "release 3").containsValue("release 0");
     }

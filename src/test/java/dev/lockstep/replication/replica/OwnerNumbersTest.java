@@ -82,7 +82,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void rootOwnershipAndSetgidRequireNumericOwners() throws Exception {
+    void rootOwnershipAndSetgidAreNotAppliedUnlessNumericOwnersAreEnabled() throws Exception {
         solo.start();
         peerMakes("web", DIRECTORY, 02775, "www-data");
         peerMakes("web/key", SoloFolder.file("secret"), 0644, "+0", "secret");
@@ -149,7 +149,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void numericOwnersApplyToEntriesScannedBeforeCatchingUp() throws Exception {
+    void numericOwnerIsReplicatedForADirectoryScannedDuringCatchUp() throws Exception {
         set(Files.createDirectory(at("team")), 33, 02775);
         solo.launchBehind();
         solo.until(() -> solo.status().isFirstScanDone());
@@ -179,7 +179,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void ownerNameBecomesAUidOnlyIfTheDiskMatches() {
+    void ownerNameBecomesAUidOnlyIfLocalAndReplicatedAttributesMatch() {
         Owners owners = new Owners(() -> 0, () -> true);
         Stamp web = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02750, 2, 33, 33, "");
         assertThat(owners.inNumbers(
@@ -193,7 +193,7 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void nonRootApiCallersOwnTheEntriesTheyCreate() {
+    void nonRootApiCallerBecomesTheOwnerOfANewDirectory() {
         LocalUsers users = new LocalUsers(() -> 0, () -> true);
         Stamp team = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02775, 2, 1, 1, "");
         assertThat(users.ofNew(33, Kind.DIRECTORY, team)).isEqualTo(new Attributes(02755, 0, "+33", "+1"));

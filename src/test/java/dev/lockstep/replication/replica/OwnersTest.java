@@ -85,12 +85,12 @@ final class OwnersTest {
     }
 
     @Test
-    void unknownFileOwnerIsKeptInTheCatalog() throws Exception {
+    void editKeepsAFileOwnerThatDoesNotExistLocally() throws Exception {
         assertWhatCannotBeSetIsKept(STRANGER, "does not exist here");
     }
 
     @Test
-    void ownerIsKeptInTheCatalogIfTheNodeLacksPermissionToChown() throws Exception {
+    void clusterKeepsTheFileOwnerEvenIfOneNodeCannotChown() throws Exception {
         OrdinaryUser.own(home);
         OrdinaryUser.run(() -> {
             assertWhatCannotBeSetIsKept(WEB, "is not set here");
@@ -134,7 +134,7 @@ final class OwnersTest {
     }
 
     @Test
-    void rootOwnedFileInheritsTheDirectoryOwnerOnOtherNodes() throws Exception {
+    void receivedFileInheritsTheDirectoryOwnerIfRootOwnsTheOriginal() throws Exception {
         assumeMayChown();
         give("", WEB);
         solo.start();
@@ -150,7 +150,7 @@ final class OwnersTest {
     }
 
     @Test
-    void statusWarnsIfAPrivateFileIsExposed() throws Exception {
+    void statusWarnsIfAnotherUserCanReadAPrivateFile() throws Exception {
         assumeMayChown();
         give("", WEB);
         solo.start();
@@ -187,7 +187,7 @@ final class OwnersTest {
     /// The owner's numeric id has no user name on the other node, but belongs to `www-data` on this node. The
     /// same id therefore means different users on the two nodes.
     @Test
-    void remoteUidIsIgnoredIfALocalUserHasIt() throws Exception {
+    void replicatedUidIsNotAppliedIfADifferentLocalUserHasIt() throws Exception {
         assumeMayChown();
         int web = (int) Files.getAttribute(give("", WEB), "unix:uid");
         give("", "root");
@@ -209,7 +209,7 @@ final class OwnersTest {
     /// Older releases did not replicate numeric owners. After an upgrade, the node must not propose an owner
     /// change for every existing file.
     @Test
-    void inheritedUidIsNotProposedAsAnOwnerChange() throws Exception {
+    void inheritingTheDirectoryUidIsNotReplicatedAsAnOwnerChange() throws Exception {
         assumeMayChown();
         give("", NAMELESS);
         solo.start();
@@ -308,7 +308,7 @@ final class OwnersTest {
     }
 
     @Test
-    void localAclChangeIsProposedWithoutANewContentRevision() throws Exception {
+    void aclChangeIsCommittedWithoutCreatingANewFileVersion() throws Exception {
         assumeLists();
         Files.writeString(solo.folder.resolve("f"), "content");
         Files.createDirectory(solo.folder.resolve("team"));
@@ -354,7 +354,7 @@ final class OwnersTest {
     }
 
     @Test
-    void aclReplicationUsesTheUidForUnnamedUsers() throws Exception {
+    void replicatedAclUsesTheUidIfAUserHasNoName() throws Exception {
         assumeLists();
         Files.writeString(solo.folder.resolve("f"), "content");
         String list = "u::rw,u:%s:r,u:%s:r,g::-,m::r,o::-";
@@ -370,7 +370,7 @@ final class OwnersTest {
 
     /// Releases without ACL support recorded no ACL, and mistook the ACL mask for the permissions of the group.
     @Test
-    void unrecordedAclIsProposedAfterAnUpgrade() throws Exception {
+    void existingAclIsReplicatedAfterUpgradingFromAReleaseWithoutAclSupport() throws Exception {
         assumeLists();
         Files.writeString(solo.folder.resolve("f"), "content");
         Files.setPosixFilePermissions(solo.folder.resolve("f"), PosixFilePermissions.fromString("rw-r-----"));
@@ -387,7 +387,7 @@ final class OwnersTest {
 
     /// A release without ACL support parsed the ACL as part of the group name.
     @Test
-    void missingAclIsAppliedAfterAnUpgrade() throws Exception {
+    void nodeAppliesAclsThatAnOlderReleaseIgnored() throws Exception {
         assumeLists();
         solo.start();
         peerMakes("f", SoloFolder.file("content"), 0600, WEB + "," + PAYROLL, "content");

@@ -68,7 +68,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void joinOptionTheirsBacksUpAndRevertsLocalFiles() throws Exception {
+    void joiningWithTheTheirsOptionBacksUpAndRevertsDifferingLocalFiles() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.THEIRS);
 
         node.startWithLog();
@@ -83,7 +83,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void joinOptionOursCommitsLocalFilesAsNewRevisions() throws Exception {
+    void joiningNodeOverwritesClusterFilesIfLocalFilesHavePrecedence() throws Exception {
         SoloFolder node = withOlderCopy(Precedence.OURS);
         EntryId page = node.entry("site/page").id();
 
@@ -97,7 +97,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void overwritingLostContentCausesNoConflict() throws Exception {
+    void overwritingAFileCausesNoConflictIfItsCommittedContentIsLost() throws Exception {
         SoloFolder node = new SoloFolder(home);
         node.start();
         Entry edited = node.peerCreates("edited", "first");
@@ -121,7 +121,7 @@ final class PrecedenceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void readerNodeBacksUpAndRevertsAllLocalChanges(int seed) throws Exception {
+    void readOnlyNodeBacksUpAndRevertsAllLocalChanges(int seed) throws Exception {
         SoloFolder node = reader();
         Map<String, String> agreed = new TreeMap<>();
         for (String directory : List.of("a", "b", "a/c")) {
@@ -154,7 +154,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void revertedChangesAreRecordedExactlyOnceDespiteACrash() throws Exception {
+    void revertedLocalEditsEnterVersionHistoryExactlyOnceDespiteACrash() throws Exception {
         SoloFolder node = reader();
         var _ = node.holdAllProposals();
         int count = Proposal.CHANGES_MAX + 6;
@@ -182,7 +182,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void crashDoesNotDuplicateARevertedChangeInTheHistory() throws Exception {
+    void crashDoesNotDuplicateARevertedFileInTheVersionHistory() throws Exception {
         SoloFolder node = reader();
         Files.writeString(node.folder.resolve("opens-the-session"), "first");
         node.awaitSettled();
@@ -206,7 +206,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void revertedChangesAreNotRecordedUntilAllMembersAreUpgraded() throws Exception {
+    void revertedFilesEnterTheVersionHistoryOnlyAfterAllMembersAreUpgraded() throws Exception {
         SoloFolder node = reader();
         node.hasOlderMember = true;
         Files.writeString(node.folder.resolve("upload"), "text");
@@ -222,7 +222,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void revertingAnAppendBacksUpOnlyTheAppendedBytes() throws Exception {
+    void readOnlyNodeBacksUpOnlyAppendedBytesBeforeRevertingAFile() throws Exception {
         SoloFolder node = readerWithLog();
 
         for (String line : List.of("one", "two")) {
@@ -240,7 +240,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void readerNodeKeepsASingleBackupForSeveralAppendsToAnOpenFile() throws Exception {
+    void readOnlyNodeKeepsOneBackupForSeveralLocalAppends() throws Exception {
         SoloFolder node = readerWithLog();
 
         try (OutputStream log = Files.newOutputStream(node.folder.resolve("app.log"), StandardOpenOption.APPEND)) {
@@ -263,7 +263,7 @@ final class PrecedenceTest {
     }
 
     @Test
-    void readOnlyNodeBacksUpARewrittenLargeFileOnce() throws Exception {
+    void readOnlyNodeKeepsOnlyOneBackupWhenRevertingALargeFile() throws Exception {
         SoloFolder node = readerWithLog();
 
         Files.writeString(node.folder.resolve("app.log"), "new" + LARGE);

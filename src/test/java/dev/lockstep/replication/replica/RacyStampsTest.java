@@ -61,7 +61,7 @@ final class RacyStampsTest {
     }
 
     @Test
-    void restartDetectsAnEditDespiteUnchangedStatData() throws Exception {
+    void editIsDetectedAfterARestartDespiteUnchangedFileMetadata() throws Exception {
         editUnseenBy(() -> {
             hint();
             solo.until(() -> holds("one"));
@@ -73,7 +73,7 @@ final class RacyStampsTest {
 
     /// The size and the mtime stay the same. Only the ctime changes, because programs cannot set it.
     @Test
-    void editWithARestoredMtimeIsDetectedAfterRestart() throws Exception {
+    void offlineEditIsDetectedEvenIfTheMtimeIsUnchanged() throws Exception {
         Files.writeString(file, "one");
         hint();
         solo.until(() -> holds("one"));

@@ -39,21 +39,21 @@ final class RefusedFilesTest {
     }
 
     @Test
-    void refusedFilesDoNotBlockALaterFile() throws IOException {
+    void smallFileIsCommittedWhilePeersRefuseLargeFiles() throws IOException {
         save("album/one", LARGE + 1);
         save("album/two", LARGE + 2);
         laterFileIsCommitted();
     }
 
     @Test
-    void refusedDuplicateFilesDoNotBlockALaterFile() throws IOException {
+    void laterFileIsCommittedEvenIfPeersRefuseTwoIdenticalFiles() throws IOException {
         save("album/one", LARGE);
         save("album/two", LARGE);
         laterFileIsCommitted();
     }
 
     @Test
-    void refusedFilesBlockNothingAfterTheirDirectoryIsRenamed() throws IOException {
+    void filesRefusedByPeersDoNotBlockCommitsAfterADirectoryRename() throws IOException {
         save("album/one", LARGE + 1);
         save("album/two", LARGE + 2);
         Files.move(solo.folder.resolve("album"), solo.folder.resolve("renamed"));
@@ -63,7 +63,7 @@ final class RefusedFilesTest {
     }
 
     @Test
-    void directoryOfRefusedFilesDoesNotBlockLaterCommits() throws IOException {
+    void newDirectoryDoesNotBlockLaterCommitsIfPeersRefuseItsFiles() throws IOException {
         Files.createDirectories(solo.folder.resolve("new/thumbnails"));
         for (int i = 0; i < 3; i++) {
             Files.writeString(solo.folder.resolve("new/" + i), LARGE + i);

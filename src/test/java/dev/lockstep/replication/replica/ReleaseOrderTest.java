@@ -52,7 +52,7 @@ final class ReleaseOrderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"site.2", "./site.2/", "docs/../site.2", "FOLDER/site.2", "site.2/large"})
-    void symlinkIsSwitchedOnlyAfterTheFilesInItsNewTargetHaveArrived(String target) throws Exception {
+    void symlinkIsUpdatedOnlyAfterItsNewTargetIsFullyReplicated(String target) throws Exception {
         Files.createDirectory(solo.folder.resolve("docs"));
         Path link = Files.createSymbolicLink(solo.folder.resolve("site"), Path.of("site.1"));
         solo.start();
@@ -75,7 +75,7 @@ final class ReleaseOrderTest {
 
     /// The file is updated in an existing directory, as `rsync` would do.
     @Test
-    void symlinkUpdateDoesNotWaitForOpenTargetFiles() throws Exception {
+    void symlinkIsUpdatedEvenIfItsTargetDirectoryHasOpenFiles() throws Exception {
         Path site = Files.createSymbolicLink(solo.folder.resolve("site"), Path.of("site.1"));
         solo.start();
         Entry page = solo.entry("site.2/f0");
@@ -103,7 +103,7 @@ final class ReleaseOrderTest {
     }
 
     @Test
-    void newSymlinkWaitsOnlyForItsOwnTarget() throws Exception {
+    void receivedSymlinkIsDelayedOnlyWhileItsTargetIsStillDownloading() throws Exception {
         solo.start();
         lackLargeFile();
         Attributes attributes = new Attributes(0777, 1);

@@ -60,7 +60,7 @@ final class ReplacedFilesTest {
     }
 
     @Test
-    void replacedFileIsMovedToTheHistory() throws Exception {
+    void remoteEditMovesThePreviousFileToTheVersionHistory() throws Exception {
         replaceByPeer("two");
         solo.awaitSettled();
         assertThat(solo.names("staged")).isEmpty();
@@ -68,7 +68,7 @@ final class ReplacedFilesTest {
     }
 
     @Test
-    void replacedFileIsMovedToTheHistoryEvenIfOpenForReading() throws Exception {
+    void replacedFileMovesToVersionHistoryEvenIfOpenForReading() throws Exception {
         try (RandomAccessFile reader = new RandomAccessFile(file.toFile(), "r")) {
             replaceByPeer("two");
             solo.awaitSettled();
@@ -79,7 +79,7 @@ final class ReplacedFilesTest {
     }
 
     @Test
-    void historyIsUnaffectedByWritesThroughAHardLink() throws Exception {
+    void writingThroughAHardLinkDoesNotChangeAnOldFileVersion() throws Exception {
         Path other = Files.createLink(home.resolve("other"), file);
         replaceByPeer("two");
         solo.awaitSettled();
@@ -138,7 +138,7 @@ final class ReplacedFilesTest {
     /// Without a lease, each check for writers has to list the open files of all processes, which delays the
     /// control loop.
     @Test
-    void searchForWritersIsRateLimitedWithoutKernelLeases() throws Exception {
+    void checkForWritingProcessesIsRateLimitedIfFileLeasesAreUnavailable() throws Exception {
         solo.stop();
         List<Path> asked = new CopyOnWriteArrayList<>();
         solo.seen = root -> leasing(root, asked, false);
@@ -167,7 +167,7 @@ final class ReplacedFilesTest {
 
     /// A swap can occur, for example, when another node has renamed two files in a cycle.
     @Test
-    void fileSwapDoesNotEndWithAnInotifyRemovalEvent() throws Exception {
+    void swappedFilesDoNotAppearDeletedToInotifyWatchers() throws Exception {
         Files.writeString(solo.folder.resolve("b"), "two");
         solo.awaitSettled();
         Map<String, Integer> last = lastEvents(() -> {

@@ -65,7 +65,7 @@ class ReturnedDirectoryTest {
     }
 
     @Test
-    void directoryCanBeDeletedAfterBeingMovedBack() throws Exception {
+    void directoryCanBeDeletedAfterLeavingAndReenteringTheFolder() throws Exception {
         Files.delete(directory.resolve("f"));
         Files.delete(directory);
         solo.replica().hint(new Hint.Dirty(RelativePath.of("d/f"), Hint.Cause.DELETED));

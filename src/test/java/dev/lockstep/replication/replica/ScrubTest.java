@@ -86,7 +86,7 @@ class ScrubTest {
     }
 
     @Test
-    void corruptFileIsRestoredAndNeverProposed() throws Exception {
+    void scrubRepairsACorruptFileWithoutReplicatingTheCorruption() throws Exception {
         Path file = corruptFile();
         String rot = Files.readString(file);
         assertThat(rot).isNotEqualTo(GOOD);
@@ -155,7 +155,7 @@ class ScrubTest {
     /// No intact copy of the old content exists. If the edit became a conflict copy, the original file could
     /// never be restored.
     @Test
-    void editOfACorruptFileIsCommittedWithoutAConflict() throws Exception {
+    void overwritingACorruptFileCreatesNoConflictCopy() throws Exception {
         Path file = damagedWithoutACopy();
         Files.writeString(file, "written anew");
         solo.awaitSettled();

@@ -45,7 +45,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void syncOfADirectoryIgnoresUncommittedChangesElsewhere() throws Exception {
+    void syncCommandIgnoresUncommittedChangesOutsideTheGivenDirectory() throws Exception {
         CompletableFuture<Void> held = solo.holdProposals();
         save("other/out");
         CompletableFuture<Void> other = solo.replica().barrier(RelativePath.of("other"), false);
@@ -63,7 +63,7 @@ final class SubtreeBarrierTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"jobs/work/in other/in", "other/out jobs/work/out", "jobs old", "jobs/work other/work"})
-    void syncWaitsForRenamesThatAffectTheRequestedPath(String rename) throws Exception {
+    void syncCommandWaitsForRenamesThatAffectTheRequestedPath(String rename) throws Exception {
         String[] paths = rename.split(" ", -1);
         CompletableFuture<Void> held = solo.holdProposals();
         Files.move(solo.folder.resolve(paths[0]), solo.folder.resolve(paths[1]));
@@ -79,7 +79,7 @@ final class SubtreeBarrierTest {
 
     /// The scan queues files separately from directories, so the sync has to check both queues.
     @Test
-    void syncWaitsUntilTheRequestedFileIsScanned() throws Exception {
+    void syncCommandWaitsUntilTheRequestedFileIsScanned() throws Exception {
         for (int i = 0; i < 3000; i++) {
             Files.writeString(solo.folder.resolve("other/f" + i), "");
         }
@@ -89,7 +89,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void directorySyncDoesNotCommitUnfinishedFilesElsewhere() throws Exception {
+    void syncCommandDoesNotCommitOpenFilesOutsideTheGivenDirectory() throws Exception {
         try (OutputStream upload = Files.newOutputStream(solo.folder.resolve("other/upload"))) {
             upload.write('a');
             solo.replica().hint(new Hint.Dirty(RelativePath.of("other/upload"), Hint.Cause.CREATED));
@@ -106,7 +106,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void syncOfADirectoryIgnoresUnwritableFilesElsewhere() throws Exception {
+    void syncCommandIgnoresBlockedFilesOutsideTheRequestedDirectory() throws Exception {
         CompletableFuture<Void> other;
         try (var _ = Files.newByteChannel(solo.folder.resolve("other/out"), StandardOpenOption.WRITE)) {
             solo.peerEdits("other/out", "two");
@@ -126,7 +126,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void syncWaitsUntilARemoteDeletionIsAppliedLocally() throws Exception {
+    void syncCommandWaitsUntilARemoteDeletionIsAppliedLocally() throws Exception {
         CompletableFuture<Void> arrived;
         try (var _ = Files.newByteChannel(solo.folder.resolve("jobs/work/in"), StandardOpenOption.WRITE)) {
             solo.peerDeletes("jobs/work/in");
@@ -140,7 +140,7 @@ final class SubtreeBarrierTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"jobs/work", "jobs/work/in"})
-    void syncWaitsForADeletionEvenIfTheParentDirectoryWasRecreated(String path) throws Exception {
+    void syncCommandWaitsForADeletionInARecreatedDirectory(String path) throws Exception {
         solo.stop();
         Files.move(solo.folder.resolve("jobs"), home.resolve("old"));
         Files.createDirectory(solo.folder.resolve("jobs"));
@@ -158,7 +158,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void syncWaitsForALocalEditDespiteARemoteDeletion() throws Exception {
+    void syncCommandWaitsForALocalEditOfARemotelyDeletedFile() throws Exception {
         CompletableFuture<Void> held = solo.holdProposals();
         save("jobs/work/in");
         solo.peerDeletes("jobs/work/in");
@@ -172,7 +172,7 @@ final class SubtreeBarrierTest {
     }
 
     @Test
-    void syncWaitsForLocalEditsToRemotelyMovedFiles() throws Exception {
+    void syncCommandWaitsForALocalEditInARemotelyMovedDirectory() throws Exception {
         solo.holdCommits();
         solo.peerMoves("other", "jobs/work/other");
         CompletableFuture<Void> held = solo.holdProposals();

@@ -14,7 +14,7 @@ final class BurstTest {
     }
 
     @Test
-    void bulkCopyDoesNotDropEventsFromOtherDirectories() {
+    void inotifyEventsFromOtherDirectoriesAreKeptDuringABulkCopy() {
         for (int file = 0; file < 3 * Hints.KEPT_MAX; file++) {
             hints.add(closed("copy/" + file));
             if (file == 2 * Hints.KEPT_MAX) {
@@ -28,7 +28,7 @@ final class BurstTest {
     }
 
     @Test
-    void eventQueueStopsGrowingAndTriggersAFullScanWhenItOverflows() {
+    void inotifyEventQueueStaysBoundedAndTriggersAFullScanOnOverflow() {
         for (int file = 0; file < 5 * Hints.KEPT_MAX; file++) {
             hints.add(closed(file % 2 + "/" + file));
         }

@@ -15,21 +15,21 @@ final class DirtyPathsTest {
     private final DirtyPaths dirty = new DirtyPaths();
 
     @Test
-    void requeuedPathKeepsItsOldestSequenceNumber() {
+    void pathKeepsTheLowerSequenceNumberIfQueuedTwiceForScanning() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.now(PATH, OLD, 0, Use.CLOSED);
         assertOldest();
     }
 
     @Test
-    void rescheduledPathKeepsItsOldestSequenceNumber() {
+    void dirtyPathKeepsItsOldestSequenceNumberWhenItsScanIsRescheduled() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.later(PATH, OLD, 0, 100, Use.NONE);
         assertOldest();
     }
 
     @Test
-    void debouncingKeepsTheOldestSequenceNumber() {
+    void debouncedPathKeepsTheSequenceNumberOfItsOldestInotifyEvent() {
         dirty.now(PATH, NEW, 0, Use.CLOSED);
         dirty.whenSettled(PATH, OLD, 0, Use.CLOSED);
         assertOldest();

@@ -256,7 +256,7 @@ final class BatchSenderTest {
     }
 
     @Test
-    void quorumWriteFailsIfTheFileIsModifiedBeforeItIsSent() throws IOException {
+    void fileIsNotSentToPeersIfItChangedAfterBeingScanned() throws IOException {
         afterPause = Runnable::run;
         start(3);
         List<Content.File> contents = save(3);

@@ -43,7 +43,7 @@ final class SendPermitsTest {
     }
 
     @Test
-    void readerNodeDownloadsFromAnotherReaderWhileTheServerIsBusy() throws InterruptedException {
+    void readOnlyNodesDownloadFromEachOtherWhileTheServerIsBusy() throws InterruptedException {
         holders.put(SERVER, node());
         assertThat(node().await(FILM, List.of(OFF, READER, SERVER))).contains(SERVER);
         holders.put(READER, node());

@@ -133,7 +133,7 @@ final class SitesTest {
     }
 
     @Test
-    void fileCrossesTheWanOnlyOnceForARemoteQuorum() throws IOException {
+    void fileCrossesTheWanOnceToReachAMajorityOfNodes() throws IOException {
         start("branch", "office1", "office2", "office3", "office4");
 
         Content.File _ = saveAndSpread("branch");

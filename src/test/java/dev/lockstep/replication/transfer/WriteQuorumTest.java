@@ -16,7 +16,7 @@ final class WriteQuorumTest {
     }
 
     @Test
-    void senderMakesNoCopyIfBothPeersStoreTheFile() {
+    void senderStoresNoExtraLocalCopyIfBothPeersStoreTheFile() {
         WriteQuorum majority = ofThree();
         majority.answered(true, null);
         assertThat(majority.reached()).isNotDone();

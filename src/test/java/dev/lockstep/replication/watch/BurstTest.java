@@ -26,7 +26,7 @@ final class BurstTest {
     }
 
     @Test
-    void deletionBatchingEndsWhenAFileIsSaved() {
+    void savingAFileStopsTheBatchingOfInotifyDeleteEvents() {
         assertThat(pauseAfter(BurstDetector.EVENTS - 1, Cause.DELETED, 3 * MILLISECOND))
                 .isZero();
         assertThat(pauseAfter(1, Cause.DELETED, 3 * MILLISECOND)).isEqualTo(BurstDetector.DELETING_PAUSE_NANOS);
@@ -35,7 +35,7 @@ final class BurstTest {
     }
 
     @Test
-    void deletionEventAfterALongPauseIsNotDelayed() {
+    void deletionsAreNoLongerBatchedAfterAQuietPeriod() {
         long _ = pauseAfter(BurstDetector.EVENTS, Cause.DELETED, MILLISECOND);
         assertThat(pauseAfter(1, Cause.DELETED, BurstDetector.DELETING_PAUSE_NANOS))
                 .isZero();

@@ -88,7 +88,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void drainingEventsToleratesALeftoverTemporaryFile() throws Exception {
+    void drainingInotifyEventsRemovesALeftoverTemporaryFile() throws Exception {
         Path left = Files.createFile(home.resolve("barrier/drain-1"));
         // `drain()` creates and deletes its temporary file only if events are pending, so repeat until that has
         // happened.
@@ -104,7 +104,7 @@ class InotifyWatcherTest {
     }
 
     @Test
-    void drainingTheWatcherDeliversAllEarlierEvents() throws Exception {
+    void drainingTheWatcherDeliversAllQueuedInotifyEvents() throws Exception {
         Files.writeString(folder.resolve("d/e/f"), "x");
         Files.writeString(folder.resolve(".lockstep"), "the marker is not reported");
         Files.move(folder.resolve("d/e"), folder.resolve("moved"));
@@ -174,7 +174,7 @@ class InotifyWatcherTest {
     /// When the kernel's queue overflows, the event that `drain()` is waiting for is lost together with the other
     /// events.
     @Test
-    void drainingEventsCompletesEvenIfTheKernelQueueOverflows() throws Exception {
+    void drainingInotifyEventsCompletesEvenIfTheKernelQueueOverflows() throws Exception {
         watcher.close();
         CountDownLatch isFull = new CountDownLatch(1);
         watcher = new InotifyWatcher(root, home.resolve("barrier"), echo(), hint -> {
@@ -203,7 +203,7 @@ class InotifyWatcherTest {
 
     /// The test also starts a new watcher while the reserved directories already exist.
     @Test
-    void reservedDirectoriesAreNeitherWatchedNorReported() throws Exception {
+    void watcherIgnoresTheLockstepAndLostAndFoundDirectories() throws Exception {
         Files.createDirectories(folder.resolve(".lockstep/staged/d"));
         Files.createDirectories(folder.resolve("lost+found/d"));
         drain();
@@ -246,7 +246,7 @@ class InotifyWatcherTest {
 
     /// `drain()` must not wait indefinitely for the events of an inotify instance that has failed.
     @Test
-    void drainRequestsAFullRescanAfterAReadError() throws Exception {
+    void drainingInotifyEventsRequestsAFullRescanAfterAReadError() throws Exception {
         replaceWithDevNull(instances.iterator().next());
         Files.writeString(folder.resolve("d/unseen"), "x");
         drain();

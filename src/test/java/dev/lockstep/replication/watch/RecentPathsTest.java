@@ -20,7 +20,7 @@ final class RecentPathsTest {
     }
 
     @Test
-    void recentlyScannedPathsAreScannedAgainAfterTheirDirectoryIsRenamed() {
+    void renamingADirectoryTriggersARescanOfItsRecentlyScannedPaths() {
         List.of(look("a", false), look("a/b", false), look("a/b/x/y", true), look("a/bb", true))
                 .forEach(look -> recent.add(look, 0));
 
@@ -28,21 +28,21 @@ final class RecentPathsTest {
     }
 
     @Test
-    void renameTriggersAFullRescanAfterARecursiveParentScan() {
+    void renamedDirectoryIsFullyRescannedIfItsParentWasJustScannedRecursively() {
         recent.add(look("a", true), 0);
 
         assertThat(recent.afterRename(FROM, TO)).isEmpty();
     }
 
     @Test
-    void renameForcesAFullRescanIfThePathListOverflowed() {
+    void renamedDirectoryIsFullyRescannedIfTheRecentScanListOverflowed() {
         IntStream.rangeClosed(0, RecentPaths.PATHS_MAX).forEach(i -> recent.add(look("other/" + i, false), 0));
 
         assertThat(recent.afterRename(FROM, TO)).isEmpty();
     }
 
     @Test
-    void scannedPathIsRememberedUntilPendingEventsAreHandled() {
+    void scannedPathIsRememberedUntilPendingInotifyEventsAreHandled() {
         recent.add(look("a", true), SECOND);
 
         recent.forgetBefore(SECOND, 9 * SECOND);

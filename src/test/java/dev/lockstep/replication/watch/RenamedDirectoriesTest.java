@@ -149,7 +149,7 @@ class RenamedDirectoriesTest {
     }
 
     @Test
-    void directoryStaysWatchedAfterASwapWithAFile() throws Exception {
+    void inotifyStillWatchesADirectoryAfterItSwapsNamesWithAFile() throws Exception {
         make("folder/a/b/c", "folder/d");
         Files.writeString(folder.resolve("d/file"), "x");
         rename("folder/a", "folder/d/file", RenameMode.EXCHANGE);
@@ -159,7 +159,7 @@ class RenamedDirectoriesTest {
     }
 
     @Test
-    void directoryIsStillWatchedAfterReplacingAnEmptyDirectory() throws Exception {
+    void directoryIsStillWatchedAfterBeingRenamedOverAnEmptyDirectory() throws Exception {
         make("folder/a/b/c", "folder/empty");
         assertEveryDirectoryIsWatched();
         Files.delete(folder.resolve("empty/late"));
@@ -168,7 +168,7 @@ class RenamedDirectoriesTest {
     }
 
     @Test
-    void replacementDirectoryIsWatchedAfterMovingIntoTheFolder() throws Exception {
+    void inotifyWatchesADirectoryTreeThatReplacesAnotherByRename() throws Exception {
         make("folder/a/b/c", "outside/next/b/d");
         assertEveryDirectoryIsWatched();
         rename("folder/a", "outside/old", RenameMode.NO_REPLACE);

@@ -30,7 +30,7 @@ final class RotationTest {
         "shop-2026.sql.4711, shop-2026.sql",
         "a.1, b.2"
     })
-    void renamesOfBackupAndTemporaryFilesAreNotRotations(String from, String to) {
+    void backupAndTemporaryRenamesDoNotCountAsLogRotation(String from, String to) {
         assertThat(Rotation.is(Name.of(from), Name.of(to))).isFalse();
     }
 }

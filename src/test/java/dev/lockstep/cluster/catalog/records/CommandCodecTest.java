@@ -56,7 +56,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void commandWithEmbeddedFileContentOmitsTheDigest() {
+    void encodedCommandOmitsTheDigestIfItContainsTheFileData() {
         Bytes bytes = Bytes.utf8("hello");
         Digest digest = Digest.of(bytes);
         Command command = put(new Content.File(digest, 5), List.of(bytes));
@@ -68,7 +68,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void fileWithoutInlineContentIsEncodedWithDigestAndSize() {
+    void commandCanReferToALargeFileByHashAndSize() {
         Command command = put(new Content.File(Digest.of(Bytes.utf8("large")), 1L << 40), List.of());
 
         assertThat(CommandCodec.decode(CommandCodec.encode(command))).contains(command);
@@ -88,7 +88,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void newerFormatIsRecognizedButNotDecoded() {
+    void commandInANewerFormatIsRecognizedButNotDecoded() {
         Bytes future = Messages.encode(Wire.Command.newBuilder()
                 .setFormat(CommandCodec.FORMAT + 1)
                 .setProposal(Wire.Proposal.getDefaultInstance())
@@ -98,7 +98,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void firstTwoBytesIdentifyTheFormat() {
+    void firstTwoBytesOfACommandContainTheFormatVersion() {
         Bytes encoded = CommandCodec.encode(put(new Content.Directory(), List.of()));
         assertThat(encoded.slice(0, 2).toString()).isEqualTo("0801");
         assertThat(CommandCodec.formatOf(encoded)).isEqualTo(1);
@@ -161,7 +161,7 @@ final class CommandCodecTest {
     }
 
     @Test
-    void moveThatListsAnEntryTwiceIsRejected() {
+    void moveCommandIsRejectedIfItListsTheSameFileTwice() {
         EntryPath entryPath = new EntryPath(List.of(), Name.of("a"));
         Change.Relocation relocation = new Change.Relocation(new EntryId(1), entryPath);
         Change move = new Change.Move(List.of(relocation, relocation));

@@ -52,7 +52,7 @@ final class CommandFormatTest {
     }
 
     @Test
-    void commandIsEncodedInFormat1UnlessItNeedsFormat2() {
+    void raftCommandUsesTheOlderEncodingWheneverPossible() {
         Change.Conditional edit = edit(scene.file("a", "one"), "two");
         assertThat(CommandCodec.formatOf(encoded(edit))).isEqualTo(2);
         assertThat(CommandCodec.decode(encoded(edit)).orElseThrow())
@@ -65,7 +65,7 @@ final class CommandFormatTest {
     /// Log format 2 added the field `changed`, and the oldest Lockstep releases ignore that field. To reach the
     /// same result as those releases, this release must ignore the field in a format 1 command.
     @Test
-    void format1CommandIgnoresAFormat2Field() {
+    void logFormat2FieldIsIgnoredInALogFormat1Command() {
         for (ByteString changed : List.of(
                 ByteString.EMPTY,
                 ByteString.copyFromUtf8("no revision"),

@@ -28,7 +28,7 @@ final class OwnerNumbersFormatTest {
     private final Scene scene = new Scene();
 
     @Test
-    void switchToNumericFileOwnersSurvivesRestartsAndSnapshots(@TempDir Path directory) throws IOException {
+    void numericOwnersSettingSurvivesRestartsAndSnapshots(@TempDir Path directory) throws IOException {
         MemoryStore store = new MemoryStore();
         Catalog catalog = new Catalog(store);
         assertThat(catalog.hasOwnerNumbers()).isFalse();
@@ -46,7 +46,7 @@ final class OwnerNumbersFormatTest {
     }
 
     @Test
-    void featuresOfFormat5AreRejectedInOlderFormats() {
+    void logFormat5IsRequiredForNumericOwnersAndSpecialModeBits() {
         Entry file = scene.file("f", "content");
         Change directory = put("d", new Content.Directory(), 02775);
         for (Bytes command : List.of(

@@ -43,7 +43,7 @@ final class VoterRemovalTest {
     }
 
     @Test
-    void staleRemovalCommandDoesNotBanTheNode() {
+    void staleVoterRemovalCommandDoesNotBanTheVoter() {
         var _ = catalog.apply(1, step(0, OF_A));
         var _ = catalog.apply(2, step(1, OF_B));
         var _ = catalog.apply(3, step(1, OF_A.at(VoterRemoval.Stage.DECIDED)));
@@ -52,7 +52,7 @@ final class VoterRemovalTest {
     }
 
     @Test
-    void voterRemovalRequiresCommandFormatSix() {
+    void voterRemovalCommandRequiresEncodingVersionSix() {
         Bytes command = step(7, OF_A);
         assertThat(CommandCodec.formatOf(command)).isEqualTo(6);
         assertThat(CommandCodec.decode(command)).contains(new Command.StepRemoval(7, OF_A));

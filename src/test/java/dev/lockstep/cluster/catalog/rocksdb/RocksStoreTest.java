@@ -81,7 +81,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void replaceAllPermanentlyDiscardsTheOldRecords() throws IOException {
+    void replacingTheDatabaseContentsDeletesThePreviousRecordsFromDisk() throws IOException {
         try (RocksStore store = RocksStore.open(directory)) {
             store.commit(put("old", "1"));
             try (OrderedStore.Pin pin = store.pin()) {
@@ -103,7 +103,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void storeKeepsItsRecordsIfReplacingThemFails() throws IOException {
+    void databaseKeepsItsRecordsIfABulkReplacementFails() throws IOException {
         try (RocksStore store = RocksStore.open(directory)) {
             store.commit(put("kept", "1"));
             assertThatThrownBy(() -> store.replaceAll(sink -> {
@@ -119,7 +119,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void aStoreInUseIsNotOpenedTwice() throws IOException {
+    void rocksDbStoreCannotBeOpenedWhileAlreadyOpen() throws IOException {
         try (RocksStore store = RocksStore.open(directory)) {
             store.flush();
             assertThatThrownBy(() -> RocksStore.open(directory))
@@ -141,7 +141,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void storeDoesNotOpenWithoutItsPointerFile() throws IOException {
+    void storeFailsToOpenIfTheFileNamedCurrentIsMissing() throws IOException {
         RocksStore.open(directory).close();
         Files.delete(directory.resolve("current"));
 
@@ -175,7 +175,7 @@ final class RocksStoreTest {
     }
 
     @Test
-    void oldRecordsStayReadableWhileNewRecordsAreBeingLoaded() throws IOException {
+    void existingRecordsStayReadableWhileAReplacementDatabaseIsPrepared() throws IOException {
         Bytes key = Bytes.utf8("key");
         try (RocksStore store = RocksStore.open(directory)) {
             store.commit(new OrderedStore.Batch().put(key, Bytes.utf8("old")));

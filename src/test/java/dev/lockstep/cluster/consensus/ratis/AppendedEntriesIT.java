@@ -91,7 +91,7 @@ final class AppendedEntriesIT {
     /// The leader resends entries after the follower has reported them as missing. The second request may contain
     /// newer entries in addition to the resent entries.
     @Test
-    void followerAcknowledgesOnlyEntriesThatAreInTheLocalLog() throws IOException {
+    void followerAcknowledgesOnlyRaftLogEntriesThatItHasStored() throws IOException {
         var _ = server.appendEntriesAsync(request(1, 2));
         CompletableFuture<AppendEntriesReplyProto> longer = server.appendEntriesAsync(request(1, 4));
         mayWrite.countDown();
@@ -101,7 +101,7 @@ final class AppendedEntriesIT {
     }
 
     @Test
-    void followerDoesNotAcknowledgeEntriesBeforeTheyAreOnDisk() throws IOException {
+    void followerAcknowledgesRaftLogEntriesOnlyAfterWritingThemToDisk() throws IOException {
         var _ = server.appendEntriesAsync(request(1, 2));
         CompletableFuture<AppendEntriesReplyProto> again = server.appendEntriesAsync(request(1, 2));
         // Without StoredEntries, Ratis acknowledges the repeated request immediately.
@@ -115,7 +115,7 @@ final class AppendedEntriesIT {
     }
 
     @Test
-    void followerDoesNotAcknowledgeEntriesFromAStaleLeader() throws IOException {
+    void followerDoesNotAcknowledgeRaftLogEntriesFromAStaleLeader() throws IOException {
         CompletableFuture<AppendEntriesReplyProto> old = server.appendEntriesAsync(request(1, 2));
         assertThat(cluster.ended("the request of the next leader", server.appendEntriesAsync(request(2, 0))))
                 .isCompleted();
@@ -126,7 +126,7 @@ final class AppendedEntriesIT {
     /// After an error, the leader may resend much older entries, and then skip the later entries that the
     /// follower already has.
     @Test
-    void resentEntriesDoNotRevertALaterMembershipChange() throws IOException {
+    void resentRaftLogEntriesDoNotRevertALaterMembershipChange() throws IOException {
         mayWrite.countDown();
         LogEntryProto members = LogEntryProto.newBuilder()
                 .setTerm(1)
@@ -152,7 +152,7 @@ final class AppendedEntriesIT {
     /// Ratis keeps all unapplied entries in memory, so without the delay, a node that has missed many entries
     /// would run out of memory.
     @Test
-    void followerDelaysAcknowledgementUntilEarlierEntriesAreApplied() throws IOException {
+    void followerDelaysAcknowledgementUntilEarlierRaftLogEntriesAreApplied() throws IOException {
         mayWrite.countDown();
         CompletableFuture<AppendEntriesReplyProto> second = new CompletableFuture<>();
         // While the test holds the lock of the replicated state, the node cannot apply entries.

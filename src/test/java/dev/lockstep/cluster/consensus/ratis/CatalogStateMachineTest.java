@@ -143,7 +143,7 @@ final class CatalogStateMachineTest {
     }
 
     @Test
-    void aFewLargeEntriesTriggerASnapshot() {
+    void largeRaftLogEntriesTriggerASnapshot() {
         machine.notifyTermIndexUpdated(1, 2);
         assertThat(machine.takeSnapshot()).isNegative();
         pace.applied((int) BYTES_MIN);

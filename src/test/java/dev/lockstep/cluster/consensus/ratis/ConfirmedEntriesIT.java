@@ -78,7 +78,7 @@ final class ConfirmedEntriesIT {
     }
 
     @Test
-    void missingLogEntriesRevealARollback() throws Exception {
+    void nodeDetectsAStateDirectoryRollbackIfRaftLogEntriesAreMissing() throws Exception {
         otherAnswers(50, 3, 50, 3);
         assertThat(isOlder(3, 49)).isTrue();
         assertThat(isOlder(2, 70)).isTrue();
@@ -88,13 +88,13 @@ final class ConfirmedEntriesIT {
     /// The answering member may have been the leader in term 3. That member may not know yet that the leader of
     /// term 4 has overwritten the last entries of term 3.
     @Test
-    void newerTermCanExplainAShorterLog() throws Exception {
+    void shorterRaftLogIsNotConsideredStaleIfItsTermIsNewer() throws Exception {
         otherAnswers(50, 3, 50, 3);
         assertThat(isOlder(4, 20)).isFalse();
     }
 
     @Test
-    void rollbackIsDetectedEvenIfThePeerReportsNoTerm() throws Exception {
+    void raftLogRollbackIsDetectedEvenIfThePeerReportsNoTerm() throws Exception {
         otherAnswers(50);
         assertThat(isOlder(3, 49)).isTrue();
         assertThat(isOlder(3, 50)).isFalse();
@@ -103,7 +103,7 @@ final class ConfirmedEntriesIT {
     /// A follower may exit just after it has received a snapshot. The snapshot is then newer than the follower's
     /// last log entry.
     @Test
-    void lastLogIndexIncludesTheSnapshot() throws IOException {
+    void lastLogIndexComesFromTheSnapshotIfTheLogIsEmpty() throws IOException {
         Files.createFile(Files.createDirectory(directory.resolve("sm")).resolve("snapshot.3_40"));
         assertThat(new MembersFile(directory).lastIndex()).isEqualTo(40);
     }

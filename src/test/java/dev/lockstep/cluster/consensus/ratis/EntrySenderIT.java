@@ -69,7 +69,7 @@ final class EntrySenderIT {
     /// The leader must recover from the lost acknowledgement without sending a later entry, because a new leader
     /// accepts no later entry until its first entry is committed.
     @Test
-    void entryIsCommittedAlthoughTheOnlyAcknowledgementWasLost() throws IOException {
+    void raftLogEntryIsCommittedAlthoughItsOnlyAcknowledgementWasLost() throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
             List<Cable> cables = cluster.routeThroughCables();
             cluster.setElectionTimeout(Duration.ofSeconds(6));

@@ -136,7 +136,7 @@ final class GateIT {
     }
 
     @Test
-    void nonMemberMayOnlyMakeJoinCalls() throws Exception {
+    void nonMemberMayCallOnlyTheRpcsForJoiningTheCluster() throws Exception {
         List<NodeKey> keys = GeneratedKeys.in(home, 6);
         try (RatisCluster cluster = new RatisCluster(home, keys)) {
             Member here = cluster.founders().get(0);

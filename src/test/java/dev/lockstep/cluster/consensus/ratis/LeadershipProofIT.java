@@ -69,7 +69,7 @@ final class LeadershipProofIT {
     }
 
     @Test
-    void readIsRefusedIfNoFollowerConfirmsTheLeader() {
+    void leaderRefusesReadsIfNoFollowerConfirmsItsLeadership() {
         followers().forEach(this::confirmsNothing);
         CompletableFuture<Long> proposal =
                 cluster.ended("the proposal", cluster.log(leader).propose(Bytes.utf8("goes on")));

@@ -110,7 +110,7 @@ final class NewcomersIT {
 
     /// The learners have joined one after the other, and none of them is a voter yet.
     @Test
-    void learnersKeepReceivingEntriesAfterAnotherNodeFailsToJoin() throws IOException {
+    void learnersKeepReceivingRaftLogEntriesAfterAnotherNodeFailsToJoin() throws IOException {
         List<Member> learners = List.of(RatisCluster.newcomer(5), RatisCluster.newcomer(6));
         for (Member learner : learners) {
             cluster.start(learner);
@@ -131,7 +131,7 @@ final class NewcomersIT {
     /// After the restart, the new leader's member list contains the promoted node twice: as a learner and as a
     /// voter.
     @Test
-    void promotionCompletesAlthoughTheLeaderRestarts() throws IOException {
+    void learnerBecomesAVoterAlthoughTheLeaderRestartsDuringThePromotion() throws IOException {
         Member learner = cluster.withNewStore(lost);
         cluster.start(learner);
         assertThat(change(learner, Standing.LEARNER)).isCompleted();

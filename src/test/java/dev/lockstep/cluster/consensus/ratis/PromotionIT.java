@@ -59,7 +59,7 @@ final class PromotionIT {
     }
 
     @Test
-    void learnerKeepsReceivingEntriesAfterPromotionToVoter() throws IOException {
+    void learnerKeepsReceivingRaftLogEntriesAfterPromotionToVoter() throws IOException {
         LoggerContext logs = (LoggerContext) LoggerFactory.getILoggerFactory();
         try (RatisCluster cluster = new RatisCluster(home, 1000)) {
             Member first = cluster.founders().getFirst();

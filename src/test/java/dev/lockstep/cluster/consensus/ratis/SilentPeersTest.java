@@ -73,7 +73,7 @@ final class SilentPeersTest {
     }
 
     @Test
-    void silentRaftConnectionIsReplacedDespiteSuccessfulProbes() {
+    void unresponsiveRaftConnectionIsReplacedEvenIfThePeerAnswersProbes() {
         for (int i = 0; i < 29; i++) {
             answered();
         }

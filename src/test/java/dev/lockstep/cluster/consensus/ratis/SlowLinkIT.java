@@ -78,7 +78,7 @@ final class SlowLinkIT {
     }
 
     @Test
-    void entryIsSentOnlyOnceOverASlowLink() {
+    void raftLogEntryIsSentOnlyOnceOverASlowLink() {
         cableTo(follower).limit(BYTES_PER_SECOND);
 
         assertThat(carried(cableTo(follower), leader, noise())).isLessThan(COMMAND_BYTES * 3L / 2);

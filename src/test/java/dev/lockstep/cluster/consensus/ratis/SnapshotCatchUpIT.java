@@ -58,7 +58,7 @@ final class SnapshotCatchUpIT {
     }
 
     @Test
-    void partsOfALargeSnapshotDoNotStayOnTheHeap() throws IOException {
+    void largeSnapshotIsTransferredWithoutFillingTheHeap() throws IOException {
         int snapshotBytes = 64 << 20;
         start(1000);
         cluster.state(leader).padSnapshots(snapshotBytes);
@@ -79,7 +79,7 @@ final class SnapshotCatchUpIT {
     }
 
     @Test
-    void newcomersGetASnapshotOnceTheLogIsLong() throws IOException {
+    void joiningNodesReceiveASnapshotIfTheRaftLogIsLong() throws IOException {
         start(1000);
         Member early = RatisCluster.newcomer(4);
         join(List.of(early));
@@ -133,7 +133,7 @@ final class SnapshotCatchUpIT {
     }
 
     @Test
-    void interruptedTransferIsRetriedAndLeavesNoTemporaryFiles() throws IOException {
+    void interruptedSnapshotTransferIsRetriedAndLeavesNoTemporaryFiles() throws IOException {
         beginSlowTransfer();
 
         toFollower.reset();
@@ -179,7 +179,7 @@ final class SnapshotCatchUpIT {
     /// While Ratis replaces its member list, it briefly falls back to an earlier list. An election at that moment
     /// would use the outdated list.
     @Test
-    void installingASnapshotLeavesAnUnchangedMemberListInPlace() throws IOException {
+    void installingASnapshotDoesNotReplaceAnIdenticalRaftConfiguration() throws IOException {
         beginSlowTransfer();
         RaftServer.Division division = ((RatisConsensus) cluster.log(follower)).division;
         RaftConfiguration before = division.getRaftConf();

@@ -109,7 +109,7 @@ final class MemberUriTest {
     }
 
     @Test
-    void newConnectionDoesNotWaitForTheNameServer() {
+    void newConnectionUsesTheCachedAddressWithoutWaitingForDns() {
         start();
         runLookUps();
         resolver.shutdown();

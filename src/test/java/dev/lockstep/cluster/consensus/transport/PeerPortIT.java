@@ -110,7 +110,7 @@ final class PeerPortIT {
 
     /// The first release of Lockstep does not send the version header.
     @Test
-    void missingVersionHeaderIsTolerated() {
+    void peerMayOmitTheSoftwareVersionHeader() {
         assertThat(PeerBuild.of(new Metadata())).isNull();
     }
 

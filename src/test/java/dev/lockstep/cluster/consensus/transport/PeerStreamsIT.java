@@ -40,7 +40,7 @@ final class PeerStreamsIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void streamsAndCallsShareOnePort(boolean hasKeys) throws Exception {
+    void rawByteStreamsAndGrpcCallsShareOnePort(boolean hasKeys) throws Exception {
         List<NodeKey> keys = hasKeys ? GeneratedKeys.in(home, 2) : List.of();
         List<Member> members = RatisCluster.members(2, keys);
         try (PeerPort here = port(members.get(0), hasKeys ? keys.get(0) : null);
@@ -93,7 +93,7 @@ final class PeerStreamsIT {
 
     /// A connection that uses another protocol is passed to gRPC, which closes it.
     @Test
-    void junkOrIdleConnectionsDoNotDisturbCalls() throws Exception {
+    void peerRpcsSucceedDespiteInvalidOrIdleConnections() throws Exception {
         List<Member> members = RatisCluster.members(2, List.of());
         try (PeerPort here = port(members.get(0), null);
                 PeerPort _ = port(members.get(1), null)) {

@@ -149,7 +149,7 @@ final class StreamEnginesIT {
     }
 
     @Test
-    void closedStreamReleasesTheTlsEngineOnlyAfterPendingWrites() throws Exception {
+    void closingAStreamReleasesTheTlsEngineOnlyAfterPendingWritesEnd() throws Exception {
         Tls called = engines(1, true).called();
         CountDownLatch isWriting = new CountDownLatch(1);
         Semaphore mayGoOn = new Semaphore(0);
@@ -185,7 +185,7 @@ final class StreamEnginesIT {
     }
 
     @Test
-    void streamsBeyondTheLimitGetSmallBuffers() throws Exception {
+    void tlsStreamGetsSmallBuffersIfTooManyStreamsAreOpen() throws Exception {
         StreamEngines engines = engines(1, true);
         Tls first = engines.called();
         for (int i = 1; i < StreamEngines.LARGE_STREAMS_MAX; i++) {

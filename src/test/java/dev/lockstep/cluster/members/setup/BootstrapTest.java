@@ -56,7 +56,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void staleAnswerFromAWipedMachineDoesNotCreateASecondCluster() throws Exception {
+    void wipingTheFirstMachineDuringBootstrapCreatesNoSecondCluster() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Machine first = scene.machines.get(0);
             Machine second = scene.machines.get(1);
@@ -94,7 +94,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void folderFromAnEarlierClusterPreventsClusterCreation() throws Exception {
+    void clusterIsNotCreatedIfAFolderBelongedToAnotherCluster() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             scene.machines.getLast().markedFor = Optional.of(new UUID(1, 2));
             assertWaiting(scene, "the folder of web3 previously belonged to a cluster");
@@ -140,7 +140,7 @@ final class BootstrapTest {
     }
 
     @Test
-    void joinOnlyMachineIsNotAFoundingMember() throws Exception {
+    void joinOnlyOptionPreventsAMachineFromCreatingTheCluster() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Machine last = scene.machines.getLast();
             last.listed = new Bootstrap.Listed(last.listed.text(), last.listed.addresses(), true);

@@ -292,7 +292,7 @@ final class FoundingTest {
     /// A member that joined after the cluster was created has no founding record of its own, but must still
     /// refuse to found a second cluster.
     @Test
-    void wipedFoundersDoNotCreateASecondCluster() throws Exception {
+    void foundingMembersDoNotCreateASecondClusterAfterADiskWipe() throws Exception {
         FoundingScene scene = founded();
         scene.wipeState("node3");
         scene.permitReplacement("node3");
@@ -341,7 +341,7 @@ final class FoundingTest {
     }
 
     @Test
-    void oldFolderMarkerPreventsClusterCreation() throws Exception {
+    void clusterIsNotCreatedIfAFolderBelongsToAnEarlierCluster() throws Exception {
         FoundingScene scene = founded();
         FolderMarker marker = scene.marker("node3").orElseThrow();
         for (String node : ALL) {
@@ -373,7 +373,7 @@ final class FoundingTest {
     }
 
     @Test
-    void nodeRefusesANonEmptyFolderWithoutAMarker() throws Exception {
+    void nodeRefusesANonEmptyFolderWithoutTheLockstepMarkerFile() throws Exception {
         FoundingScene scene = founded();
         scene.kill("node2");
         scene.unmark("node2");
@@ -383,7 +383,7 @@ final class FoundingTest {
     }
 
     @Test
-    void folderOfAnotherNodeIsRefused() throws Exception {
+    void nodeRefusesToStartWithAnotherNodesFolder() throws Exception {
         FoundingScene scene = founded();
         NodeConfig first = scene.config("node1");
         NodeConfig second = scene.config("node2");
@@ -407,7 +407,7 @@ final class FoundingTest {
     }
 
     @Test
-    void nodeDoesNotStartIfFolderAndStateDirectoryBelongToDifferentClusters() throws Exception {
+    void nodeRefusesToStartIfItsFolderBelongsToAnotherCluster() throws Exception {
         FoundingScene scene = founded();
         NodeConfig mine = scene.config("node1");
         NodeConfig foreign = founded().config("node1");
@@ -418,7 +418,7 @@ final class FoundingTest {
     }
 
     @Test
-    void runningClusterRefusesAFolderOfAnotherCluster() throws Exception {
+    void nodeRefusesToJoinIfItsFolderBelongsToAnotherCluster() throws Exception {
         FoundingScene scene = founded();
         NodeConfig mine = scene.config("node1");
         NodeConfig foreign = founded().config("node1");
@@ -443,7 +443,7 @@ final class FoundingTest {
     }
 
     @Test
-    void oldStateDirectoryOfAReplacedNodeIsRefused() throws Exception {
+    void replacedNodeCannotStartWithItsPreviousStateDirectory() throws Exception {
         FoundingScene scene = founded();
         scene.kill("node1");
         Path old = temp.resolve("old-state");

@@ -50,7 +50,7 @@ final class SecretTest {
     }
 
     @Test
-    void bothSecretsAreAcceptedDuringRotation() throws IOException {
+    void oldAndNewSecretsAreAcceptedDuringSecretRotation() throws IOException {
         Secret member = secret(OLD + "\n" + NEW + "\n");
         Bytes byOld = secret(OLD).prove(MESSAGE, ONE, TWO);
         assertThat(member.check(byOld, ONE, TWO)).isEqualTo(MESSAGE);
@@ -62,7 +62,7 @@ final class SecretTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void fileSavedOnWindowsYieldsTheSameSecret(String charset) throws IOException {
+    void secretFileMayUseWindowsEncodingsAndLineEndings(String charset) throws IOException {
         Path file =
                 Files.write(home.resolve("saved"), ("\ufeff" + OLD + " \r\n\r\n").getBytes(Charset.forName(charset)));
         assertThat(new Secret(file).check(secret(OLD).prove(MESSAGE, ONE, TWO), ONE, TWO))
@@ -121,7 +121,7 @@ final class SecretTest {
                 "0123456789abcdef0123456789abcdef # the old one",
                 "0123456789abcdef0123456789abcde\u00a0"
             })
-    void secretsStayCompatibleWithTheFirstRelease(String line) throws Exception {
+    void clusterSecretVerifiesMessagesSignedByTheFirstRelease(String line) throws Exception {
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(line.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
         byte[] proof = mac.doFinal(("lockstep up from " + ONE + " to " + TWO).getBytes(StandardCharsets.UTF_8));
@@ -134,7 +134,7 @@ final class SecretTest {
     }
 
     @Test
-    void secretToleratesWindowsEncodingAndNonBreakingSpaces() throws IOException {
+    void secretFileMayUseWindowsEncodingOrNonBreakingSpaces() throws IOException {
         String phrase = "zw\u00f6lf Boxk\u00e4mpfer jagen Viktor quer";
         Bytes proven = secret(phrase).prove(MESSAGE, ONE, TWO);
         Path western = Files.write(home.resolve("western"), phrase.getBytes(Charset.forName("windows-1252")));

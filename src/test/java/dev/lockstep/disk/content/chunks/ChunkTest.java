@@ -53,7 +53,7 @@ final class ChunkTest {
     /// A file is split either while it is being hashed, or later when a peer asks for its chunks. Both methods
     /// must produce the same chunks.
     @Test
-    void streamingAndOnDemandChunkingProduceTheSameChunks() throws IOException {
+    void fileYieldsTheSameChunksWhetherSplitDuringHashingOrLater() throws IOException {
         KnownChunks known = new KnownChunks();
         KnownChunks.Cutting cutting = known.begin(BYTES).orElseThrow();
         Random random = new Random(4);

@@ -98,7 +98,7 @@ final class ReservationsTest {
     /// The sender may underestimate the disk space that a sparse file needs, because the sender's file system may
     /// compress files.
     @Test
-    void retryReservesMoreSpaceForAnUnderestimatedSparseFile() throws IOException {
+    void retriedDownloadReservesMoreSpaceIfTheFirstReservationWasTooSmall() throws IOException {
         try (StoreFixture scene = scene()) {
             try (Receiver receiver = scene.store.receive(of(100 * MIB), () -> 6 * MIB)) {
                 receiver.write(ByteBuffer.wrap(random(6 * MIB)));

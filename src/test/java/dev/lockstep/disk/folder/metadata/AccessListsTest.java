@@ -49,7 +49,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void namedUsersAndGroupsAreMergedIfAnAclHasTooManyEntries() {
+    void oversizedAclCollapsesItsNamedEntriesIntoOneRestrictiveEntry() {
         String many = IntStream.range(0, AccessList.RULES_MAX)
                 .mapToObj(one -> "g:" + (100 + one) + (one == 7 ? ":r" : ":rw"))
                 .collect(Collectors.joining(","));
@@ -92,7 +92,7 @@ final class AccessListsTest {
     }
 
     @Test
-    void droppingAnUnknownGroupGrantsNoExtraAccess() {
+    void removingAnUnknownGroupFromAnAclGrantsNoExtraAccess() {
         AccessList list =
                 AccessLists.parse("u::rw,u:games:r,g::r,g:interns:-,m::r,o::r").access();
         assertThat(list.translated(who -> who.equals("u:games") ? "u:5" : ""))

@@ -16,7 +16,7 @@ final class FieldsTest {
     }
 
     @Test
-    void fieldsAreMaskedUnlessTheyAreAllowlisted() {
+    void apiResponseFieldsAreMaskedUnlessTheyAreAllowlisted() {
         assertThat(shown(
                         "node",
                         "{'node':'a','why':'secret','path':'secret','size':7,'all':['secret'],'in':{'node':'secret'}}"))
@@ -29,7 +29,7 @@ final class FieldsTest {
     }
 
     @Test
-    void nestedFieldsAreMaskedUnlessExplicitlyAllowed() {
+    void nestedJsonFieldsAreMaskedUnlessTheyAreAllowlisted() {
         assertThat(shown(
                         "bare rows{node} counts{*} last",
                         "{'bare':[{'a':1}],'rows':[{'node':'a','b':2}],'counts':{'a':1},'last':['a','a']}"))
@@ -37,7 +37,7 @@ final class FieldsTest {
     }
 
     @Test
-    void emptyBracesInTheAllowlistMaskListItems() {
+    void allowlistCanRevealThatAListIsNonEmptyWithoutShowingItems() {
         assertThat(shown("some{} none{}", "{'some':['a','b'],'none':[]}")).isEqualTo("{'some':['-'],'none':[]}");
     }
 }

@@ -138,7 +138,7 @@ final class OpenApiIT {
     /// Several routes may share one allowlist of the fields that guests may see. The test therefore collects the
     /// documented fields of all these routes, and compares them with the shared allowlist.
     @Test
-    void fieldsVisibleToGuestsMatchTheDocumentation() {
+    void openApiSpecDocumentsExactlyTheResponseFieldsVisibleToGuests() {
         Map<Set<String>, Set<String>> describedByListed = new HashMap<>();
         for (Route route : node.routes()) {
             switch (route.guests()) {

@@ -34,7 +34,7 @@ final class PathParameterTest {
     }
 
     @Test
-    void namesAreLimitedTo255Bytes() {
+    void fileNamesAreLimitedTo255Bytes() {
         assertThat(PathParameter.decode("x".repeat(255)).depth()).isEqualTo(1);
         assertThatThrownBy(() -> PathParameter.decode("%78".repeat(256))).isInstanceOf(IllegalArgumentException.class);
     }

@@ -92,7 +92,7 @@ final class RecordJsonTest {
     }
 
     @Test
-    void responseWithMaskedFieldsCanBeParsed() {
+    void apiResponseCanBeParsedEvenIfFieldsAreRedacted() {
         SyncReport whole = new SyncReport(
                 true,
                 7,

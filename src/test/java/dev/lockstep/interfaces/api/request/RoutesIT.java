@@ -63,7 +63,7 @@ final class RoutesIT {
     }
 
     @Test
-    void guestSeesOwnFilesButCannotUseRestrictedRoutes() throws Exception {
+    void unprivilegedUserSeesOwnFilesButCannotUseRestrictedApiRoutes() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can act as another user");
         try (LoneNode node = new LoneNode(home);
                 Guest guest = new Guest("nobody", node.request("/").uri().getPort())) {

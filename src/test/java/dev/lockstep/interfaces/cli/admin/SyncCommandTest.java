@@ -12,7 +12,7 @@ final class SyncCommandTest {
     }
 
     @Test
-    void successMessageListsTheMembersThatWereSkipped() {
+    void syncCommandListsSkippedMembersInItsSuccessMessage() {
         assertThat(SyncCommand.where(true, false, report(List.of(), List.of()))).isEqualTo(", in every folder");
         assertThat(SyncCommand.where(true, false, report(List.of(), List.of("web4"))))
                 .isEqualTo(", on all members except web4");

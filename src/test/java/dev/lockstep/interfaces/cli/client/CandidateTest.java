@@ -100,7 +100,7 @@ final class CandidateTest {
     }
 
     @Test
-    void socketOwnedByAnotherUserIsNotUsed() throws Exception {
+    void commandUsesTcpIfAnotherUserOwnsTheUnixSocket() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can change the owner of a file");
         try (ServerSocketChannel node = listen()) {
             assertThat(node.isOpen()).isTrue();

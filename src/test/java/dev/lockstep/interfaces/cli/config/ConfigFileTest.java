@@ -75,7 +75,7 @@ class ConfigFileTest {
 
     /// `docker run -v` can bind-mount a single file. A bind-mounted file cannot be replaced by a rename.
     @Test
-    void bindMountedFileIsOverwrittenInPlace() throws Exception {
+    void bindMountedConfigFileIsOverwrittenInPlace() throws Exception {
         Path outside = Files.writeString(directory.resolve("outside"), "id = \"old\"\n");
         Path path = Files.createFile(directory.resolve("lockstep.toml"));
         assumeTrue(isDone("mount", "--bind", outside, path), "mounting is not permitted");

@@ -41,7 +41,7 @@ final class RateSettingsTest {
     }
 
     @Test
-    void validRateLimitsTakeEffectAsSoonAsTheConfigFileIsSaved() throws Exception {
+    void savingTheConfigFileAppliesValidRateLimitsImmediately() throws Exception {
         Path file = home.resolve("lockstep.toml");
         String node = "id = 'a'\nfolder = '" + home.resolve("shared") + "'\nlisten = '10.0.0.1:8001'\n";
         save(file, node + "send-rate = '8Mbit'", 1);

@@ -89,7 +89,7 @@ class SettingsTest {
     /// If the file is not UTF-8, the intended path is uncertain, because the same bytes mean different letters in
     /// different code pages.
     @Test
-    void latin1ConfigIsRejectedIfTheFolderIsMissing() throws Exception {
+    void latin1ConfigFileIsRejectedIfItNamesANonexistentFolder() throws Exception {
         Files.write(file, right().replace("B\u00fcro", "M\u00fcll").getBytes(StandardCharsets.ISO_8859_1));
         assertThatThrownBy(() -> config("--config", file.toString()))
                 .isInstanceOf(InvalidConfiguration.class)
@@ -126,7 +126,7 @@ class SettingsTest {
     }
 
     @Test
-    void historyLimitsAcceptTheirSpecialValues() throws Exception {
+    void versionHistoryLimitsAcceptZeroDaysAndTheKeywordFolder() throws Exception {
         assertThat(withLine("history-age = \"0d\"").tuned().retention().age()).isEqualTo(Retention.UNLIMITED_AGE);
         assertThat(withLine("history-bytes = \"folder\"").tuned().retention()).isEqualTo(Retention.DEFAULT);
         assertThat(withLine("history-bytes = \"20G\"").tuned().retention().isAsFolder())

@@ -67,7 +67,7 @@ final class ReleasesTest {
     }
 
     @Test
-    void publishingKeepsAnExistingDirectoryAsAnEarlierRelease() throws Exception {
+    void publishingOverADirectoryKeepsItsFilesForRollback() throws Exception {
         Files.writeString(Files.createDirectory(site).resolve("old"), "old");
         publish("new");
         assertThat(site.resolve("css/a.css")).hasContent("new");
@@ -87,7 +87,7 @@ final class ReleasesTest {
     }
 
     @Test
-    void publishingRefusesAnInvalidSourceOrTarget() throws Exception {
+    void publishingAReleaseFailsIfTheSourceOrTargetPathIsInvalid() throws Exception {
         publish("one");
         List<String> before = names();
         assertThatThrownBy(() -> releases.copy(home.resolve("nowhere"))).hasMessageContaining("is not a directory");

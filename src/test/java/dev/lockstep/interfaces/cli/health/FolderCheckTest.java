@@ -41,7 +41,7 @@ final class FolderCheckTest {
     }
 
     @Test
-    void skippedCheckIsNotReportedAsAProblem() {
+    void doctorCommandDoesNotCountASkippedCheckAsAProblem() {
         findings.unseen("user ann may not look into /srv/shared");
         assertThat(findings.hasProblems()).isFalse();
         assertThat(findings.toString())

@@ -46,7 +46,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void wideStatusTableKeepsItsOriginalColumns() {
+    void wideStatusTableShowsTheExpectedColumnsInOrder() {
         ClusterView cluster = cluster("""
                 {"node": "web1", "role": "leader", "placed": 7, "why": "in step", "note": null, "behind": 1,
                  "pending": 2, "toPlace": 3, "entries": 4, "address": "10.0.0.1:8001"}""");
@@ -58,7 +58,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void shortTextInTheStateColumnStaysOnOneLine() {
+    void statusTableDoesNotWrapAShortNodeState() {
         assertThat(StatusText.of(cluster(node(1, "7", "at work", "2 changes left")), Map.of()))
                 .endsWith("\nNODE                             ROLE      PLACED  STATE\n" + LONG_NAME
                         + "1  follower       7  at work (2 changes left)\n");
@@ -74,7 +74,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void versionsAreListedOnlyWhenMembersRunDifferentVersions() {
+    void statusListsSoftwareVersionsOnlyIfTheyDifferBetweenMembers() {
         String current = "\"version\": \"1.0\", \"commit\": \"0123abcd\"";
         String older = "\"version\": \"1.0\", \"commit\": null";
         String unheard = "\"version\": null, \"commit\": null";

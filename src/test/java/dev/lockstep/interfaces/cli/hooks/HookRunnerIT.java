@@ -59,7 +59,7 @@ final class HookRunnerIT {
     }
 
     @Test
-    void failedInitialHookRunIsRepeatedAfterARestart() throws Exception {
+    void hookRunsAgainAfterARestartIfItsFirstRunFailed() throws Exception {
         start("false");
         waitsForChanges.await();
         start("false");
@@ -67,7 +67,7 @@ final class HookRunnerIT {
     }
 
     @Test
-    void interruptedInitialHookRunIsRepeatedAfterARestart() {
+    void startupHookRunsAgainIfARestartInterruptedIt() {
         start("tail -f /dev/null");
         awaitRuns(1);
         start("tail -f /dev/null");
@@ -77,7 +77,7 @@ final class HookRunnerIT {
     /// Once the hook service has reported readiness, no later change may be missed. The hook's starting log index
     /// must therefore already be on disk.
     @Test
-    void hookSavesItsPositionBeforeReportingReady() throws Exception {
+    void hookServiceSavesItsStartingLogIndexBeforeReportingReadiness() throws Exception {
         Hook hook = new Hook("hook", List.of(), "true", false, Duration.ofMinutes(1));
         ApiClient client =
                 ApiClient.at(new Address("127.0.0.1", node.getAddress().getPort()));
@@ -114,7 +114,7 @@ final class HookRunnerIT {
 
     /// An upgrade restarts the hook service, but must not stop the daemons that hooks have started.
     @Test
-    void shutdownStopsARunningHookButLeavesDaemonsRunning() throws Exception {
+    void shutdownStopsRunningHooksButNotDaemonsStartedByHooks() throws Exception {
         Path hooks =
                 Files.writeString(Files.createDirectory(home.resolve("etc")).resolve("hooks.toml"), """
                 [earlier]
@@ -163,7 +163,7 @@ final class HookRunnerIT {
 
     /// The exit status `NEEDS_OPERATOR` tells systemd not to restart the service in a loop.
     @Test
-    void hooksFileInsideTheReplicatedFolderIsAFatalError() throws IOException {
+    void hookRunnerRefusesAConfigFileInsideTheReplicatedFolder() throws IOException {
         Path file = Files.writeString(home.resolve("hooks.toml"), "[hook]\nrun = \"true\"\n");
         int exitCode = new CommandLine(new HooksCommand())
                 .execute(

@@ -59,7 +59,7 @@ final class HookTest {
     }
 
     @Test
-    void hooksAreParsedFromTheFile() throws Exception {
+    void hooksAreParsedFromAConfigurationFile() throws Exception {
         Path file = file("""
                 [reload-nginx]
                 paths = ["nginx/", "certs/*.pem"]
@@ -109,7 +109,7 @@ final class HookTest {
     }
 
     @Test
-    void hookCommandReceivesTheListOfChangesAndIsStoppedOnTimeout() throws Exception {
+    void hookCommandReceivesTheChangedPathsAndCanTimeOut() throws Exception {
         var change = JsonMapper.shared().readTree("{\"path\":\"a\"}");
         Hook says = new Hook(
                 "says",
@@ -146,7 +146,7 @@ final class HookTest {
 
     @ParameterizedTest
     @EnumSource
-    void encodingAndLineEndingsDoNotAffectParsing(SavedForm form) throws Exception {
+    void hooksFileIsParsedRegardlessOfEncodingAndLineEndings(SavedForm form) throws Exception {
         String text = "# Reload\n[reload]\npaths\u00a0= [\u00a0\"nginx/\"]\nrun = \"true\"\ntimeout = \"5\u00a0m\"\n";
         Path file = Files.write(file(""), form.of(text));
 
@@ -166,7 +166,7 @@ final class HookTest {
     }
 
     @Test
-    void nonBreakingSpaceInACommandCausesAWarning() throws Exception {
+    void hookCommandCausesAWarningIfItContainsANonBreakingSpace() throws Exception {
         assertThat(read(file("[a]\nrun = \"nginx\u00a0-t\""))).hasSize(1);
         assertThat(warnings).singleElement().asString().contains("the run command contains a no-break space (U+00A0)");
     }

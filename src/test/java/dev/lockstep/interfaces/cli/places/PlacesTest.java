@@ -42,7 +42,7 @@ final class PlacesTest {
 
     @ParameterizedTest
     @CsvSource({"LOG, theirs, true, ours", "THEIRS, theirs, false, ours", "OURS, ours, true, theirs"})
-    void mergingDirectoriesBacksUpReplacedFiles(Precedence precedence, String winner, boolean isOwnKept, String loser)
+    void directoryMergeKeepsABackupOfEachReplacedFile(Precedence precedence, String winner, boolean isOwnKept, String loser)
             throws Exception {
         for (String side : List.of("theirs", "ours")) {
             Files.writeString(

@@ -51,7 +51,7 @@ final class StateLogTest {
     }
 
     @Test
-    void haltingAndResumingDeletionsAreEachLoggedOnce() {
+    void logShowsOneLineEachWhenFileDeletionsHaltAndResume() {
         states.see(true, "120 entries are missing");
         states.see(true, "121 entries are missing");
         states.see(true, null);

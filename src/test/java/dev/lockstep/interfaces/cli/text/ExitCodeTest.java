@@ -51,7 +51,7 @@ class ExitCodeTest {
     }
 
     @Test
-    void lockedStateDirectoryIsARetryableFailure() throws Exception {
+    void exitCodeAllowsARetryIfTheStateDirectoryIsLocked() throws Exception {
         NodeConfig config = config("folder");
         try (StateDirectory _ = StateDirectory.open(config.home(), Machine.real(), FILES)) {
             assertThat(code(() -> StateDirectory.open(config.home(), Machine.real(), FILES)))
@@ -84,7 +84,7 @@ class ExitCodeTest {
     }
 
     @Test
-    void failureThatNeedsAnAdministratorIsNotRetryable() throws Exception {
+    void exitCodeIsNonRetryableIfAnAdministratorMustIntervene() throws Exception {
         assertThat(code(() -> config("state").check(Machine.real()))).isEqualTo(ExitCode.NEEDS_OPERATOR);
         assertThat(ExitCode.of(new LostStore("removed"))).isEqualTo(ExitCode.NEEDS_OPERATOR);
         assertThat(ExitCode.of(new IOException("No space left on device"))).isEqualTo(ExitCode.FAILED);

@@ -96,7 +96,7 @@ final class VolumesCommandIT {
     }
 
     @Test
-    void emptyVolumeIsRestoredWithTheOriginalPermissions() throws Exception {
+    void restoringARemovedEmptyVolumeKeepsItsPermissions() throws Exception {
         VolumeName name = new VolumeName("cache");
         volumes.create(name, Map.of());
         Path directory = mounts.acquire(name, "id", "container web", Duration.ofMinutes(1), false);

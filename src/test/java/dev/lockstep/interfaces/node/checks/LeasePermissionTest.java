@@ -43,7 +43,7 @@ final class LeasePermissionTest {
     }
 
     @Test
-    void leasePermissionCheckIsSkippedWithoutProcfs() {
+    void fileLeasePermissionIsNotCheckedWithoutProcfs() {
         assertThat(new LeasePermission(proc).lack(folder)).isEmpty();
     }
 }

@@ -92,7 +92,7 @@ final class NodeConfigTest {
                 "node1=127.0.0.1:8001,",
                 "node1=127.0.0.1:8001;node2=127.0.0.1:8002"
             })
-    void malformedPeerIsRejectedWithAOneLineError(String peers) {
+    void malformedPeerAddressIsRejectedWithAOneLineError(String peers) {
         assertThatThrownBy(() -> Peers.parse(peers))
                 .isInstanceOf(InvalidConfiguration.class)
                 .hasMessageContaining("invalid peer: '")
@@ -163,7 +163,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void folderThatIsNotADirectoryIsRefused() throws Exception {
+    void configuredFolderPathMustBeADirectory() throws Exception {
         Path file = Files.writeString(home.resolve("file"), "kept");
         Path dangling = Files.createSymbolicLink(home.resolve("dangling"), home.resolve("nowhere"));
         Path loop = Files.createSymbolicLink(home.resolve("loop"), home.resolve("loop"));

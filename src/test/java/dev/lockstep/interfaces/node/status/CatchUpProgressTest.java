@@ -18,7 +18,7 @@ final class CatchUpProgressTest {
     }
 
     @Test
-    void estimatedRemainingTimeIgnoresTheDelayBeforeTheFirstFileArrives() {
+    void catchUpTimeEstimateExcludesTheWaitForTheFirstFile() {
         assertThat(at(0, 0).secondsLeft()).isNull();
         assertThat(at(20, 0).secondsLeft()).isNull();
         assertThat(at(25, 100)).isEqualTo(new CatchUpStatus(100, 1000, 800_000, 8_000_000, 45L));
@@ -35,7 +35,7 @@ final class CatchUpProgressTest {
     }
 
     @Test
-    void outdatedFilesDoNotCountAsProgress() {
+    void outdatedLocalFilesDoNotCountAsDownloaded() {
         assertThat(progress.of(CATALOG, new Totals(1200, 9_000_000), 300))
                 .isEqualTo(new CatchUpStatus(700, 1000, 8_000_000, 8_000_000, null));
     }

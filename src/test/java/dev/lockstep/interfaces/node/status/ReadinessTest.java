@@ -16,7 +16,7 @@ final class ReadinessTest {
     }
 
     @Test
-    void oneOfTwoVotersBecomesReadyWithoutALeader() {
+    void leaderlessNodeEventuallyBecomesReadyInATwoVoterCluster() {
         assertThat(readiness.isReady(false, false, true)).isFalse();
         seconds = 10;
         assertThat(readiness.isReady(false, false, true)).isTrue();

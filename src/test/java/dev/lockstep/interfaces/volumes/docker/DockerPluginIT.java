@@ -152,7 +152,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void orderedVolumeIsRegisteredOnlyOnce() throws IOException {
+    void volumeIsAddedToTheOrderedReplicationListOnlyOnce() throws IOException {
         Path list = Files.writeString(folder.resolve(".lockstepordered"), "maildir/");
         await().until(() -> api.read(".lockstepordered", NodeApi.Reading.AGREED).isPresent());
         for (DockerHost host : List.of(web1, web2)) {
@@ -163,7 +163,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void containerOnAnotherMachinePreventsVolumeRemoval() throws IOException {
+    void volumeCannotBeRemovedWhileAContainerOnAnotherMachineUsesIt() throws IOException {
         createWithFile("photos");
         web2.call("Mount", "photos", "a");
         assertThat(web1.refusal("Remove", "photos")).contains("a starting container on web2");
@@ -202,7 +202,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void containerIsRecordedOnlyOncePerVolume() throws IOException {
+    void containerIsListedOnceEvenIfItMountsAVolumeTwice() throws IOException {
         createWithFile("twice");
         web2.call("Mount", "twice", "a");
         web2.call("Mount", "twice", "b");
@@ -259,7 +259,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void onlyStaleStartVolumesCanBeMountedWithoutQuorum() throws IOException {
+    void volumeMountRequiresQuorumUnlessTheStaleStartOptionIsSet() throws IOException {
         web1.call("Create", "strict");
         web1.ask("Create", Map.of("Name", "stale", "Opts", Map.of("staleStart", "true")));
         web1.start(Duration.ofMillis(300));
@@ -300,7 +300,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void mountEventuallySucceedsIfAPeerCrashesDuringVolumeInitialization() throws IOException {
+    void volumeMountSucceedsEvenIfTheInitializingPeerStops() throws IOException {
         web1.call("Create", "empty");
         web1.call("Mount", "empty", "a");
         web1.close();
@@ -311,7 +311,7 @@ final class DockerPluginIT {
     }
 
     @Test
-    void pluginReplacesOnlyAStaleSocket() throws IOException {
+    void pluginReplacesAnExistingSocketFileOnlyIfItIsStale() throws IOException {
         try (DockerPlugin second = web1.another(Duration.ZERO)) {
             assertThatThrownBy(() -> second.start(web1.socket())).hasMessageEndingWith("already");
             Path file = Files.writeString(web1.socket().resolveSibling("notes"), "text");

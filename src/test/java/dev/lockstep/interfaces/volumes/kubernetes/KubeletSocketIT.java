@@ -311,7 +311,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void outOfOrderCallsDoNotAffectOtherMountsOrFiles() throws Exception {
+    void unexpectedMountAndUnmountCallsLeaveExistingMountsAndFilesIntact() throws Exception {
         assertThat(List.of(unpublish(UPLOADS.text(), target("a")), unpublish(UPLOADS.text(), target("absent"))))
                 .containsOnly(Code.OK);
         assertThat(publish("a")).isEqualTo(Code.OK);
@@ -341,7 +341,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void mountWaitsForFilesAndQuorumByDefault() throws Exception {
+    void volumeMountWaitsForFileDownloadsAndQuorumByDefault() throws Exception {
         node.unsettled = List.of("film.mov is on its way");
         Status waiting = publish("a", _ -> {});
         assertThat(waiting.getCode()).isEqualTo(Code.UNAVAILABLE);
@@ -357,7 +357,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void mountSurvivesADriverRestartWhileTheNodeIsDown() throws Exception {
+    void mountSurvivesACsiDriverRestartWhileLockstepIsDown() throws Exception {
         assertThat(publish("a")).isEqualTo(Code.OK);
         stopDriver();
         node.isRunning = false;
@@ -371,7 +371,7 @@ final class KubeletSocketIT {
     }
 
     @Test
-    void restartedDriverCorrectsTheRecordedListOfMounts() throws Exception {
+    void csiDriverCorrectsItsMountRecordsAfterARestart() throws Exception {
         assertThat(List.of(publish("a"), publish("b"))).containsOnly(Code.OK);
         stopDriver();
         new Mounts(volumes, home.resolve("run/uses"))

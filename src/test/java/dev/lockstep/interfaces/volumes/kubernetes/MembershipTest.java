@@ -215,7 +215,7 @@ final class MembershipTest {
     }
 
     @Test
-    void rollingUpdateWaitsOnlyForTheInitialBacklog() throws Exception {
+    void rollingUpdateWaitsOnlyForFilesCommittedBeforeTheNodeCaughtUp() throws Exception {
         OneNode node = new OneNode(home);
         RolloutGate gate = new RolloutGate(node, "m1");
         node.condition = new Condition(true, false, 0);

@@ -148,7 +148,7 @@ final class ProvisionerTest {
             dataSourceRef | {"name": "other"}                  | data source is refused
             selector      | {}                                 | selector is refused
             """)
-    void refusedClaimIsReportedAndDoesNotBlockOtherClaims(String field, String value, String reason) throws Exception {
+    void unsupportedVolumeClaimIsReportedAndDoesNotBlockOtherClaims(String field, String value, String reason) throws Exception {
         claim("database", 'b')
                 .withObject("/spec")
                 .set(field, JsonMapper.shared().readTree(value));
@@ -160,7 +160,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void misspeltParameterIsReportedOnceEveryTenMinutes() throws Exception {
+    void misspeltStorageClassParameterIsReportedOnceEveryTenMinutes() throws Exception {
         server.put(CLASS, "{\"parameters\": {\"stalestart\": \"true\"}}");
         claim("uploads", 'a');
         provisioner.round();
@@ -175,7 +175,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void overlongClaimNameIsRefused() throws Exception {
+    void overlongPersistentVolumeClaimNameIsRefused() throws Exception {
         claim("n".repeat(253), 'a');
         provisioner.round();
         assertThat(events("shop")).singleElement().asString().contains("at most 240");
@@ -192,7 +192,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void slowControllerDoesNotOverwritePermissionsSetByPod() throws Exception {
+    void slowKubernetesControllerDoesNotOverwriteVolumePermissionsSetByAPod() throws Exception {
         claim("uploads", 'a');
         server.before("GET " + CLASS, () -> {
             another().round();
@@ -205,7 +205,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void slowControllerDoesNotCreateARemovedVolumeAgain() throws Exception {
+    void slowControllerDoesNotRecreateARemovedVolume() throws Exception {
         claim("uploads", 'a');
         server.before("GET " + CLASS, () -> {
             another().round();
@@ -274,7 +274,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void recreatedClaimReusesTheOldVolumeOnlyAfterARestore() throws Exception {
+    void recreatedKubernetesClaimReusesItsDeletedVolumeOnlyAfterARestore() throws Exception {
         provisionWithFile('a');
         deleteClaim();
         provisioner.round();
@@ -292,7 +292,7 @@ final class ProvisionerTest {
     }
 
     @Test
-    void newClaimDoesNotAdoptTheVolumeOfAnotherClaim() throws Exception {
+    void newPersistentVolumeClaimDoesNotReuseAnotherClaimsVolume() throws Exception {
         provisionWithFile('a');
         deleteClaim();
         VolumeName foreign = new VolumeName("bank/uploads-ffffffff");

@@ -11,7 +11,7 @@ class CommitIntakeTest {
     /// The thread that applies the Raft log is blocked while too many commits are waiting to be written to the
     /// folder. That thread must eventually continue.
     @Test
-    void allCommitsAreWrittenToTheFolderEvenIfTheyTriggerBackpressure(@TempDir Path home) throws Exception {
+    void allCommittedFilesReachTheFolderDespiteBackpressure(@TempDir Path home) throws Exception {
         SoloFolder solo = new SoloFolder(home);
         try {
             solo.start();

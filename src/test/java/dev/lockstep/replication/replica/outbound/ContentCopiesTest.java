@@ -67,7 +67,7 @@ final class ContentCopiesTest {
     }
 
     @Test
-    void copiesExpireUnlessAProposalNeedsThem() {
+    void fileCopiesOnPeersExpireUnlessAPendingProposalNeedsThem() {
         long[] nowNanos = {0};
         ContentCopies copies =
                 new ContentCopies(new SlowPeers(), solo.contents(), Runnable::run, () -> nowNanos[0], (_, _, _) -> {});
@@ -87,7 +87,7 @@ final class ContentCopiesTest {
     }
 
     @Test
-    void filesMustBeCopiedAgainAfterASessionLoss() {
+    void filesMustBeResentToPeersAfterTheRaftSessionIsLost() {
         ContentCopies copies =
                 new ContentCopies(new SlowPeers(), solo.contents(), Runnable::run, () -> 0, (_, _, _) -> {});
         Content.File done = SoloFolder.file("content 0");

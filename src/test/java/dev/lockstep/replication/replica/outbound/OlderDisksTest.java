@@ -82,7 +82,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void restoredBackupHaltsProposalsEvenAcrossRestarts() throws Exception {
+    void nodeProposesNoChangesFromARestoredFolderEvenAfterRestarting() throws Exception {
         restoreWhileStopped();
         solo.launch();
         assertHalts();
@@ -94,7 +94,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void proposalsHaltIfABackupIsRestoredWhileTheNodeIsRunning() throws Exception {
+    void runningNodeStopsProposingChangesIfABackupOverwritesTheFolder() throws Exception {
         copy(home.resolve("backup"), solo.folder);
 
         assertHalts();
@@ -140,7 +140,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void directoriesStayMovedAfterABackupIsRestored() throws Exception {
+    void restoringABackupDoesNotUndoADirectoryMove() throws Exception {
         Files.createDirectories(solo.folder.resolve("tree/full"));
         Files.createDirectories(solo.folder.resolve("tree/empty"));
         Files.writeString(solo.folder.resolve("tree/full/file"), "new");
@@ -169,7 +169,7 @@ final class OlderDisksTest {
     /// These files are hard to recognize. The journal does not list the files inside a moved directory, and
     /// restoring a backup gives them new inodes.
     @Test
-    void remoteMovesSurviveARestoreFromBackup() throws Exception {
+    void restoringABackupDoesNotUndoMovesMadeOnOtherNodes() throws Exception {
         for (String path :
                 List.of("tree/deep/file", "tree/edited", "app/page", "app/style", "next/page", "next/style")) {
             Files.createDirectories(solo.folder.resolve(path).getParent());
@@ -207,7 +207,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void restoringMissingFilesKeepsNewLocalFiles() throws Exception {
+    void newLocalFilesAreKeptWhenMissingFilesAreRestored() throws Exception {
         restoreWhileStopped();
         Files.move(solo.folder.resolve("deleted"), solo.folder.resolve("renamed here"));
         Files.writeString(solo.folder.resolve("renamed here/own"), "made here");
@@ -221,7 +221,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void rollbackReplicatesTheFilesFromTheBackup() throws Exception {
+    void rollbackCommandReplicatesTheFilesRestoredFromABackup() throws Exception {
         restoreWhileStopped();
         solo.launch();
         assertHalts();
@@ -234,7 +234,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void restoredFolderCatchesUpIfItsIndexIsLost() throws Exception {
+    void restoredFolderCatchesUpEvenIfTheFileIndexIsLost() throws Exception {
         restoreWhileStopped();
         solo.records.clear(new byte[0]);
 
@@ -244,7 +244,7 @@ final class OlderDisksTest {
     }
 
     @Test
-    void offlineEditIsNotMistakenForARestoredBackup() throws Exception {
+    void offlineEditIsNotMistakenForARestoreFromBackup() throws Exception {
         solo.stopInOrder();
         Files.writeString(solo.folder.resolve("edited"), "old");
 

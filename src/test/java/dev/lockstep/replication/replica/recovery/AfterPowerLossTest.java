@@ -46,7 +46,7 @@ final class AfterPowerLossTest {
 
     /// File timestamps have a resolution of a few milliseconds, so two different files can have the same mtime.
     @Test
-    void recoveryBacksUpAnUncommittedEditDespiteAnMtimeCollision() throws Exception {
+    void recoveryBacksUpAnUncommittedEditWhoseMtimeMatchesAnotherFile() throws Exception {
         Path edited = solo.folder.resolve("edited");
         Path other = solo.folder.resolve("other");
         Files.writeString(edited, "before");
@@ -110,7 +110,7 @@ final class AfterPowerLossTest {
     /// Comparing a large file with its revisions can take minutes. The service manager would kill a node that did
     /// not respond during that time.
     @Test
-    void recoveryDoesNotBlockTheControlLoop() throws Exception {
+    void powerLossRecoveryReadsFilesWithoutBlockingTheMainLoop() throws Exception {
         FaultyRoot.Faults faults = new FaultyRoot.Faults();
         solo.seen = root -> FaultyRoot.of(root, faults);
         solo.start();
@@ -140,7 +140,7 @@ final class AfterPowerLossTest {
     /// would cause a conflict with its own earlier writes.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void repairWaitsForMissingContentUntilATimeout(boolean isComing) throws Exception {
+    void powerLossRepairWaitsALimitedTimeForMissingFileContent(boolean isComing) throws Exception {
         String whole = "line\n".repeat(10_000);
         Bytes bytes = Bytes.utf8(whole);
         Path file = Files.writeString(solo.folder.resolve("log"), whole);
@@ -164,7 +164,7 @@ final class AfterPowerLossTest {
 
     @ParameterizedTest
     @CsvSource({"false, false, a/b/c", "true, false, z/b/c", "false, true, ''", "true, true, ''"})
-    void remoteChangesAreAppliedToDirectoriesMissingFromTheIndex(boolean isMoved, boolean isDeleted, String deepest)
+    void remoteChangesApplyToDirectoriesThatTheLocalIndexHasLost(boolean isMoved, boolean isDeleted, String deepest)
             throws Exception {
         solo.start();
         List<String> paths = List.of("a", "a/b", "a/b/c");
@@ -192,7 +192,7 @@ final class AfterPowerLossTest {
     }
 
     @Test
-    void replacingAFileCountsAsAnEditAfterTheReboot(@TempDir Path other) throws Exception {
+    void fileReplacedAfterTheRebootIsNotMistakenForPowerLossDamage(@TempDir Path other) throws Exception {
         SoloFolder node = new SoloFolder(other);
         Path file = Files.writeString(node.folder.resolve("f"), "before");
         node.start();
@@ -225,7 +225,7 @@ final class AfterPowerLossTest {
     }
 
     @Test
-    void damagedGeneratedFileStaysDeletedAfterAPowerLoss(@TempDir Path other) throws Exception {
+    void powerLossDoesNotResurrectARemotelyDeletedThumbnailCache(@TempDir Path other) throws Exception {
         SoloFolder node = new SoloFolder(other);
         node.start();
         node.peerCreates("Thumbs.db", "pictures");

@@ -62,7 +62,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void receivedVersionsAreSavedEvenIfTheFileIsUnwritable() throws Exception {
+    void receivedFileVersionsAreKeptEvenIfTheTargetPathIsUnwritable() throws Exception {
         solo.start();
         new ProcessBuilder("mkfifo", solo.folder.resolve("f").toString())
                 .start()
@@ -85,7 +85,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void stagedContentSurvivesFailedWritesToTheFolder() throws Exception {
+    void receivedFileIsWrittenOnceTheDiskHasSpaceAgain() throws Exception {
         solo.start();
         faults.set("renameOut", Errno.NO_SPACE);
         peerCreates("f", "one");
@@ -109,7 +109,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void checkpointDoesNotCopyContentThatIsAlreadyInTheFolder() throws Exception {
+    void checkpointMakesNoExtraCopiesOfFilesAlreadyInTheFolder() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         peerCreates("g", "two");
@@ -122,7 +122,7 @@ final class SyncPointsTest {
     /// An entry stays in the backlog for a short time after it was written to the folder. The checkpoint must not
     /// conclude that the content still has to be staged.
     @Test
-    void checkpointDoesNotCopyJustWrittenFiles() throws Exception {
+    void checkpointMakesNoExtraCopyOfANewlyWrittenFile() throws Exception {
         solo.start();
         peerCreates("f", "one");
         solo.awaitSettled();
@@ -181,7 +181,7 @@ final class SyncPointsTest {
     /// After a failed sync to disk, the node has to exit and restart. A restart does not help while the disk is
     /// full, so the node exits only after syncs have succeeded again for ten minutes.
     @Test
-    void nodeDelaysItsExitWhileTheDiskIsFull() throws Exception {
+    void nodeDoesNotExitOnFsyncErrorsWhileTheDiskIsFull() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         faults.set("syncfs", Errno.NO_SPACE);
@@ -215,7 +215,7 @@ final class SyncPointsTest {
     }
 
     @Test
-    void checkpointIsMadeAutomaticallyAfterACommit() throws Exception {
+    void nodeCheckpointsTheFolderAutomaticallyAfterARaftCommit() throws Exception {
         Files.writeString(solo.folder.resolve("f"), "one");
         solo.start();
         solo.until(() -> solo.syncedIndex.get() == solo.catalog.appliedIndex());

@@ -25,7 +25,7 @@ final class CompactionTest {
     }
 
     @Test
-    void compactionKeepsTheEntriesAfterThePreviousSnapshot() {
+    void compactionRemovesRaftLogEntriesOnlyUpToThePreviousSnapshot() {
         snapshot(10, -1, 1);
         assertThat(compaction.take()).isNegative();
 
@@ -35,14 +35,14 @@ final class CompactionTest {
     }
 
     @Test
-    void compactedLogIsNoLargerThanTheSnapshot() {
+    void compactionLimitsTheRaftLogToTheSizeOfTheSnapshot() {
         snapshot(100, -1, 30 * ENTRY_BYTES);
 
         assertThat(compaction.take()).isEqualTo(70);
     }
 
     @Test
-    void entriesAfterTheSnapshotAreNeverCompacted() {
+    void compactionKeepsRaftLogEntriesNewerThanTheSnapshot() {
         applyUpTo(20);
         compaction.begun(20);
         applyUpTo(1000);
@@ -52,7 +52,7 @@ final class CompactionTest {
     }
 
     @Test
-    void compactionWaitsWhileAFollowerStillNeedsTheEntries() {
+    void compactionWaitsWhileAFollowerStillNeedsTheRaftLogEntries() {
         neededIndex = 10;
         snapshot(20, 10, 1);
         assertThat(compaction.take()).isNegative();

@@ -38,7 +38,7 @@ final class InterruptedPromotionIT {
     Path home;
 
     @Test
-    void newcomerVotesAfterRestart() throws IOException {
+    void learnerBecomesAVoterAfterAClusterRestartInterruptsItsPromotion() throws IOException {
         try (RatisCluster cluster = new RatisCluster(home, 1000)) {
             List<Member> founders = cluster.founders();
             Member newcomer = RatisCluster.newcomer(4);

@@ -61,7 +61,7 @@ final class LostEntriesIT {
     }
 
     @Test
-    void restoredNodeRejectsCandidatesThatLackTheLostEntries() {
+    void restoredNodeRejectsCandidatesThatLackRaftLogEntriesItOnceAcknowledged() {
         assertThatThrownBy(() -> lost.requireIn(TermIndex.valueOf(30, 49), division))
                 .hasMessageContaining("restored to an older state");
         assertThatCode(() -> lost.requireIn(LOST, division)).doesNotThrowAnyException();
@@ -70,7 +70,7 @@ final class LostEntriesIT {
     }
 
     @Test
-    void nodeContinuesWithoutTheLostEntriesAfterATimeout() throws IOException {
+    void nodeStopsWaitingForItsLostRaftLogEntriesAfterATimeout() throws IOException {
         cluster.await("the node is a candidate", () -> role() == RaftRole.CANDIDATE);
         cluster.start(behind);
         lost.settle(division);

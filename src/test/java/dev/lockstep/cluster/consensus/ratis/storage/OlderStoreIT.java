@@ -38,7 +38,7 @@ final class OlderStoreIT {
     Path backup;
 
     @Test
-    void restoredNodeReceivesLostEntriesWithoutALeaderChange() throws IOException {
+    void nodeCatchesUpFromABackupWithoutALeaderChange() throws IOException {
         try (RatisCluster cluster = new RatisCluster(home, 1000)) {
             for (Member founder : cluster.founders()) {
                 cluster.start(founder);
@@ -131,7 +131,7 @@ final class OlderStoreIT {
 
     /// As in a cluster of two servers, the node with the complete log needs the vote of the restored node.
     @Test
-    void restoredNodeVotesForTheMemberWithTheCompleteLog() throws IOException {
+    void nodeVotesForAnUpToDatePeerAfterABackupRestore() throws IOException {
         try (Leaderless nodes = new Leaderless()) {
             // The restart forces the node `knowing` to read from its disk which entries the node `older` had
             // acknowledged.
@@ -146,7 +146,7 @@ final class OlderStoreIT {
 
     /// The node with the complete log stops before it can become the leader.
     @Test
-    void restoredNodeDoesNotBecomeLeaderWhileEntriesAreMissing() throws IOException {
+    void nodeCannotBecomeLeaderIfABackupRestoreLostRaftLogEntries() throws IOException {
         try (Leaderless nodes = new Leaderless()) {
             RatisCluster cluster = nodes.cluster;
             Cable toOlder = nodes.cables.get(cluster.founders().indexOf(nodes.older));

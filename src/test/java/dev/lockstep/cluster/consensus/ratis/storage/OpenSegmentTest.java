@@ -61,7 +61,7 @@ final class OpenSegmentTest {
     }
 
     @Test
-    void intactSegmentIsLeftUnchanged() throws IOException {
+    void repairLeavesAnIntactRaftLogSegmentUnchanged() throws IOException {
         assertThat(afterRepair()).isEqualTo(segment(record, record));
     }
 
@@ -74,7 +74,7 @@ final class OpenSegmentTest {
 
     /// The end of a record may reach the disk before its middle.
     @Test
-    void lastRecordWithAnUnwrittenSectorIsRemoved() throws IOException {
+    void raftLogRepairRemovesAPartlyWrittenLastRecord() throws IOException {
         byte[] segment = segment(record, record);
         Arrays.fill(segment, 2048, 2560, (byte) 0);
         Files.write(file, segment);
@@ -82,7 +82,7 @@ final class OpenSegmentTest {
     }
 
     @Test
-    void repairDoesNotRemoveARecordWithAFlippedBit() throws IOException {
+    void raftLogRepairKeepsARecordWithAFlippedBit() throws IOException {
         byte[] segment = segment(record, record);
         segment[2100] ^= 1;
         Files.write(file, segment);
@@ -90,7 +90,7 @@ final class OpenSegmentTest {
     }
 
     @Test
-    void repairKeepsADamagedRecordIfOtherRecordsFollow() throws IOException {
+    void raftLogRepairKeepsADamagedRecordIfOtherRecordsFollow() throws IOException {
         byte[] segment = segment(record, record);
         Arrays.fill(segment, 512, 1024, (byte) 0);
         Files.write(file, segment);

@@ -29,7 +29,7 @@ final class ReplayedSegmentsIT {
     private Path directory;
 
     @Test
-    void replayedSegmentsAreDroppedFromMemory() throws Exception {
+    void raftLogSegmentsAreDroppedFromMemoryAfterBeingReplayed() throws Exception {
         try (RatisCluster cluster = new RatisCluster(directory, 100_000)) {
             startAll(cluster);
             Bytes command = Bytes.utf8("x".repeat(1000));

@@ -27,7 +27,7 @@ final class UnappliedEntriesIT {
     private Path directory;
 
     @Test
-    void unappliedEntriesAreNotKeptInMemory() throws Exception {
+    void unappliedRaftLogEntriesDoNotAccumulateInMemory() throws Exception {
         try (RatisCluster cluster = new RatisCluster(directory, 100_000)) {
             for (Member member : cluster.founders()) {
                 cluster.start(member);
