@@ -77,8 +77,8 @@ final class CommandsIT {
                 "25.0.1|javac|. scripts/build/jdk.sh; echo chosen: $JAVA_HOME|chosen: HOME/jdk",
                 "17.0.9|javac|cp lockstep $0; $0/lockstep|only Java 17.0.9 in HOME/jdk was found; set JAVA_HOME, or install it: apt "
             })
-    void scriptsCheckTheInstalledJavaVersion(String version, String tool, String command, String expected, @TempDir Path home)
-            throws Exception {
+    void scriptsCheckTheInstalledJavaVersion(
+            String version, String tool, String command, String expected, @TempDir Path home) throws Exception {
         Scripts.assumeRoot();
         String script = """
                 mkdir -p $0/jdk/bin

@@ -126,7 +126,8 @@ final class HistoryBoundsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void installingRaftSnapshotsDoesNotChangeWhichFileVersionsAreKept(long seed, @TempDir Path directory) throws IOException {
+    void installingRaftSnapshotsDoesNotChangeWhichFileVersionsAreKept(long seed, @TempDir Path directory)
+            throws IOException {
         RandomProposals proposals = new RandomProposals(new Random(seed));
         MemoryStore store = new MemoryStore();
         Catalog other = new Catalog(store, LIMITS);

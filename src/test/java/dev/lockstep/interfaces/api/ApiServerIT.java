@@ -261,7 +261,8 @@ final class ApiServerIT {
         "cross-site,  no-cors,  /v1/status, 403",
         "same-site,   no-cors,  /healthz,   403"
     })
-    void crossSiteRequestsAreRefusedExceptLinksToTheDashboard(String site, String mode, String path, int status) throws IOException {
+    void crossSiteRequestsAreRefusedExceptLinksToTheDashboard(String site, String mode, String path, int status)
+            throws IOException {
         Answer answer = ask(request("HEAD", path, Map.of("Sec-Fetch-Site", site, "Sec-Fetch-Mode", mode), ""));
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.head()).contains("Cross-Origin-Resource-Policy: same-origin");

@@ -60,7 +60,8 @@ final class OrderedDirectoriesTest {
         a/live/f                                            | BOM#x CR,live/CR | a/live
         a/f                                                 | BOM/CR           | /
         """)
-    void orderedReplicationAppliesToRepositoriesAndConfiguredPaths(String paths, @Nullable String list, String expected) {
+    void orderedReplicationAppliesToRepositoriesAndConfiguredPaths(
+            String paths, @Nullable String list, String expected) {
         String text =
                 list == null ? "" : list.replace(",", "\n").replace("CR", "\r").replace("BOM", "\uFEFF") + "\n";
         OrderedDirectories.Listed listed = OrderedDirectories.Listed.parse(Bytes.utf8(text));

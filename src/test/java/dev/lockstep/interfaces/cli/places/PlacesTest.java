@@ -42,8 +42,8 @@ final class PlacesTest {
 
     @ParameterizedTest
     @CsvSource({"LOG, theirs, true, ours", "THEIRS, theirs, false, ours", "OURS, ours, true, theirs"})
-    void directoryMergeKeepsABackupOfEachReplacedFile(Precedence precedence, String winner, boolean isOwnKept, String loser)
-            throws Exception {
+    void directoryMergeKeepsABackupOfEachReplacedFile(
+            Precedence precedence, String winner, boolean isOwnKept, String loser) throws Exception {
         for (String side : List.of("theirs", "ours")) {
             Files.writeString(
                     Files.createDirectories(home.resolve(side + "/both")).resolve("different"), side);

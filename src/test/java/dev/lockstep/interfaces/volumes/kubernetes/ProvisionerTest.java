@@ -148,7 +148,8 @@ final class ProvisionerTest {
             dataSourceRef | {"name": "other"}                  | data source is refused
             selector      | {}                                 | selector is refused
             """)
-    void unsupportedVolumeClaimIsReportedAndDoesNotBlockOtherClaims(String field, String value, String reason) throws Exception {
+    void unsupportedVolumeClaimIsReportedAndDoesNotBlockOtherClaims(String field, String value, String reason)
+            throws Exception {
         claim("database", 'b')
                 .withObject("/spec")
                 .set(field, JsonMapper.shared().readTree(value));
