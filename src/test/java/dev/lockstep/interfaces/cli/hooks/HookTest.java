@@ -177,8 +177,8 @@ final class HookTest {
             quoteCharacter = '%',
             value = {
                 "' /nginx/'|write \"/nginx/\"",
-                "'\u00a0/nginx/'|write \"/nginx/\" (it has a no-break space",
-                "'/my\u00a0site/'|write \"/my site/\" (it has a no-break space",
+                "'\u00a0/nginx/'|write \"/nginx/\" (the pattern contains a no-break space",
+                "'/my\u00a0site/'|write \"/my site/\" (the pattern contains a no-break space",
                 "'/nginx/, /certs/'|write \"/nginx/\", \"/certs/\"",
                 "'/a.conf /b.conf'|write \"/a.conf\", \"/b.conf\"",
                 "'*.{pem,key}'|write \"*.pem\", \"*.key\"",
