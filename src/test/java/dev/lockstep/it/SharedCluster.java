@@ -1,6 +1,7 @@
 package dev.lockstep.it;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -121,8 +122,15 @@ final class SharedCluster implements TestInstancePreConstructCallback, AfterEach
         cluster = null;
     }
 
+    /// Asks the first node that answers. The last test may have started a node without waiting for it.
     private static boolean isSmall(LocalCluster cluster) throws IOException, InterruptedException {
-        List<Node> running = cluster.running();
-        return !running.isEmpty() && running.getFirst().status().get("entries").asLong() <= ENTRIES_MAX;
+        for (Node node : cluster.running()) {
+            try {
+                return node.status().get("entries").asLong() <= ENTRIES_MAX;
+            } catch (ConnectException starting) {
+                System.err.println(node.id() + " does not answer yet");
+            }
+        }
+        return false;
     }
 }
