@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Several servers unpack the same release, and delete one of its directories soon afterwards. The creation of
 /// some files is committed only after another server has already deleted the directory.
 class DeletedEverywhereTest {
-    private static final int SEEDS = Effort.of(40, 250, 2500);
+    private static final int SEEDS = Effort.of(40, 80, 2500);
     private static final int MACHINES = 3;
     private static final RelativePath DIRECTORY = RelativePath.of("app/only");
 

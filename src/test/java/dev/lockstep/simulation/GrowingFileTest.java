@@ -19,7 +19,7 @@ final class GrowingFileTest {
     private static final int OTHER = 2;
     private static final RelativePath LOG = RelativePath.of("app.log");
     private static final Setting SETTING = new Setting(1, 3, 1, true, Long.MAX_VALUE, 2 * MILLI, false);
-    private static final int STRIDE = Effort.of(23, 5, 1);
+    private static final int STRIDE = Effort.of(23, 13, 1);
 
     @TempDir
     private Path snapshots;

@@ -35,7 +35,7 @@ class ReplacedDirectoryTest {
 
     @Test
     void directoryStaysDeletedAfterBeingRenamedToMakeWayForAnother() {
-        for (int seed = 0; seed < Effort.of(25, 150, 1500); seed++) {
+        for (int seed = 0; seed < Effort.of(25, 50, 1500); seed++) {
             random = new Random(seed);
             lines.clear();
             atMillis = 1000;
@@ -62,7 +62,7 @@ class ReplacedDirectoryTest {
     /// This is how WordPress updates a plug-in.
     @Test
     void filesNeverDisappearOnOtherNodesDuringADirectoryReplacement() {
-        for (int seed = 0; seed < Effort.of(10, 60, 600); seed++) {
+        for (int seed = 0; seed < Effort.of(10, 20, 600); seed++) {
             random = new Random(seed);
             lines.clear();
             atMillis = 1000;

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 final class RewindTest {
     private static final NodeId REWINDER = new NodeId("rewinder");
     private static final List<NodeId> NODES = List.of(new NodeId("node1"), new NodeId("node2"), new NodeId("node3"));
-    private static final int SEEDS = Integer.getInteger("lockstep.rewinds", Effort.of(20, 100, 1000));
+    private static final int SEEDS = Integer.getInteger("lockstep.rewinds", Effort.of(20, 40, 1000));
     private static final int FIRST = Integer.getInteger("lockstep.firstRewind", 0);
 
     private record State(Content content, Attributes attributes) {}

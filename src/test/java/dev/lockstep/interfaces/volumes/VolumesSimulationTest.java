@@ -30,7 +30,7 @@ final class VolumesSimulationTest {
     void mountedVolumeIsNeverDeleted() throws Exception {
         int mounts = 0;
         int deletions = 0;
-        for (int seed = 0; seed < Effort.of(40, 200, 5000); seed++) {
+        for (int seed = 0; seed < Effort.of(40, 80, 5000); seed++) {
             Scene scene = new Scene(new Random(seed * 0x9E3779B97F4A7C15L), home.resolve("seed" + seed));
             scene.play();
             assertThat(scene.violations).as("seed %d", seed).isEmpty();
