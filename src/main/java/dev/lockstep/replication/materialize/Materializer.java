@@ -61,10 +61,15 @@ public final class Materializer {
     /// For each file, how often its replacement was reverted because a program had the file open for writing.
     private final Map<Inode, Integer> undoneExchanges = new HashMap<>();
 
-    /// Tells whether a directory contains only ignored files.
+    /// Tells whether a directory contains only files that are not replicated.
+    ///
+    /// @param ofExisting asks about a directory that is in the way of a new directory
+    /// @param ofDeleted asks about a directory that another node has deleted, and that stays if the answer is yes
+    public record IgnoredContents(DirectoryTest ofExisting, DirectoryTest ofDeleted) {}
+
     @FunctionalInterface
-    public interface IgnoredContents {
-        boolean isHeldBy(RelativePath directory) throws IOException;
+    public interface DirectoryTest {
+        boolean test(RelativePath directory) throws IOException;
     }
 
     public Materializer(

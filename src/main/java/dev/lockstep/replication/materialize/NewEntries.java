@@ -178,7 +178,7 @@ public final class NewEntries {
             at.root().mkdir(at.path(), permissions);
         } catch (FolderException refused) {
             // If a directory with only ignored files already has this name, that directory is reused.
-            if (refused.errno() != Errno.EXISTS || !ignored.isHeldBy(at.path())) {
+            if (refused.errno() != Errno.EXISTS || !ignored.ofExisting().test(at.path())) {
                 throw refused;
             }
             at.root().chmod(at.path(), permissions);

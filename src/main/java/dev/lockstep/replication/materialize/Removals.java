@@ -136,13 +136,12 @@ public final class Removals {
             if (!isNotEmpty) {
                 throw refused;
             }
-            if (!ignored.isHeldBy(at.path())) {
+            if (!ignored.ofDeleted().test(at.path())) {
                 return Locations.holdsUnsupportedOnly(at)
-                        ? new StepResult.Refused(
-                                at.path(), "the directory contains files that cannot be replicated, such as sockets")
+                        ? new StepResult.Refused(at.path(), "the directory contains files that cannot be replicated")
                         : changed(at);
             }
-            // The directory stays on disk with its ignored files, and is itself ignored from now on.
+            // The directory stays on disk with its ignored files and sockets, and is itself ignored from now on.
         }
         index.remove(item.inode());
         observation.settle(item.inode());

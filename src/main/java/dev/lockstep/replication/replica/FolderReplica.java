@@ -358,7 +358,7 @@ public final class FolderReplica implements AutoCloseable {
                 trees.locations(),
                 staging,
                 upkeep.doubtful(),
-                directory -> disk.rules().isAny() && scanner.holdsOnlyIgnored(directory));
+                new Materializer.IgnoredContents(scanner::holdsOnlyIgnored, scanner::leaveBehind));
         PlacingOrder order = new PlacingOrder(trees, cluster.peers(), retries, scheduling.clock());
         Steps.Shortcuts shortcuts = new Steps.Shortcuts(watching.watchEmpty(), wholeTreeFilesMin);
         NeededContents needed =

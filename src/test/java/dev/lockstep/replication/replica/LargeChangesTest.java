@@ -167,18 +167,23 @@ final class LargeChangesTest {
         assertThat(solo.conflictCopies()).isEmpty();
     }
 
-    /// The status has to explain why the deleted directory still exists.
+    /// The program that listens on the socket keeps working, and the deletion is neither blocked nor undone.
     @Test
-    void localSocketBlocksARemoteDirectoryDeletionAndIsReported() throws Exception {
+    void directoryWithALocalSocketStaysOnlyOnThisNodeWhenItIsDeletedRemotely() throws Exception {
         make("run", 1);
         solo.start();
         solo.awaitSettled();
         try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             socket.bind(UnixDomainSocketAddress.of(solo.folder.resolve("run/d0/socket")));
             solo.peerDeletes("run/d0");
-            solo.until(() -> solo.status().unplaceable().stream()
-                    .anyMatch(problem -> problem.reason().contains("socket")));
+            solo.peerDeletes("run");
+            solo.awaitSettled();
+            Files.writeString(solo.folder.resolve("other"), "a change that is committed after the deletion");
+            solo.awaitSettled();
         }
+        assertThat(solo.status().toPlace()).isZero();
+        long entries = solo.catalog.read(view -> view.entries());
+        assertThat(entries).isEqualTo(1);
         assertThat(solo.folder.resolve("run/d0/socket")).exists();
     }
 

@@ -29,8 +29,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -47,7 +49,12 @@ public final class FolderScanner {
     private static final long SETTLE_NANOS = 200_000_000;
 
     private static final int LARGE_AT_ONCE_MAX = 8;
+    private static final int LEFT_BEHIND_MAX = 1_000;
     private static final Content UNREAD = new Content.File(Digest.of(Bytes.EMPTY), 0);
+
+    /// The deleted directories that [#leaveBehind] has kept. A directory that is missing here, for example after a
+    /// restart, is replicated again as an empty directory.
+    private final SequencedSet<RelativePath> leftBehind = new LinkedHashSet<>();
 
     private final Semaphore largeReads = new Semaphore(LARGE_AT_ONCE_MAX);
     private final FolderRoot root;
@@ -274,7 +281,7 @@ public final class FolderScanner {
     /// directory that contains only ignored files. An entry that is already replicated stays replicated, unless
     /// it is renamed to an ignored name.
     private boolean isLeftOut(RelativePath path, DiskName diskName, Stamp stamp) throws IOException {
-        if (!rules.isAny() || index.at(diskName) != null) {
+        if (!mayHoldOnlyIgnored(path) || index.at(diskName) != null) {
             return false;
         }
         boolean isDirectory = stamp.kind() == Kind.DIRECTORY;
@@ -292,15 +299,38 @@ public final class FolderScanner {
         }
     }
 
-    /// Returns whether a directory is not empty and contains only ignored files.
+    /// Returns whether a directory that another node has deleted can stay on this disk without being replicated.
+    /// That is the case if it contains only ignored files and special files, such as the socket of a running
+    /// program.
+    public boolean leaveBehind(RelativePath directory) throws IOException {
+        if (leftBehind.size() == LEFT_BEHIND_MAX) {
+            leftBehind.removeFirst();
+        }
+        leftBehind.add(directory);
+        if (!holdsOnlyIgnored(directory)) {
+            leftBehind.remove(directory);
+        }
+        return leftBehind.contains(directory);
+    }
+
+    private boolean mayHoldOnlyIgnored(RelativePath directory) {
+        return rules.isAny() || leftBehind.contains(directory);
+    }
+
+    /// Returns whether a directory is not empty and contains only ignored files. Special files count as ignored
+    /// in a directory that was left behind.
     public boolean holdsOnlyIgnored(RelativePath directory) throws IOException {
+        if (!mayHoldOnlyIgnored(directory)) {
+            return false;
+        }
         AtomicBoolean isOnlyIgnored = new AtomicBoolean();
         root.forEachItem(directory, item -> {
             RelativePath path = item.isNameable() ? directory.child(item.name()) : null;
             Stamp stamp = path == null ? null : root.stat(path);
             boolean isDirectory = stamp != null && stamp.kind() == Kind.DIRECTORY;
-            isOnlyIgnored.set(
-                    path != null && (rules.isIgnored(path, isDirectory) || (isDirectory && holdsOnlyIgnored(path))));
+            boolean isLeftover = stamp != null && stamp.kind() == Kind.SPECIAL && leftBehind.contains(directory);
+            isOnlyIgnored.set(path != null
+                    && (isLeftover || rules.isIgnored(path, isDirectory) || (isDirectory && holdsOnlyIgnored(path))));
             return isOnlyIgnored.get();
         });
         return isOnlyIgnored.get();
