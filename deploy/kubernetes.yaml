@@ -6,6 +6,18 @@ metadata:
   labels:
     pod-security.kubernetes.io/enforce: privileged
 ---
+# GKE admits a pod with a system priority class only in a namespace that has a quota for that class.
+apiVersion: v1
+kind: ResourceQuota
+metadata:
+  name: lockstep
+  namespace: lockstep
+spec:
+  hard: {pods: "1000"}
+  scopeSelector:
+    matchExpressions:
+      - {scopeName: PriorityClass, operator: In, values: [system-node-critical]}
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -32,7 +44,7 @@ rules:
     verbs: [list]
   - apiGroups: [""]
     resources: [persistentvolumes]
-    verbs: [get, list, create, delete]
+    verbs: [get, list, create, update, delete]
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]
     verbs: [get]
@@ -70,7 +82,14 @@ rules:
     verbs: [get, update]
   - apiGroups: [""]
     resources: [pods]
-    verbs: [list]
+    verbs: [list, create, delete]
+  - apiGroups: [""]
+    resources: [podtemplates]
+    resourceNames: [lockstep-drain-guard]
+    verbs: [get]
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    verbs: [list, create, delete]
   - apiGroups: [apps]
     resources: [daemonsets]
     resourceNames: [lockstep]
@@ -135,6 +154,8 @@ spec:
               containerPort: 8001
           securityContext:
             allowPrivilegeEscalation: false
+            # The kubelet does not relabel a hostPath volume, so SELinux would deny a confined container access to it.
+            seLinuxOptions: {type: spc_t}
             capabilities:
               drop: [ALL]
               add: [CHOWN, DAC_OVERRIDE, FOWNER, FSETID, LEASE]
@@ -230,3 +251,72 @@ spec:
   # The kubelet passes fsGroup to the driver, and does not change any files itself.
   fsGroupPolicy: File
   volumeLifecycleModes: [Persistent]
+---
+# The driver runs this pod on the machine of each voter, together with a PodDisruptionBudget. `kubectl drain` waits
+# until the driver deletes both.
+apiVersion: v1
+kind: PodTemplate
+metadata:
+  name: lockstep-drain-guard
+  namespace: lockstep
+template:
+  metadata:
+    labels:
+      app.kubernetes.io/name: lockstep-drain-guard
+      sidecar.istio.io/inject: "false"
+    annotations:
+      linkerd.io/inject: disabled
+  spec:
+    automountServiceAccountToken: false
+    enableServiceLinks: false
+    terminationGracePeriodSeconds: 0
+    tolerations: [{operator: Exists}]
+    priorityClassName: system-node-critical
+    containers:
+      - name: guard
+        image: "lockstep:1.0.0"
+        imagePullPolicy: IfNotPresent
+        command: [sleep, infinity]
+        resources:
+          requests: {cpu: 1m, memory: 4Mi}
+        securityContext:
+          runAsUser: 65534
+          runAsNonRoot: true
+          allowPrivilegeEscalation: false
+          capabilities: {drop: [ALL]}
+---
+# The namespace allows privileged pods. Without this policy, the permission to create guards would give the driver root
+# access to every machine of the cluster.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: lockstep-drain-guard
+spec:
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}
+  matchConditions:
+    - name: by-the-driver
+      expression: request.userInfo.username == "system:serviceaccount:lockstep:lockstep"
+  validations:
+    - message: the Lockstep driver may create only unprivileged pods without volumes
+      expression: >-
+        !has(object.spec.volumes) && !has(object.spec.initContainers)
+        && !object.spec.?hostNetwork.orValue(false) && !object.spec.?hostPID.orValue(false)
+        && !object.spec.?hostIPC.orValue(false)
+        && object.spec.containers.all(c,
+        !c.?securityContext.?allowPrivilegeEscalation.orValue(true)
+        && !c.?securityContext.?capabilities.?add.hasValue() && !has(c.ports) && !has(c.envFrom)
+        && c.?env.orValue([]).all(e, !e.?valueFrom.?secretKeyRef.hasValue()))
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: lockstep-drain-guard
+spec:
+  policyName: lockstep-drain-guard
+  validationActions: [Deny]
+  matchResources:
+    namespaceSelector:
+      matchLabels:
+        kubernetes.io/metadata.name: lockstep

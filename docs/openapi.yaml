@@ -215,6 +215,7 @@ paths:
       x-needs: writer
       parameters:
         - $ref: '#/components/parameters/path'
+        - {name: mode, in: query, schema: {type: string}, description: 'The permissions of the directory as three octal digits, such as `700`'}
       responses:
         '204': {description: Created}
         '409': {$ref: '#/components/responses/Error', description: 'The path cannot be used. For example, it already exists, one of its parents is a file, or the name is reserved or ignored'}
@@ -666,6 +667,7 @@ paths:
       x-needs: folder
       parameters:
         - $ref: '#/components/parameters/path'
+        - {name: until, in: query, schema: {type: string, enum: [placed, committed], default: placed}, description: 'With `committed`, the request does not wait until the changes are in the folder of this node'}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/Gather'}}}
@@ -921,6 +923,47 @@ paths:
         '200':
           description: The renewal has started
           content: {application/json: {schema: {$ref: '#/components/schemas/Renewal'}}}
+        '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/members/transfer-vote:
+    post:
+      operationId: transferVote
+      tags: [Members]
+      summary: Make a reader a voter, and a voter a reader
+      description: >-
+        The voter keeps its vote until the other servers have copied its files and old versions. If the copying takes
+        longer than 20 seconds, the request fails, and you have to repeat it.
+      x-role: admin
+      x-guests: refused
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/TransferVote'}}}
+      responses:
+        '200':
+          description: Done
+          content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
+        '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/members/prepare-loss:
+    post:
+      operationId: prepareLoss
+      tags: [Members]
+      summary: Make the other servers copy the files of a voter
+      description: >-
+        The request succeeds if the cluster would lose neither its quorum nor a file version if that voter failed now.
+        The member list does not change. If the copying takes longer than 20 seconds, the request fails, and you have
+        to repeat it.
+      x-role: admin
+      x-guests: refused
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/PrepareLoss'}}}
+      responses:
+        '200':
+          description: Done
+          content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
         '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
         default: {$ref: '#/components/responses/Error'}
 
@@ -1396,7 +1439,7 @@ components:
       properties:
         completeSince: {type: integer, description: No server has pruned a version that was current after this time}
         deletedSince: {type: integer, description: Deleted and overwritten files can be restored back to this time}
-        warnings: {type: array, items: {type: string}, description: Warnings about early pruning and unfinished erasures}
+        warnings: {type: array, items: {type: string}, description: Warnings about lost or early pruned versions and unfinished erasures}
     NodeHistory:
       description: Times are milliseconds since 1970.
       type: object
@@ -1693,6 +1736,7 @@ components:
         bytes: {type: integer}
         conflicts: {type: integer}
         tooFewHolders: {type: integer, description: The number of versions that are stored on fewer than a majority of the servers}
+        isRedundant: {type: boolean, description: 'True if the servers have finished counting, and `tooFewHolders` is 0'}
         committed: {type: integer, description: The highest commit index of any member}
         verdict: {$ref: '#/components/schemas/Verdict'}
         history: {$ref: '#/components/schemas/ClusterHistory'}
@@ -1713,15 +1757,17 @@ components:
         - `holders`: some versions are stored on too few servers.
         - `lost`: no server has the content of a file.
         - `minority`: the cluster has no quorum.
+        - `mount`: an application writes into a directory that is no longer its Kubernetes volume.
         - `older`: a folder was restored to an older state.
         - `place`: a directory added with `lockstep place` is no longer replicated.
+        - `split`: a machine in the list of `lockstep up --with` belongs to another cluster.
         - `stalled`: changes are pending, but no data is being transferred.
         - `stuck`: some entries cannot be written to a folder.
         - `version`: two members run incompatible versions of Lockstep.
         - `watch`: inotify does not watch the whole folder.
       type: object
       properties:
-        kind: {type: string, enum: [well, alone, behind, burst, down, first, full, halted, holders, lost, minority, older, place, stalled, stuck, version, watch]}
+        kind: {type: string, enum: [well, alone, behind, burst, down, first, full, halted, holders, lost, minority, mount, older, place, split, stalled, stuck, version, watch]}
         tone: {type: string, enum: [ok, busy, later, now], description: '`ok` means that no action is needed. `busy` means that the situation will resolve itself. `later` means that action is needed but can wait. `now` means that you should act immediately'}
         node: {type: [string, 'null']}
         since: {type: [integer, 'null'], description: Milliseconds since 1970}
@@ -1823,6 +1869,14 @@ components:
         loosePlaces: {type: array, items: {$ref: '#/components/schemas/LoosePlace'}, x-hidden-from-guests: true, description: 'Directories that were added with `lockstep place` and are no longer replicated'}
         noLeases: {type: [string, 'null'], description: 'The reason why the node cannot use file leases, without which it may not notice that a file is open'}
         misfits: {type: array, items: {type: string}, description: Members whose Lockstep version is incompatible with the version of this node}
+        otherClusters: {type: array, items: {type: string}, x-hidden-from-guests: true, description: 'The addresses of the machines that `lockstep up --with` lists and that have the shared secret, but belong to another cluster'}
+        pod:
+          type: [object, 'null']
+          x-hidden-from-guests: true
+          description: Null unless the node runs in a pod of the Helm chart
+          properties:
+            name: {type: string, description: '`NAMESPACE/NAME`'}
+            staleMount: {type: [string, 'null'], description: Describes an application on this machine that writes into a directory that is no longer its volume}
         conflicts: {type: integer}
         entries: {type: integer}
         fileBytes: {type: integer}
@@ -1873,6 +1927,8 @@ components:
         isLasting: {type: boolean, description: 'True if `tooFew` has not decreased for a minute'}
         isCounting: {type: boolean, description: True while the node is still counting}
         none: {type: integer, description: The number of files whose content no voter has}
+        goneVersions: {type: integer, description: 'The number of old versions that no server has, whether they were lost or pruned early'}
+        goneUntil: {type: integer, description: 'When the newest of these versions was replaced, in milliseconds since 1970, or 0'}
     Undone:
       description: 'The local changes that a reader has reverted, and the copies that it has saved of them.'
       type: object
@@ -1996,6 +2052,17 @@ components:
       type: object
       properties:
         store: {type: string, description: The ID that this node will have with its new key}
+    TransferVote:
+      type: object
+      required: [node, to]
+      properties:
+        node: {type: string, description: The voter}
+        to: {type: string, description: A reader whose changes are replicated}
+    PrepareLoss:
+      type: object
+      required: [node]
+      properties:
+        node: {type: string, description: The voter}
     Address:
       type: object
       required: [node, address]

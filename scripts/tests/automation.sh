@@ -18,7 +18,7 @@ url=http://10.0.0.254:8000/next.deb
 
 # Runs a command on the Ansible control machine, which can reach only the test servers.
 control() {
-  ip netns exec "$name" env --chdir "$work/ansible" HOME="$work" LC_ALL=C.UTF-8 ANSIBLE_PIPELINING=true ANSIBLE_REMOTE_USER=root \
+  ip netns exec "$name" env --chdir "$work/ansible" HOME="$work" LC_ALL=C.UTF-8 ANSIBLE_PIPELINING=true ANSIBLE_REMOTE_USER=root ANSIBLE_TIMEOUT=120 \
     ANSIBLE_SSH_ARGS="-F $work/ssh -o ControlMaster=auto -o ControlPersist=5m" "$@" </dev/null 2>&1 | tee "$work/answer" | sed '/^$/d; s/^/         /'
   return "${PIPESTATUS[0]}"
 }
@@ -79,7 +79,7 @@ say "=== Three fresh servers, and fewer forks than that"
 check "the first run succeeds" play -e "lockstep_package=$package" --forks 2 --diff --verbose
 check "it does not show the secret" lacks "$(cat "$work/ansible/secret")"
 inside 1 'echo first >/srv/shared/report.txt'
-on 1 lockstep sync --all
+on 1 lockstep sync --all --timeout 3m
 for i in 1 2 3; do
   check "server$i is one of three, and has the file" inside "$i" 'lockstep status | grep -q "All 3 nodes" && grep -q first /srv/shared/report.txt'
 done
@@ -126,7 +126,7 @@ for i in 1 2 3 4; do
   check "server$i is upgraded" is_upgraded "$i"
   inside "$i" touch enough
   wait "${writers[i - 1]}"
-  on "$i" lockstep sync --all
+  on "$i" lockstep sync --all --timeout 3m
 done
 check "the node of server1 was started again" test "$(service 1 InvocationID)" != "$run"
 # Ansible chooses the order of the upgrades. The times are comparable because all servers share this machine's monotonic
@@ -158,7 +158,7 @@ check "it has no error" on 5 'cloud-init status --long | grep -x "status: done"'
 check "the file fits its schema" on 5 cloud-init schema --config-file /var/lib/cloud/seed/nocloud/user-data
 check "the secret is for root alone" inside 5 '[ "$(stat -c %U:%a /etc/lockstep/secret)" = root:600 ]'
 inside 5 'echo fifth >/srv/shared/fifth.txt'
-on 5 lockstep sync --all
+on 5 lockstep sync --all --timeout 3m
 check "it takes part" inside 1 grep -q fifth /srv/shared/fifth.txt
 
 say "=== A voter leaves"

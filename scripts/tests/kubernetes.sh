@@ -18,7 +18,7 @@ root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
 . "$root/scripts/tests/kubernetes_cluster.sh"
 
 steps=(sharing refusal moving reading deleted_pod halted_deletions killed_node empty_disk cut_off no_majority deleted_claim
-  full_disk other_nodes application uninstall manifest recovery)
+  full_disk other_nodes application uninstall manifest recovery replacement)
 nodes=(node1 node2 node3)
 
 # --- checks ---
@@ -53,7 +53,16 @@ ask() {
     curl --noproxy '*' --silent --show-error --fail --max-time 20 "http://127.0.0.1:9801$2"
 }
 
-pod_on() { kubectl get pods --namespace lockstep --field-selector "spec.nodeName=$1" --output name; }
+# own_pods ARGUMENT...: lists the pods of the DaemonSet, without the guards.
+own_pods() { kubectl get pods --namespace lockstep --selector app.kubernetes.io/name=lockstep "$@"; }
+
+pod_on() { own_pods --field-selector "spec.nodeName=$1" --output name; }
+
+# Prints the machines on which a guard is running.
+guarded() {
+  kubectl get pods --namespace lockstep --selector app.kubernetes.io/name=lockstep-drain-guard \
+    --field-selector status.phase=Running --output 'jsonpath={.items[*].spec.nodeName}'
+}
 
 lockstep() { kubectl exec --namespace lockstep "$(pod_on "$1")" -- lockstep "${@:2}"; }
 
@@ -75,7 +84,8 @@ healthy() {
   for node in "${nodes[@]}"; do
     await "$node answers" ask "$node" /healthz
   done
-  soon "three nodes vote and answer" 'node1 node2 node3' members node1
+  soon "three nodes vote and answer" "${nodes[*]}" members "${nodes[0]}"
+  soon "each has a guard" "${nodes[*]}" guarded
   check "their pods are ready" '.*' rolled_out
 }
 
@@ -183,6 +193,8 @@ sharing() {
   mount='subPath: part' pod part node3 site
   mount='subPath: new/part' pod new-part node2 site
   runs reader part new-part
+  check "other users of a machine cannot reach the volume" '.*Permission denied.*' \
+    fails on node1 setpriv --reuid 65534 --regid 65534 --clear-groups ls /var/lib/lockstep/shared/volumes/default
   check "a read-only mount is read" inner inside reader 'cat part/file'
   check "and not written" '.*Read-only file system.*' fails inside reader 'echo no >from1'
   check "a subPath shows its directory alone" 'file inner' inside part 'echo $(ls; cat file); echo back >answer'
@@ -190,7 +202,7 @@ sharing() {
   soon "their files reach another node" 'back new' inside site1 'echo $(cat part/answer new/part/file)'
 
   claim team
-  security='runAsUser: 1001, runAsGroup: 1001, fsGroup: 2000' pod first node1 team 'umask 007; mkdir plans; echo first >plans/a; echo written'
+  security='runAsUser: 1001, runAsGroup: 1001, fsGroup: 2000' pod first node1 team 'umask 022; mkdir -m 770 plans; echo first >plans/a; echo written'
   soon "a pod with fsGroup writes" written kubectl logs first
   security='runAsUser: 1002, runAsGroup: 1002, fsGroup: 2000' pod second node2 team
   pod stranger node3 team
@@ -205,6 +217,8 @@ refusal() {
   ask_for database lockstep ReadWriteOnce >/dev/null
   soon "ReadWriteOnce is refused with the reason" '.*ReadWriteOnce.*database.*' events database ProvisioningFailed
   check "the claim gets no volume" Pending phase persistentvolumeclaim/database
+  check "the driver may not create a privileged pod" '.*only unprivileged pods.*' fails kubectl run rogue --namespace lockstep \
+    --as system:serviceaccount:lockstep:lockstep --image debian:bookworm-slim --privileged
 }
 
 moving() {
@@ -368,6 +382,7 @@ deleted_claim() {
   pod writer node1 notes 'mkdir -m 750 kept; echo last words >kept/file; echo written'
   soon "a pod writes" written kubectl logs writer
   check "the volume is on the machine" '.+' directory node1 notes
+  check "the PersistentVolume is deleted first" '.*' kubectl delete persistentvolumes --all --wait=false
   check "pod and claim are deleted" '.*' kubectl delete pod/writer persistentvolumeclaim/notes --timeout 3m
   soon "the PersistentVolume follows" '' kubectl get persistentvolumes --output name
   for node in "${nodes[@]}"; do
@@ -443,10 +458,11 @@ visitors() {
   echo "$answer"
 }
 
-images() { kubectl get pods --namespace lockstep --output 'jsonpath={.items[*].status.containerStatuses[*].image}'; }
+images() { own_pods --output 'jsonpath={.items[*].status.containerStatuses[*].image}'; }
 
-application() {
-  local node orders answers
+# Starts the sample application and its visitors. The caller declares the variables $orders and $answers.
+start_application() {
+  local node
   claim uploads
   kubectl apply --filename - <"$root/scripts/tests/kubernetes_application.yaml" >/dev/null
   check "three pods run nginx and PHP" '.*' kubectl rollout status deployment/web --timeout 5m
@@ -456,6 +472,21 @@ application() {
     check "visitors upload and read on $node" ok visitors begin "${address_of[$node]}"
   done
   check "every pod has every upload" ok visitors compare
+}
+
+end_application() {
+  check "every pod has every upload" ok visitors compare
+  check "no read has failed, and no upload is lost" 'ok: .*' visitors end
+  tell
+  exec {orders}>&- {answers}<&-
+  kubectl delete deployment web --cascade=foreground >/dev/null
+}
+
+drain() { kubectl drain "$@" --ignore-daemonsets --delete-emptydir-data --timeout 10m; }
+
+application() {
+  local orders answers
+  start_application
 
   check "Lockstep is upgraded" '.*' helm upgrade lockstep deploy/helm/lockstep --namespace lockstep --set image.tag=next
   check "on all nodes" '.*' rolled_out
@@ -473,15 +504,63 @@ application() {
   start_node node4
   soon "a fourth node is ready" 'true true' readiness node4
   check "node1 is about to be drained" ok visitors excuse "${address_of[node1]}"
-  check "it is drained" '.*' kubectl drain node1 --ignore-daemonsets --delete-emptydir-data --timeout 5m
+  check "it is drained" '.*' drain node1
+  check "its vote has moved to node4" '\(node1\) node2 node3 node4' members node2
   check "its pod has moved to node4, and has the uploads at its first answer" ok visitors begin "${address_of[node4]}"
-  check "every pod has every upload" ok visitors compare
-  check "no read has failed, and no upload is lost" 'ok: .*' visitors end
-  tell
-  exec {orders}>&- {answers}<&-
-  kubectl delete deployment web --cascade=foreground >/dev/null
+  end_application
   kubectl uncordon node1 >/dev/null
   discard node4
+}
+
+# Replaces all three machines, as an upgrade of a node pool does. This step changes $nodes, so it comes last.
+replacement() {
+  local orders answers node round indexes=() digests=() digest='cat $(ls) | sha256sum'
+  claim archive
+  pod author node1 archive
+  runs author
+  for round in 0 1 2; do
+    check "a pod writes version $round of 200 files" '[0-9a-f]{64}  -' \
+      inside author 'for n in {1..200}; do head -c 40000 /dev/urandom >new; mv new $n; done; '"$digest"
+    digests+=("$output")
+    check "it is committed" '.*' lockstep node1 sync --timeout 3m
+    indexes+=("$(ask node1 /v1/status | jq .commitIndex)")
+  done
+  check "the pod deletes its files" '' inside author 'rm ./*'
+  kubectl delete pod author >/dev/null
+  start_application
+
+  # The first drain does not wait for Lockstep on the new machine, because a cloud provider does not either.
+  start_node node4
+  check "node1 is about to be drained" ok visitors excuse "${address_of[node1]}"
+  check "it is drained" '.*' drain node1
+  retire node1
+  wipe node1
+  check "its pod has moved to node4, and has the uploads at its first answer" ok visitors begin "${address_of[node4]}"
+
+  kubectl cordon node2 node3 >/dev/null
+  check "without more machines, two cannot be drained" '.*disruption budget.*' \
+    fails kubectl drain node2 node3 --ignore-daemonsets --timeout 25s --pod-selector app.kubernetes.io/name=lockstep-drain-guard
+  start_node node5
+  start_node node6
+  for node in node2 node3; do
+    check "$node is about to be drained" ok visitors excuse "${address_of[$node]}"
+    check "it is drained" '.*' drain "$node"
+    retire "$node"
+    wipe "$node"
+  done
+  for node in node5 node6; do
+    check "a pod has moved to $node, and has the uploads at its first answer" ok visitors begin "${address_of[$node]}"
+  done
+  nodes=(node4 node5 node6)
+  healthy
+  end_application
+
+  pod reader node5 archive
+  runs reader
+  for round in 0 1 2; do
+    check "the volume is rewound to version $round" '.*' lockstep node5 rewind --volume default/archive --to "${indexes[round]}" --yes
+    soon "it has every byte of that version" "${digests[round]}" inside reader "$digest"
+  done
 }
 
 # --- steps: installations ---

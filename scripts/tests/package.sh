@@ -97,7 +97,7 @@ for i in 2 3; do
   on "$i" "$(cat "$work/answer") --folder /srv/shared"
 done
 inside 3 'install -o www-data -m 600 /dev/null /srv/shared/upload && echo "by www-data" >/srv/shared/upload'
-on 3 lockstep sync --all
+on 3 lockstep sync --all --timeout 3m
 check "the file of the first server is on the third" inside 3 'grep -q "there before" /srv/shared/report.txt'
 check "owner and mode are the same on the first" inside 1 '[ "$(stat -c %U:%a /srv/shared/upload)" = www-data:600 ]'
 say "three servers are in step"
@@ -164,9 +164,12 @@ engine() {
 }
 check "the volume plug-in is not enabled by the package" inside 1 '! systemctl is-enabled --quiet lockstep-volumes'
 on 1 systemctl enable --now lockstep-volumes
+check "at a shutdown, it stops after Docker and before the node" inside 1 \
+  'systemctl show -P After lockstep-volumes | grep -qw lockstep.service && systemctl show -P Before lockstep-volumes | grep -qw docker.service'
 check "it creates a volume" test "$(engine Create uploads)" = '{}'
 check "and mounts it" test "$(engine Mount uploads)" = '{"Mountpoint":"/srv/shared/volumes/uploads"}'
 check "which belongs to root" inside 1 '[ "$(stat -c "%a %u" /srv/shared/volumes/uploads)" = "755 0" ]'
+check "other users cannot reach it" inside 1 '! runuser -u www-data -- ls /srv/shared/volumes/uploads && ! runuser -u www-data -- lockstep ls /srv/shared/volumes'
 plugin=$(inside 1 systemctl show -P MainPID lockstep-volumes)
 inside 1 'rm lockstep_*_amd64.deb'
 # In the next version, every file that the package installs in /etc is changed.
@@ -183,7 +186,7 @@ check "it removes the volume" test "$(engine Remove uploads)" = '{}'
 inside 1 'systemctl disable --now lockstep-hooks lockstep-volumes'
 check "stopping hooks and plug-in is no failure" inside 1 '! systemctl is-failed --quiet lockstep-hooks lockstep-volumes'
 inside 1 'echo "after the upgrade" >/srv/shared/report.txt'
-on 1 lockstep sync --all
+on 1 lockstep sync --all --timeout 3m
 check "it takes part" inside 2 'grep -q "after the upgrade" /srv/shared/report.txt'
 
 say "=== A path unit of systemd"
@@ -198,7 +201,7 @@ inside 1 'mkdir -p /etc/nginx/sites && echo shop >/etc/nginx/sites/shop && echo 
 inside 2 'mkdir -p /etc/nginx/sites && echo old >/etc/nginx/sites/default'
 on 1 lockstep place /etc && check "the configuration of Lockstep is no place" false
 on 1 lockstep place /etc/nginx/sites
-on 1 lockstep sync --all
+on 1 lockstep sync --all --timeout 3m
 on 2 lockstep place /etc/nginx/sites && check "a difference is refused" false
 on 2 lockstep place /etc/nginx/sites --theirs
 on 3 lockstep place /etc/nginx/sites
@@ -207,7 +210,7 @@ check "both versions are there" inside 2 'cd /etc/nginx && grep -q new sites/def
 say "=== A second folder, on two of the servers"
 memory() { inside 1 'grep VmRSS /proc/$(systemctl show -P MainPID lockstep)/status'; }
 on 1 systemctl restart lockstep
-on 1 lockstep sync --all
+on 1 lockstep sync --all --timeout 3m
 say "with one folder: $(memory)"
 on 1 lockstep init --folder /srv/photos
 on 1 lockstep invite --folder /srv/photos
@@ -232,7 +235,7 @@ for i in 2 3; do
   on "$i" lockstep place --remove /etc/nginx/sites
 done
 inside 1 'echo later >/etc/nginx/sites/shop'
-on 1 lockstep sync --all
+on 1 lockstep sync --all --timeout 3m
 check "the folder goes on, the directory stays" inside 2 'grep -q later /srv/shared/sites/shop && grep -q shop /etc/nginx/sites/shop && ! grep x-lockstep /etc/fstab'
 on 1 lockstep place --remove /etc/nginx/sites
 on 1 lockstep members remove server2 --folder /srv/photos
@@ -264,7 +267,7 @@ page 3 apt remove lockstep
 check "the configuration stays" inside 3 'grep -q "^folder" /etc/lockstep/lockstep.toml && ! command -v lockstep'
 page 3 'apt install ./lockstep_*_amd64.deb'
 page 3 systemctl enable --now lockstep
-on 3 lockstep sync --all
+on 3 lockstep sync --all --timeout 3m
 inside 3 systemctl stop lockstep
 check "stopping is no failure" inside 3 '! systemctl is-failed --quiet lockstep'
 page 3 apt purge lockstep

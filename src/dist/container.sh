@@ -24,7 +24,13 @@ if [[ ${0##*/} != lockstep && ${1:-} = pod ]]; then
   [[ ${LOCKSTEP_LISTEN:-} != [!\[]*:*:* ]] || LOCKSTEP_LISTEN="[${LOCKSTEP_LISTEN%:*}]:${LOCKSTEP_LISTEN##*:}"
   set -- --owners numbers --secret-file "$handed/secret"
   [ ! -e "$handed/found" ] || lockstep init --no-start "$@" || exit
-  set -- up "$@" --with "$(<"$handed/with")" --join-only --timeout 60
+  set -- up "$@" --with "$handed/with" --join-only --timeout 60
+fi
+
+# In a pod, `lockstep status` also says why the pod is not ready, which works even while the node is not running.
+if [[ ${0##*/} = lockstep && ${1:-} = status && -r $volume/.lockstep/kubernetes/readiness ]]; then
+  read -r readiness <"$volume/.lockstep/kubernetes/readiness"
+  [ "$readiness" = ready ] || echo "lockstep: this pod is not ready: $readiness" >&2
 fi
 
 # The settings are stored on the volume, unless the container has its own settings. A node that was set up by an

@@ -8,6 +8,9 @@ image:
 # The directory on each machine that holds all volumes, their history and the state of the node. A dedicated disk
 # is recommended.
 directory: /var/lib/lockstep
+# Set this to false if the directory is on a dedicated disk. If that disk is not mounted, the pod then waits, instead
+# of starting with an empty directory on the root file system.
+createDirectory: true
 # The kubelet's --root-dir.
 kubeletDirectory: /var/lib/kubelet
 
@@ -31,6 +34,9 @@ nodeSelector:
   kubernetes.io/os: linux
 tolerations: []
 priorityClassName: system-node-critical
+
+# Whether `kubectl drain` waits until the other machines can do without the drained machine.
+drainGuard: true
 
 resources:
   node:

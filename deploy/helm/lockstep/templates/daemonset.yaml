@@ -1,4 +1,4 @@
-{{- $image := printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion | toString) }}
+{{- $image := include "lockstep.image" . }}
 {{- $kubelet := clean .Values.kubeletDirectory -}}
 apiVersion: apps/v1
 kind: DaemonSet
@@ -54,13 +54,15 @@ spec:
               value: "127.0.0.1:{{ .Values.ports.api }}"
             {{- range $key, $value := .Values.settings }}
             - name: LOCKSTEP_{{ $key | upper | replace "-" "_" }}
-              value: {{ $value | quote }}
+              value: {{ include "lockstep.setting" $value | quote }}
             {{- end }}
           ports:
             - name: peers
               containerPort: {{ .Values.ports.peers }}
           securityContext:
             allowPrivilegeEscalation: false
+            # The kubelet does not relabel a hostPath volume, so SELinux would deny a confined container access to it.
+            seLinuxOptions: {type: spc_t}
             capabilities:
               drop: [ALL]
               add: [CHOWN, DAC_OVERRIDE, FOWNER, FSETID, LEASE]
@@ -116,7 +118,7 @@ spec:
         - name: directory
           hostPath:
             path: {{ .Values.directory }}
-            type: DirectoryOrCreate
+            type: {{ eq (toString .Values.createDirectory) "false" | ternary "Directory" "DirectoryOrCreate" }}
         - name: uses
           hostPath:
             path: /run/lockstep-kubernetes

@@ -23,6 +23,19 @@
     mode: "644"
   when: "'://' in lockstep_package"
 
+# The apt module installs python3-apt by itself if it is missing, but not in the check mode of the next task.
+- name: Check for the library that the apt module needs
+  ansible.builtin.raw: /usr/bin/python3 -c 'import apt_pkg'
+  changed_when: false
+  failed_when: false
+  when: not ansible_check_mode
+  register: lockstep_apt
+
+- name: Install the library that the apt module needs
+  ansible.builtin.apt:
+    name: python3-apt
+  when: not ansible_check_mode and lockstep_apt.rc != 0
+
 - name: Compare the package with the installed version
   ansible.builtin.apt:
     deb: /var/cache/lockstep.deb

@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
@@ -127,6 +129,77 @@ final class UpIT {
         two.kill();
         Files.writeString(four.folder().resolve("later"), "the new voters are a majority");
         Await.until("the file arrives", SOON, () -> Files.exists(one.folder().resolve("later")));
+    }
+
+    /// Follows one cluster through the events of a Kubernetes node pool, because each new node costs seconds.
+    @Test
+    void clusterSurvivesNewAddressesATransferredVoteAndTheLossOfAllVoters() throws Exception {
+        Path list = Files.writeString(servers.home().resolve("list"), "\uFEFF# the servers\r\n" + WITH + "\r\n");
+        Server[] all = IntStream.rangeClosed(1, 4).mapToObj(servers::server).toArray(Server[]::new);
+        Function<Server, String[]> up = server -> ("up --folder " + server.folder() + " --with " + list
+                        + " --expect 3 --secret-file " + secret + " --listen " + server.address() + ":8001")
+                .split(" ", 0);
+        Server[] founders = Arrays.copyOf(all, 3);
+        for (Server server : founders) {
+            server.begin(up.apply(server));
+        }
+        for (String text : List.of("first", "second")) {
+            Files.writeString(all[0].folder().resolve("file"), text);
+            Servers.awaitSame(SOON, founders);
+        }
+
+        Files.writeString(list, "10.0.0.11 10.0.0.12 10.0.0.13");
+        for (Server server : founders) {
+            server.stop();
+            server.moveTo(10 + server.number());
+        }
+        for (Server server : all) {
+            server.begin(up.apply(server));
+        }
+        Servers.awaitSame(SOON, all);
+
+        Await.byCommand(
+                "the vote is transferred",
+                SOON,
+                () -> all[0].run("members", "transfer-vote", "server1", "server4")
+                                .code()
+                        == 0);
+        awaitMembers(all[3], 3, 1);
+        assertThat(all[3].done("members")).containsPattern("server1 .* reads ");
+        // The former voter must neither stand for election nor stop replicating when the leader changes.
+        all[3].done("transfer-leader", "server2");
+        all[1].kill();
+        Files.writeString(all[0].folder().resolve("later"), "written by the former voter");
+        Await.until("the file arrives", SOON, () -> Files.exists(all[3].folder().resolve("later")));
+        Await.until(
+                "the former voter has stored its role",
+                SOON,
+                () -> Files.readString(all[0].state().resolve("terms")).contains("WRITING_READER"));
+
+        all[2].kill();
+        all[3].kill();
+        all[0].stop();
+        assertThat(all[0].done("recover", "--yes")).contains("is the only member now", "was a reader");
+        all[0].start("node");
+        Files.writeString(all[0].folder().resolve("alone"), "after the recovery");
+        all[0].done("sync");
+        assertThat(all[0].done("log", all[0].folder().resolve("alone").toString()))
+                .contains("created");
+    }
+
+    @Test
+    void memberReportsAListedMachineOfAnotherCluster() throws Exception {
+        Server one = servers.server(1);
+        Server two = servers.server(2);
+        for (Server server : List.of(one, two)) {
+            server.start("init", "--folder", server.folder().toString(), "--secret-file", secret.toString());
+        }
+        one.done(up(one, secret));
+        one.awaitLine("belong to another cluster");
+        Await.byCommand(
+                "the status reports it",
+                SOON,
+                () -> one.run("status").output().contains("10.0.0.2:8001 belongs to another cluster."));
     }
 
     @Test

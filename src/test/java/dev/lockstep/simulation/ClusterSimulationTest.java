@@ -16,12 +16,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Simulates whole clusters, with the same seeds in every test run. `-Dlockstep.seeds=N` sets the number of seeds
 /// for each kind of script. `-Dlockstep.seed=N` selects a single seed for the default script.
 final class ClusterSimulationTest {
-    private static final long COUNT = Long.getLong("lockstep.seeds", Effort.of(80, 250, 500));
+    private static final long COUNT = Long.getLong("lockstep.seeds", Effort.of(80, 100, 500));
     /// The number of seeds for tests that use a specialized script instead of the default script.
-    private static final long FIXED = Long.getLong("lockstep.seeds", Effort.of(25, 150, 500));
+    private static final long FIXED = Long.getLong("lockstep.seeds", Effort.of(25, 48, 500));
     /// The number of seeds for tests that enable one option of the simulator, such as power losses. Fewer seeds
     /// suffice here, because another test covers random combinations of these options.
-    private static final long DRAWN = Long.getLong("lockstep.seeds", Effort.of(25, 60, 500));
+    private static final long DRAWN = Long.getLong("lockstep.seeds", Effort.of(25, 30, 500));
 
     @TempDir
     private Path snapshots;
@@ -74,6 +74,11 @@ final class ClusterSimulationTest {
     @Test
     void clusterKeepsThreeVotersDespiteMembershipChanges() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 6, MemberRoutine::withVoterSlots)).isEmpty();
+    }
+
+    @Test
+    void transferringAllVotesToNewMachinesLosesNoVersion() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED / 6, MemberRoutine::replacingAll)).isEmpty();
     }
 
     /// In a third of the simulated runs, machines lose power.

@@ -44,6 +44,36 @@ final class MemberRoutine {
         return routine.toScript(seed);
     }
 
+    /// Returns a script in which three new machines replace the three founders, as in an upgrade of a Kubernetes
+    /// node pool. The new machines join after the files were written, so they lack the old versions.
+    static Script replacingAll(long seed) {
+        MemberRoutine routine = new MemberRoutine(seed, true);
+        routine.writeReplacement();
+        return routine.toScript(seed);
+    }
+
+    private void writeReplacement() {
+        then(new Happening.Weather(random.nextBoolean()));
+        saves(1);
+        saves(2);
+        for (int founder = 1; founder <= machines; founder++) {
+            then(new Happening.Joins(Duty.WRITING_READER));
+        }
+        pause(3_000, 6_000);
+        boolean isAtOnce = random.nextInt(3) == 0;
+        for (int founder = 1; founder <= machines; founder++) {
+            int heir = machines + founder;
+            then(new Happening.TransfersVote(
+                    machines + 1 + random.nextInt(machines), founder, heir, random.nextBoolean()));
+            if (!isAtOnce) {
+                disturbPromotion(heir);
+                saves(heir);
+            }
+        }
+        pause(100_000, 101_000);
+        then(new Happening.Healed());
+    }
+
     private Script toScript(long seed) {
         long snapshotEvery = random.nextBoolean() ? 4 : Long.MAX_VALUE;
         Setting setting = new Setting(seed, machines, 1, true, snapshotEvery, 2 * MILLI, true);

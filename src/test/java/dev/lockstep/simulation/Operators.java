@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,12 +52,20 @@ final class Operators {
 
     /// All versions of the ignore rules that occur in the script.
     private final List<IgnoreRules> rules;
+    /// The machines to which the script transfers a vote.
+    private final Set<Integer> heirs;
+
     private int removals;
     private boolean isAnyDead;
     private boolean hasFilled;
 
     Operators(Simulation simulation, Script script) {
         this.simulation = simulation;
+        this.heirs = script.lines().stream()
+                .flatMap(line -> line.happening() instanceof Happening.TransfersVote transfer
+                        ? Stream.of(transfer.to())
+                        : Stream.empty())
+                .collect(Collectors.toSet());
         this.rules = script.lines().stream()
                 .flatMap(line ->
                         line.happening() instanceof Happening.Acts(int _, UserStep.SaveRules(String text), int _)
@@ -71,6 +80,10 @@ final class Operators {
                 })
                 .findFirst()
                 .orElse(simulation.rewinds().isPresent() ? RewindOracle.RETENTION : Retention.DEFAULT);
+    }
+
+    boolean transfersVotes() {
+        return !heirs.isEmpty();
     }
 
     Retention retention() {
@@ -127,6 +140,7 @@ final class Operators {
                 remove(simulation.machine(at), simulation.machine(machine), this::discard);
             case Happening.RenewsKey(int machine, JoinTerms.Duty duty) ->
                 remove(simulation.machine(machine), simulation.machine(machine), left -> left.renewKey(duty));
+            case Happening.TransfersVote transfer -> transfer(transfer, ASKED_MAX);
             case Happening.Joins(JoinTerms.Duty duty) -> simulation.add(duty).start();
             case Happening.Dies(int machine) -> die(simulation.machine(machine), ASKED_MAX);
             case Happening.BoundsHistory _ -> {}
@@ -213,19 +227,57 @@ final class Operators {
         SimulatedProcess process = at.process();
         if (process != null && !isAnyDead && process.members().voters().contains(leaving.member())) {
             Member member = leaving.member();
-            RemovalRun run = new RemovalRun(
-                    new RemovalRun.Context(
-                            at.member().node(),
-                            process.consensus(),
-                            process.catalog(),
-                            process.upkeep().survey(),
-                            true,
-                            simulation.time()::nowNanos),
-                    new RemovalRun.Order(member, _ -> false, () -> decided(process, leaving), false));
+            RemovalRun run =
+                    run(process, new RemovalRun.Order(member, _ -> false, () -> decided(process, leaving), false));
             AtomicBoolean hasEnded = new AtomicBoolean();
             removals++;
             drive(process, run, leaving, hasEnded);
             awaitRemoval(process, leaving, member, then, hasEnded);
+        }
+    }
+
+    private RemovalRun run(SimulatedProcess process, RemovalRun.Order order) {
+        return new RemovalRun(
+                new RemovalRun.Context(
+                        process.machine().member().node(),
+                        process.consensus(),
+                        process.catalog(),
+                        process.upkeep().survey(),
+                        true,
+                        simulation.time()::nowNanos),
+                order);
+    }
+
+    /// Transfers a vote as the Kubernetes driver does, which repeats the request until it has succeeded.
+    private void transfer(Happening.TransfersVote order, int left) {
+        SimulatedMachine from = simulation.machine(order.from());
+        SimulatedProcess process = simulation.machine(order.at()).process();
+        if (from.isRemoved() || !members().voters().contains(from.member())) {
+            return;
+        }
+        AtomicBoolean hasEnded = new AtomicBoolean(process == null || isAnyDead);
+        if (process != null && !isAnyDead) {
+            Member heir = simulation.machine(order.to()).member();
+            drive(process, run(process, RemovalRun.Order.transfer(from.member(), heir)), from, hasEnded);
+        }
+        awaitTransfer(order, left, () -> hasEnded.get() || process == null || !process.isAlive());
+    }
+
+    private void awaitTransfer(Happening.TransfersVote order, int left, BooleanSupplier hasEnded) {
+        SimulatedMachine from = simulation.machine(order.from());
+        if (members().readers().contains(from.member())) {
+            simulation.tell(from, "has transferred its vote", "");
+            if (members().voters().size() < VoterSlots.VOTERS) {
+                simulation.violation("a transfer has left " + members().voters().size() + " voters");
+            }
+            if (order.isDeleted() && !from.isRemoved()) {
+                discard(from);
+                removeDead(from);
+            }
+        } else if (!hasEnded.getAsBoolean()) {
+            simulation.time().after(Duration.ofMillis(10), () -> awaitTransfer(order, left, hasEnded));
+        } else if (left > 0) {
+            simulation.time().after(ASK_AGAIN, () -> transfer(order, left - 1));
         }
     }
 
@@ -428,15 +480,26 @@ final class Operators {
         }
     }
 
-    /// Checks that non-voting members (readers) were promoted correctly. No reader may ever have become a fourth
-    /// voter. If there are fewer than three voters, no reader may still be waiting for promotion.
+    /// Checks that non-voting members (readers) were promoted correctly. A reader may become a fourth voter only
+    /// to take over a vote, and every transfer must end with three voters. If there are fewer than three voters,
+    /// no reader may still be waiting for promotion.
     private void judgeVoterCount() {
         for (long logIndex = 1; logIndex <= simulation.log().lastIndex(); logIndex++) {
             MemberList before = simulation.log().listAt(logIndex - 1);
             List<Member> voters = simulation.log().membersAt(logIndex);
-            if (voters.size() > VoterSlots.VOTERS && before.readers().stream().anyMatch(voters::contains)) {
+            if (voters.size() > VoterSlots.VOTERS
+                    && before.readers().stream()
+                            .filter(reader -> !heirs.contains(reader.address().port()))
+                            .anyMatch(voters::contains)) {
                 simulation.violation("a reader became one of " + voters.size() + " voters at " + logIndex);
             }
+        }
+        if (transfersVotes() && members().voters().stream().anyMatch(simulation.log()::isFounder)) {
+            simulation.violation("a vote was never transferred: " + members().voters());
+        }
+        if (transfersVotes() && members().voters().size() != VoterSlots.VOTERS) {
+            simulation.violation(
+                    "the transfers have left these voters: " + members().voters());
         }
         if (members().voters().size() < VoterSlots.VOTERS
                 && !members().writers().isEmpty()) {

@@ -182,6 +182,12 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         /// @param duty the role with which the node joins the cluster again
         record RenewsKey(int machine, JoinTerms.Duty duty) implements Order {}
 
+        /// An administrator runs `lockstep members transfer-vote`.
+        ///
+        /// @param at the machine on which the command runs
+        /// @param isDeleted whether the machine `from` is destroyed as soon as it has no vote, as after a drain
+        record TransfersVote(int at, int from, int to, boolean isDeleted) implements Order {}
+
         /// A new machine joins the cluster, and gets the next free machine number.
         record Joins(JoinTerms.Duty duty) implements Order {}
 

@@ -316,6 +316,7 @@ public final class SimulatedLog {
     void change(MemberChange change, CompletableFuture<Void> done) {
         Member member = change.member();
         if ((change.standing() == Standing.LEARNER || change.standing().isReader())
+                && !change.isDemotion()
                 && currentMembers().contains(member)) {
             done.complete(null);
             return;

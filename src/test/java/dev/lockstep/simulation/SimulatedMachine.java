@@ -100,8 +100,8 @@ final class SimulatedMachine implements InstantSource {
         return duty == JoinTerms.Duty.READER;
     }
 
-    void becameVoter() {
-        duty = JoinTerms.Duty.SERVER;
+    void hasRole(JoinTerms.Duty now) {
+        duty = now;
     }
 
     /// Restarts the node with a new member identity (store ID), as a real node does after [KeyRenewal#complete].

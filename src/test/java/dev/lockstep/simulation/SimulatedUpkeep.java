@@ -109,7 +109,8 @@ final class SimulatedUpkeep {
             repeat(Duration.ofMillis(100), erasures::work);
         }
 
-        if (!simulation.log().isFounder(process.machine().member())) {
+        if (!simulation.log().isFounder(process.machine().member())
+                || simulation.operators().filter(Operators::transfersVotes).isPresent()) {
             Promotion promotion = new Promotion(
                     process.machine().member(),
                     process.machine().duty(),
@@ -125,7 +126,8 @@ final class SimulatedUpkeep {
                             () -> process.machine().isReader() ? Precedence.THEIRS : Precedence.LOG),
                     _ -> {});
             untilDone(PROMOTION_PAUSE, promotion::round);
-            if (process.machine().duty() == Duty.WRITING_READER) {
+            if (process.machine().duty() == Duty.WRITING_READER
+                    || simulation.operators().filter(Operators::transfersVotes).isPresent()) {
                 untilDone(PROMOTION_PAUSE, () -> seats.round(new Applicant(promotion, process.machine())));
             }
         }
@@ -168,13 +170,13 @@ final class SimulatedUpkeep {
 
     private record Applicant(Promotion promotion, SimulatedMachine machine) implements VoterSlots.Applicant {
         @Override
-        public boolean hasJoined() {
-            return promotion.hasJoined();
+        public boolean isEligible() {
+            return machine.duty() == Duty.WRITING_READER && promotion.hasJoined();
         }
 
         @Override
-        public void becameVoter() {
-            machine.becameVoter();
+        public void hasRole(Duty duty) {
+            machine.hasRole(duty);
         }
     }
 

@@ -99,6 +99,9 @@ final class Soak {
         if (Boolean.getBoolean("lockstep.members")) {
             return MemberRoutine.script(seed);
         }
+        if (Boolean.getBoolean("lockstep.transfers")) {
+            return MemberRoutine.replacingAll(seed);
+        }
         if (Boolean.getBoolean("lockstep.seats")) {
             return MemberRoutine.withVoterSlots(seed);
         }
@@ -132,7 +135,9 @@ final class Soak {
                 return VmFaults.workOutlastsPowerLoss(seed);
             }
             case 6 -> {
-                return seed % 2 == 0 ? MemberRoutine.script(seed) : MemberRoutine.withVoterSlots(seed);
+                return seed % 2 == 0
+                        ? MemberRoutine.script(seed)
+                        : seed % 3 == 0 ? MemberRoutine.replacingAll(seed) : MemberRoutine.withVoterSlots(seed);
             }
             case 7 -> {
                 return RewindOracle.script(seed);

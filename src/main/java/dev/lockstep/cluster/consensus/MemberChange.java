@@ -8,8 +8,8 @@ import java.util.Optional;
 /// A request to add or remove a member, or to change its role.
 ///
 /// @param standing the member's role after the change
-/// @param staying for a removal, the voters that are expected to remain. The removal is refused if any of them
-///     has left in the meantime
+/// @param staying for a removal or a demotion, the voters that are expected to remain. The change is refused if
+///     any of them has left in the meantime
 public record MemberChange(Member member, Standing standing, List<StoreId> staying) {
     public MemberChange {
         staying = List.copyOf(staying);
@@ -17,6 +17,12 @@ public record MemberChange(Member member, Standing standing, List<StoreId> stayi
 
     public MemberChange(Member member, Standing standing) {
         this(member, standing, List.of());
+    }
+
+    /// Returns whether this change turns a voter into a reader. A joining node also asks to become a reader, but
+    /// names no remaining voters. A late copy of such a request must not demote a node that has been promoted.
+    public boolean isDemotion() {
+        return standing == Standing.WRITING_READER && !staying.isEmpty();
     }
 
     /// Returns the reason why the leader must refuse this change, or empty if the change is allowed. Two servers
@@ -27,6 +33,9 @@ public record MemberChange(Member member, Standing standing, List<StoreId> stayi
     public Optional<String> obstacle(List<Member> voters, List<Member> servers) {
         if (standing == Standing.GONE && servers.size() == 1 && MemberList.has(servers, member.store())) {
             return Optional.of(member.node() + " is the only member with the folder: add another server first");
+        }
+        if (isDemotion() && !MemberList.has(voters, member.store())) {
+            return Optional.of(member.node() + " is not a voter");
         }
         boolean isOutdated = MemberList.has(voters, member.store())
                 && !staying.stream().allMatch(store -> MemberList.has(voters, store));

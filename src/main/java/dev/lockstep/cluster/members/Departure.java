@@ -100,15 +100,28 @@ public record Departure(
         return losses;
     }
 
+    /// Returns why the remaining servers cannot do without the voter yet, as a human-readable clause. This test
+    /// is stricter than [#losses]: every file content must be on a majority of the remaining servers.
+    public Optional<String> shortcoming() {
+        if (!losses().isEmpty()) {
+            return Optional.of("without it, " + String.join("; ", losses()));
+        }
+        return Optional.of("the other servers are still copying its files").filter(_ -> isPreparing());
+    }
+
+    /// Returns the other voters.
+    public List<Member> staying() {
+        return members.voters().stream()
+                .filter(one -> !one.store().equals(leaving.store()))
+                .toList();
+    }
+
     public boolean isAnswering() {
         return answering.contains(leaving.node());
     }
 
     private Optional<String> majority() {
-        List<NodeId> staying = members.voters().stream()
-                .filter(one -> !one.equals(leaving))
-                .map(Member::node)
-                .toList();
+        List<NodeId> staying = staying().stream().map(Member::node).toList();
         List<String> unreachable = staying.stream()
                 .filter(one -> !answering.contains(one))
                 .map(NodeId::value)

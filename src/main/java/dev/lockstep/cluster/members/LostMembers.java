@@ -36,24 +36,36 @@ public final class LostMembers {
         this.members = List.copyOf(members);
     }
 
-    /// Makes a stopped node the only member of its cluster.
+    /// The result of a recovery.
     ///
-    /// @return the other members, which are considered lost from now on
-    /// @throws StartRefused if the node is running or has never been a member
-    public static List<Member> giveUp(NodeHome home) throws IOException, StartRefused {
+    /// @param lost the other members, which are considered lost from now on
+    /// @param wasReader whether the surviving node had no vote, so that no commit has ever waited for it
+    public record Recovered(List<Member> lost, boolean wasReader) {}
+
+    /// Makes a stopped node the only member of its cluster. A reader becomes a server.
+    ///
+    /// @throws StartRefused if the node is running, is a witness, or has never been a member
+    public static Recovered giveUp(NodeHome home) throws IOException, StartRefused {
         Identity.require(home);
         JoinTerms terms = JoinTerms.read(home.state());
-        if (terms.duty() != JoinTerms.Duty.SERVER) {
-            throw new StartRefused(terms.refusal(home.node())
-                    .orElse(home.node() + " is a reader and has no vote: run this command on one of the servers"));
+        if (terms.isWitness()) {
+            throw new StartRefused(terms.refusal(home.node()).orElseThrow());
         }
         DurableFiles files = new DurableFiles();
         try (StateDirectory directory = StateDirectory.open(home, Machine.real(), files)) {
             Identity identity = Identity.read(home.state()).orElseThrow();
+            boolean isReader = terms.duty().isReader();
+            if (isReader && !RatisConsensus.hasMemberList(directory.part("raft"), identity.cluster())) {
+                throw new StartRefused(home.node() + " has never received the log of its cluster, so it has nothing"
+                        + " to recover: run this command on a member that has the files");
+            }
             List<Member> lost = RatisConsensus.keepOnly(directory.part("raft"), identity.cluster(), identity.self());
             CheckedFile.write(
                     files, home.state(), FILE, lost.stream().map(Identity::line).collect(Collectors.joining()));
-            return lost;
+            if (isReader) {
+                JoinTerms.USUAL.write(home);
+            }
+            return new Recovered(lost, isReader);
         }
     }
 

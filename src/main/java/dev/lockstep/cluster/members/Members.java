@@ -130,6 +130,11 @@ public final class Members implements FoundingAnswers.MemberView {
         return formats.olderThan(format).stream().map(Member::node).toList();
     }
 
+    /// Returns the operations that prepare for taking a voter's machine away.
+    public Handover handover(Departure.Survey survey) {
+        return new Handover(this, consensus, catalog, new PeerQuestions(self, calls, this::all, this::all), survey);
+    }
+
     public KeyRenewal renewal() {
         return renewal;
     }

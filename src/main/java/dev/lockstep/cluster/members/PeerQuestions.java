@@ -39,6 +39,10 @@ public final class PeerQuestions {
         this.all = all;
     }
 
+    boolean isSelf(NodeId node) {
+        return node.equals(self.node());
+    }
+
     public List<NodeId> addressees() {
         return addressees.get().stream().map(Member::node).toList();
     }
@@ -61,9 +65,13 @@ public final class PeerQuestions {
 
     /// Returns whether a member reports that it has no uncommitted changes.
     public boolean hasCommittedAll(NodeId peer, Duration timeout) throws IOException, InterruptedException {
-        Wire.NodeReport report = Messages.decode(
-                Wire.NodeReport.parser(), Futures.await(call(peer, REPORT, Bytes.EMPTY, timeout), timeout));
+        Wire.NodeReport report = report(peer, timeout);
         return report.getPending() == 0 && !report.getIsFindingMore();
+    }
+
+    Wire.NodeReport report(NodeId peer, Duration timeout) throws IOException, InterruptedException {
+        return Messages.decode(
+                Wire.NodeReport.parser(), Futures.await(call(peer, REPORT, Bytes.EMPTY, timeout), timeout));
     }
 
     /// Makes a call that may transfer a lot of data. See [PeerCalls#carry].

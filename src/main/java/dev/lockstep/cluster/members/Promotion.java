@@ -66,10 +66,12 @@ public final class Promotion {
         this.known = List.copyOf(known);
         this.folder = folder;
         this.tell = tell;
+        this.hasJoined = isIn(consensus.members().voters());
     }
 
-    /// Returns whether this node has finished joining. The result is always true for a voter. For a learner, the
-    /// result is false after each start, until the cluster's files have been written to the folder.
+    /// Returns whether this node has finished joining. The result is always true for a voter, and stays true if
+    /// the voter becomes a reader. For a learner, the result is false after each start, until the cluster's files
+    /// have been written to the folder.
     public boolean hasJoined() {
         return hasJoined || isIn(consensus.members().voters());
     }
@@ -80,6 +82,7 @@ public final class Promotion {
     public Optional<Duration> round() throws InterruptedException {
         MemberList now = consensus.members();
         if (isIn(now.voters())) {
+            hasJoined = true;
             return Optional.empty();
         }
         // Until the log has a member list, this node sees itself as the only member.
@@ -87,7 +90,7 @@ public final class Promotion {
             ask(duty.isReader() ? JoinAnswers.READ : JoinAnswers.ENTER);
         } else if (!hasJoined) {
             hasJoined = folder.hasPlacedAll() && joined();
-        } else if (duty.isReader()) {
+        } else if (duty.isReader() || isIn(now.readers())) {
             return Optional.empty();
         } else {
             ask(duty == JoinTerms.Duty.WITNESS ? JoinAnswers.WITNESS : JoinAnswers.VOTE);

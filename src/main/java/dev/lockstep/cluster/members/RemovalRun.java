@@ -23,6 +23,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Removes one member from the cluster. The work is done in repeated calls of [#round], which never wait for a
@@ -36,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 ///    current one in the meantime, the run starts again instead.
 /// 4. The run transfers leadership if necessary, and asks the leader to change the member list. The leader
 ///    refuses if any of the voters that were expected to remain has left in the meantime.
+///
+/// A run can also transfer the member's vote to a reader, which is called the *heir*. The heir is promoted before
+/// step 2, step 3 is skipped, and step 4 makes the member a reader instead of removing it.
 ///
 /// Removals are recorded in the catalog only if all members can read log format 6. Otherwise, only the leader's
 /// check in step 4 protects against concurrent removals.
@@ -79,7 +83,17 @@ public final class RemovalRun {
     /// @param renewal called just before the member's state directory is permanently banned
     /// @param isTrial whether to stop before the member's state directory is banned. Later removals in the
     ///     [RemovalQueue] keep waiting for this removal
-    public record Order(Member leaving, Predicate<Departure> isForced, Renewal renewal, boolean isTrial) {
+    /// @param heir the member that takes over the vote, or empty if the member leaves the cluster
+    public record Order(
+            Member leaving, Predicate<Departure> isForced, Renewal renewal, boolean isTrial, Optional<Member> heir) {
+        public Order(Member leaving, Predicate<Departure> isForced, Renewal renewal, boolean isTrial) {
+            this(leaving, isForced, renewal, isTrial, Optional.empty());
+        }
+
+        public static Order transfer(Member voter, Member heir) {
+            return new Order(voter, _ -> false, Optional::empty, false, Optional.of(heir));
+        }
+
         public Order(Member leaving, Predicate<Departure> isForced) {
             this(leaving, isForced, Optional::empty, false);
         }
@@ -173,7 +187,8 @@ public final class RemovalRun {
             return RETRY;
         }
         requireAnotherServer();
-        return context.isRecorded() ? record(own, this::beginSurvey) : then(this::beginSurvey);
+        Phase first = order.heir().isPresent() ? this::promoteHeir : this::beginSurvey;
+        return context.isRecorded() ? record(own, first) : then(first);
     }
 
     private Optional<String> obstacle() {
@@ -229,8 +244,8 @@ public final class RemovalRun {
 
     private Duration survey(long logIndex, long beganNanos) throws IOException, InterruptedException {
         MemberList members = consensus.members();
-        if (!members.voters().contains(leaving)) {
-            return bar(List.of());
+        if (!MemberList.has(members.voters(), leaving.store())) {
+            return order.heir().isPresent() ? then(this::endTransfer) : bar(List.of());
         }
         if (members.servers().equals(List.of(leaving))) {
             return giveUp(
@@ -241,6 +256,9 @@ public final class RemovalRun {
         if (departure.isPreparing()
                 && !hasPassed(beganNanos, isForced && departure.isCounted() ? FORCED_PATIENCE : PATIENCE)) {
             return RETRY;
+        }
+        if (order.heir().isPresent()) {
+            return demote(departure);
         }
         losses = departure.losses();
         if (losses.isEmpty() || isForced) {
@@ -259,13 +277,73 @@ public final class RemovalRun {
     }
 
     private Duration giveUp(IOException refusal) throws IOException {
+        releaseTurn();
+        throw refusal;
+    }
+
+    private void releaseTurn() {
         if (context.isRecorded()) {
             // The result is ignored. If this proposal is lost, the next removal is merely delayed until a
             // timeout (see RemovalQueue).
             var _ = consensus.propose(CommandCodec.encode(
                     new Command.StepRemoval(seen.orElseThrow().logIndex(), own.at(VoterRemoval.Stage.GIVEN_UP))));
         }
-        throw refusal;
+    }
+
+    // --- transferring the vote ---
+
+    /// Promotes the heir first, so that the cluster tolerates one failure throughout the transfer. If the run is
+    /// interrupted after this step, the cluster has one more voter until the transfer is repeated.
+    private Duration promoteHeir() throws IOException {
+        Member heir = order.heir().orElseThrow();
+        MemberList members = consensus.members();
+        if (MemberList.has(members.voters(), heir.store())) {
+            return then(this::beginSurvey);
+        }
+        if (!MemberList.has(members.writers(), heir.store())) {
+            return giveUp(keepsVote(heir.node() + " is not a reader whose changes are replicated"));
+        }
+        long beganNanos = context.clock().getAsLong();
+        return retried(
+                () -> consensus.change(new MemberChange(heir, MemberChange.Standing.VOTER)),
+                () -> !MemberList.has(consensus.members().writers(), heir.store()),
+                _ -> then(() -> awaitHeir(heir, beganNanos)));
+    }
+
+    /// Waits until this node's own member list shows the promotion, because the survey uses that list.
+    private Duration awaitHeir(Member heir, long beganNanos) throws IOException {
+        if (MemberList.has(consensus.members().voters(), heir.store())) {
+            return then(this::beginSurvey);
+        }
+        return hasPassed(beganNanos, CALL_TIMEOUT)
+                ? giveUp(keepsVote(heir.node() + " has not become a voter: repeat the command later"))
+                : RETRY;
+    }
+
+    /// Makes the voter a reader. Unlike a removal, this is never urgent, so it requires that all copies are made.
+    private Duration demote(Departure departure) throws IOException {
+        Optional<String> obstacle = departure.shortcoming();
+        if (obstacle.isPresent()) {
+            return giveUp(keepsVote(obstacle.get()));
+        }
+        List<StoreId> staying = departure.staying().stream().map(Member::store).toList();
+        if (staying.size() < VoterSlots.VOTERS) {
+            // The free slot would be given to a reader immediately, possibly to the member itself.
+            return giveUp(keepsVote("the cluster would have fewer than " + VoterSlots.VOTERS + " voters"));
+        }
+        List<Member> leaders = Stream.concat(order.heir().stream(), departure.members().servers().stream())
+                .toList();
+        return handOver(
+                leaders, () -> change(new MemberChange(leaving, MemberChange.Standing.WRITING_READER, staying)));
+    }
+
+    private Duration endTransfer() {
+        releaseTurn();
+        return then(null);
+    }
+
+    private IOException keepsVote(String reason) {
+        return new IOException(leaving.node() + " keeps its vote, because " + reason);
     }
 
     // --- changing the member list ---
@@ -306,11 +384,12 @@ public final class RemovalRun {
                     return isGone()
                             || change.obstacle(now.voters(), now.servers()).isPresent();
                 },
-                call -> then(isDone(call) ? null : this::awaitTurn));
+                call -> then(!isDone(call) ? this::awaitTurn : change.isDemotion() ? this::endTransfer : null));
     }
 
     private boolean isGone() {
-        return !MemberList.has(consensus.members().all(), leaving.store());
+        MemberList now = consensus.members();
+        return !MemberList.has(order.heir().isPresent() ? now.voters() : now.all(), leaving.store());
     }
 
     // --- waiting without blocking ---

@@ -18,13 +18,14 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps the number of voters at three in a cluster that was set up with `lockstep up`. Additional machines join
 /// as readers whose changes are replicated. These readers ask for promotion whenever the cluster has fewer than
-/// three voters. The leader promotes one reader at a time, so there are never more than three voters.
-/// Thread-safe.
+/// three voters. The leader promotes one reader at a time, so there are never more than three voters,
+/// except while a vote is being transferred (see [Handover]). Thread-safe.
 public final class VoterSlots {
     public static final String ASK = "seat.ask";
     public static final int VOTERS = 3;
 
     private static final Duration ROUND = Duration.ofSeconds(1);
+    private static final Duration VOTER_ROUND = Duration.ofSeconds(10);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(31);
     private static final Logger log = LoggerFactory.getLogger(VoterSlots.class);
 
@@ -33,13 +34,14 @@ public final class VoterSlots {
     private final PeerCalls calls;
     private final AtomicBoolean isGiving = new AtomicBoolean();
 
-    /// A reader that is waiting to become a voter.
+    /// A node that has a copy of the folder and may change it, as a voter or as a reader.
     public interface Applicant {
-        /// Returns whether the node has finished joining. See [Promotion#hasJoined].
-        boolean hasJoined();
+        /// Returns whether the node wants to fill a free slot. That requires that it has finished joining, see
+        /// [Promotion#hasJoined].
+        boolean isEligible();
 
-        /// Called once the node has become a voter.
-        void becameVoter() throws IOException;
+        /// Called repeatedly with the role that the member list gives the node, so that the node can store it.
+        void hasRole(JoinTerms.Duty duty) throws IOException;
     }
 
     public VoterSlots(Member self, Consensus consensus, PeerCalls calls) {
@@ -59,18 +61,21 @@ public final class VoterSlots {
 
     /// Asks the leader to promote this node if there are fewer than three voters.
     ///
-    /// @return the pause before the next round, or empty once this node is a voter
+    /// @return the pause before the next round. The rounds never end, because a voter may transfer its vote.
     public Optional<Duration> round(Applicant applicant) throws InterruptedException {
         MemberList now = consensus.members();
         try {
             if (now.logIndex() >= 0 && MemberList.has(now.voters(), self.store())) {
-                applicant.becameVoter();
-                return Optional.empty();
+                applicant.hasRole(JoinTerms.Duty.SERVER);
+                return Optional.of(VOTER_ROUND);
+            }
+            if (MemberList.has(now.writers(), self.store())) {
+                applicant.hasRole(JoinTerms.Duty.WRITING_READER);
             }
             Optional<Member> leader = now.voters().stream()
                     .filter(one -> one.node().equals(consensus.status().leader()))
                     .findFirst();
-            if (leader.isPresent() && isAnyFree(now) && applicant.hasJoined()) {
+            if (leader.isPresent() && isAnyFree(now) && applicant.isEligible()) {
                 var _ = Futures.await(
                         calls.call(PeerCalls.Target.of(leader.get()), ASK, Bytes.EMPTY, CHANGE_TIMEOUT),
                         CHANGE_TIMEOUT);

@@ -162,6 +162,7 @@ public final class Redundancy {
         private final Map<EntryId, HistoryRecord> unreplaced = new LinkedHashMap<>();
 
         private @Nullable HistoryRecord last;
+        private boolean isRereading;
         /// The latest timestamp among the history records that have been read so far. It is reset when reading
         /// restarts at the oldest record.
         private long latestMillis;
@@ -259,6 +260,7 @@ public final class Redundancy {
                 return false;
             }
             last = null;
+            isRereading = true;
             latestMillis = 0;
             damaged = parts.store().files().takeLost();
             againNanos = nowNanos + PASS_EVERY_NANOS;
@@ -316,6 +318,11 @@ public final class Redundancy {
                 shortfall.addUnnoticed(file, line, nowNanos);
             } else {
                 shortfall.add(file, line, nowNanos);
+            }
+            // Versions are lost together with a disk, and the count restarts whenever a server gets a new disk or
+            // leaves. Each record is counted only when it is read for the first time.
+            if (!isRereading && line.superseded().orElseThrow().by().logIndex() <= firstIndex) {
+                shortfall.countIfGone(file.digest());
             }
         }
 
@@ -377,7 +384,8 @@ public final class Redundancy {
                             few,
                             nowNanos - fallenNanos > LASTING_NANOS,
                             current.nowhere(),
-                            files(current.leaving() + leavingOld.size(), leavingWith)));
+                            files(current.leaving() + leavingOld.size(), leavingWith),
+                            shortfall.gone()));
         }
     }
 

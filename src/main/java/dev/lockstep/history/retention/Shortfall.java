@@ -36,6 +36,7 @@ final class Shortfall {
     private final NodeId self;
     private final Keepers keepers;
     private final Map<Digest, Waiting> waiting = new LinkedHashMap<>();
+    private HolderCount.Gone gone = HolderCount.Gone.NONE;
 
     /// An old file content that is not on this node.
     static final class Waiting {
@@ -51,6 +52,8 @@ final class Shortfall {
         private boolean hasFailed;
         /// Whether the other servers may still believe that this node has the file content.
         private boolean isUnnoticed;
+
+        private boolean isCountedIfGone;
 
         private Waiting(Content.File content, HistoryRecord line, long dueNanos) {
             this.content = content;
@@ -99,6 +102,15 @@ final class Shortfall {
         Objects.requireNonNull(waiting.get(lacking.digest())).isUnnoticed = true;
     }
 
+    /// Requests that a queued file content is counted in [#gone] if it turns out that no server has it.
+    void countIfGone(Digest content) {
+        Objects.requireNonNull(waiting.get(content)).isCountedIfGone = true;
+    }
+
+    HolderCount.Gone gone() {
+        return gone;
+    }
+
     /// Returns the queued file contents for which it is time to ask again which nodes have a copy.
     List<Digest> due(long nowNanos, int limit) {
         return waiting.values().stream()
@@ -127,6 +139,9 @@ final class Shortfall {
         one.dueNanos = nowNanos + (FIRST_NANOS << Math.min(one.attempts++, ATTEMPTS_MAX - 1));
         boolean isGone =
                 one.holders.isEmpty() && one.attempts > (holders.unreached().isEmpty() ? 1 : ATTEMPTS_MAX);
+        if (isGone && one.isCountedIfGone && holders.unreached().isEmpty()) {
+            gone = gone.with(one.line);
+        }
         if (isGone || (keepers.missing(one.holders) <= 0 && !isWanted)) {
             settle(content);
         }

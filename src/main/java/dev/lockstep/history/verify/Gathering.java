@@ -76,6 +76,17 @@ public final class Gathering {
     /// @param rescan whether each member scans its whole folder first, to find changes that caused no events
     /// @param timeout how long to wait. The time needed to find out which members respond is not included
     public GatherReport gather(RelativePath top, boolean rescan, Duration timeout) throws InterruptedException {
+        return gather(top, rescan, timeout, true);
+    }
+
+    /// Like [#gather], but does not wait until the commits are in this node's folder, where they may not fit.
+    public GatherReport commitEverywhere(RelativePath top, boolean rescan, Duration timeout)
+            throws InterruptedException {
+        return gather(top, rescan, timeout, false);
+    }
+
+    private GatherReport gather(RelativePath top, boolean rescan, Duration timeout, boolean awaitsArrival)
+            throws InterruptedException {
         Set<NodeId> answering = questions
                 .answers(Barrier.PLACED, Barrier.SIGN_OF_LIFE, SIGN_OF_LIFE_MAX)
                 .keySet();
@@ -95,7 +106,9 @@ public final class Gathering {
         if (unsettled.isEmpty()) {
             try {
                 logIndex = folder.readIndex(order.deadline());
-                unsettled.addAll(folder.awaitArrived(top, logIndex, order.deadline()));
+                if (awaitsArrival) {
+                    unsettled.addAll(folder.awaitArrived(top, logIndex, order.deadline()));
+                }
             } catch (IOException noMajority) {
                 unsettled.add(String.valueOf(noMajority.getMessage()));
             }

@@ -8,6 +8,7 @@ import dev.lockstep.disk.state.InvalidConfiguration;
 import dev.lockstep.history.verify.Barrier;
 import dev.lockstep.history.verify.DeepState;
 import dev.lockstep.history.verify.GatherReport;
+import dev.lockstep.history.verify.Gathering;
 import dev.lockstep.history.verify.SyncReport;
 import dev.lockstep.history.verify.VerifyReport;
 import dev.lockstep.interfaces.api.json.RequestBodies;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -51,7 +53,14 @@ final class AdminResources {
 
     void gather(ApiCall call) throws IOException, InterruptedException {
         boolean isScan = call.body(RequestBodies.Gather.class).scan();
-        GatherReport report = node.verification().barrier().gathering().gather(call.path(), isScan, call.timeout());
+        String until = Objects.requireNonNullElse(call.request().getParameter("until"), "placed");
+        if (!until.equals("placed") && !until.equals("committed")) {
+            throw new IllegalArgumentException("the parameter 'until' must be 'placed' or 'committed'");
+        }
+        Gathering gathering = node.verification().barrier().gathering();
+        GatherReport report = until.equals("placed")
+                ? gathering.gather(call.path(), isScan, call.timeout())
+                : gathering.commitEverywhere(call.path(), isScan, call.timeout());
         call.json(report.done() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_GATEWAY_TIMEOUT, report);
     }
 
@@ -169,6 +178,19 @@ final class AdminResources {
                     replaced.command().orElse(null),
                     replaced.losses());
         });
+    }
+
+    void transferVote(ApiCall call) throws IOException, InterruptedException {
+        RequestBodies.TransferVote asked = call.body(RequestBodies.TransferVote.class);
+        NodeId from = member(asked.node());
+        NodeId to = NodeId.typed(ApiCall.required("to", asked.to()));
+        call.report(() -> new Responses.Done(
+                true, node.members().handover(node.holders()).transferVote(from, to), null, null, null));
+    }
+
+    void prepareLoss(ApiCall call) throws IOException, InterruptedException {
+        NodeId voter = member(call.body(RequestBodies.PrepareLoss.class).node());
+        call.perform(() -> node.members().handover(node.holders()).prepareLoss(voter));
     }
 
     void address(ApiCall call) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.api;
 
+import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
@@ -48,11 +49,15 @@ final class PathResources {
     }
 
     void create(ApiCall call) throws IOException, InterruptedException {
-        WriteResources.tell(
-                edits(call)
-                        .createDirectory(
-                                call.path(), call.clearance().ofNew(call.path()).directory(), TIMEOUT),
-                call);
+        Attributes usual = call.clearance().ofNew(call.path()).directory();
+        String mode = call.request().getParameter("mode");
+        if (mode != null && !mode.matches("0?[0-7]{3}")) {
+            throw new IllegalArgumentException("the parameter 'mode' must have three octal digits, such as 700");
+        }
+        Attributes attributes = mode == null
+                ? usual
+                : new Attributes(usual.directoryBits() | Integer.parseInt(mode, 8), 0, usual.owner(), usual.group());
+        WriteResources.tell(edits(call).createDirectory(call.path(), attributes, TIMEOUT), call);
     }
 
     void delete(ApiCall call) throws IOException, InterruptedException {

@@ -55,7 +55,7 @@ final class Routes {
     private static final String GATHERED = "done index absent older unsettled{}";
     private static final String MEMBERS = "hasJoined members{node store address votes witness reader version commit}";
     private static final String STATUS = """
-            undone{changes files bytes unsent isLarge directory} holders{tooFew isLasting isCounting none}
+            undone{changes files bytes unsent isLarge directory} holders{tooFew isLasting isCounting none goneVersions goneUntil}
             node version commit startedMillis role leader term commitIndex appliedIndex placedIndex snapshotIndex pending
             isFindingMore toPlace placedEntries misfits conflicts entries fileBytes watch watchedDirectories missing
             olderFolder hasQuorum inSync folder diskBytes freeBytes historyBytes pid receiving{sizeBytes receivedBytes from bytesPerSecond}
@@ -63,7 +63,7 @@ final class Routes {
             history{completeSince deletedSince prunedEarlyBy erasing}
             builds{node version commit} noLeases catchingUp{files filesTotal bytes bytesTotal secondsLeft}""";
     private static final String CLUSTER = """
-            node version commit now folder entries bytes conflicts tooFewHolders committed
+            node version commit now folder entries bytes conflicts tooFewHolders isRedundant committed
             history{completeSince deletedSince warnings}
             transfers{bytes from to{node bytes bytesPerSecond secondsLeft}}
             verdict{kind tone node since title when text steps{text command page} warning done total also}
@@ -148,6 +148,8 @@ final class Routes {
         add("POST", "/v1/members/remove", ADMIN, NOTHING, REFUSED, admin::remove);
         add("POST", "/v1/members/replace", ADMIN, NOTHING, REFUSED, admin::replace);
         add("POST", "/v1/members/renew", ADMIN, NOTHING, REFUSED, admin::renewKey);
+        add("POST", "/v1/members/transfer-vote", ADMIN, NOTHING, REFUSED, admin::transferVote);
+        add("POST", "/v1/members/prepare-loss", ADMIN, NOTHING, REFUSED, admin::prepareLoss);
         add("POST", "/v1/members/address", ADMIN, NOTHING, REFUSED, admin::address);
         add("POST", "/v1/leader/transfer", ADMIN, NOTHING, REFUSED, admin::transferLeadership);
         add("POST", "/v1/leader/pin", ADMIN, NOTHING, REFUSED, admin::pinLeader);

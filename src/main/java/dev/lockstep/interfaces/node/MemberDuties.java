@@ -11,6 +11,7 @@ import dev.lockstep.cluster.members.PeerQuestions;
 import dev.lockstep.cluster.members.Promotion;
 import dev.lockstep.cluster.members.VoterSlots;
 import dev.lockstep.cluster.members.setup.BootstrapAnswers;
+import dev.lockstep.cluster.members.setup.ListedMachines;
 import dev.lockstep.cluster.members.setup.Secret;
 import dev.lockstep.interfaces.node.config.NodeConfig;
 import java.io.IOException;
@@ -23,11 +24,14 @@ import java.util.function.Supplier;
 /// machines that know the shared secret, and turn non-voting members into voters when the cluster has too few
 /// voters.
 record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
-    /// Starts the tasks.
+    /// The results of the tasks, which the node reports in its status.
     ///
-    /// @return the object that tracks whether this node has finished joining the cluster. A founding node always
-    ///     counts as joined
-    Promotion begin(Replication replication, HolderSurvey holders) throws IOException {
+    /// @param promotion tracks whether this node has finished joining the cluster
+    /// @param listed watches the machines that `lockstep up --with` has listed
+    record Running(Promotion promotion, ListedMachines listed) {}
+
+    /// Starts the tasks.
+    Running begin(Replication replication, HolderSurvey holders) throws IOException {
         NodeConfig config = run.config();
         Lifecycle life = run.life();
         JoinTerms terms = run.terms();
@@ -53,13 +57,21 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
                 () -> terms.joined(config.home()));
         Promotion promotion =
                 new Promotion(self, terms.duty(), agreement.consensus(), endpoint.port(), known(), folder, life::tell);
-        if (endpoint.identity().isJoiner()) {
+        if (endpoint.identity().isJoiner() || agreement.members().isReader(self.node())) {
             life.paced("promotion", promotion::round);
         }
         life.paced("renewal", () -> agreement.members().renewal().round(holders));
         life.paced(
                 "seat", seat(new BootstrapAnswers(self, endpoint.identity(), agreement.members(), holders), promotion));
-        return promotion;
+        ListedMachines listed = new ListedMachines(
+                self,
+                endpoint.identity().cluster(),
+                config.state(),
+                agreement.members(),
+                endpoint.port(),
+                () -> agreement.consensus().status().hasQuorum());
+        config.secret().ifPresent(secret -> life.paced("listed-machines", () -> listed.round(secret)));
+        return new Running(promotion, listed);
     }
 
     /// Returns the members that a joining node can call.
@@ -74,8 +86,8 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
 
     /// Begins to answer the calls that `lockstep up` needs.
     ///
-    /// @return a loop that asks the leader to make this node a voter when the cluster has too few voters. The
-    ///     loop ends immediately if this node is not eligible to become a voter in this way.
+    /// @return a loop that asks the leader to make this node a voter when the cluster has too few voters, and
+    ///     that stores each change of the node's role. The loop ends immediately if the role cannot change.
     private Periodic.Round seat(BootstrapAnswers answers, Promotion promotion) {
         NodeConfig config = run.config();
         PeerPort port = endpoint.port();
@@ -87,18 +99,24 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
                     VoterSlots.ASK,
                     (caller, _, _) -> seats.answer(caller.store().orElseThrow()));
         }
-        if (config.secret().isEmpty() || run.terms().duty() != JoinTerms.Duty.WRITING_READER) {
+        JoinTerms.Duty duty = run.terms().duty();
+        if (!config.hasKeys() || duty == JoinTerms.Duty.READER || duty == JoinTerms.Duty.WITNESS) {
             return Optional::empty;
         }
         VoterSlots.Applicant applicant = new VoterSlots.Applicant() {
+            private JoinTerms.Duty stored = duty;
+
             @Override
-            public boolean hasJoined() {
-                return promotion.hasJoined();
+            public boolean isEligible() {
+                return config.secret().isPresent() && stored == JoinTerms.Duty.WRITING_READER && promotion.hasJoined();
             }
 
             @Override
-            public void becameVoter() throws IOException {
-                JoinTerms.USUAL.write(config.home());
+            public void hasRole(JoinTerms.Duty now) throws IOException {
+                if (now != stored) {
+                    new JoinTerms(now, JoinTerms.read(config.state()).precedence()).write(config.home());
+                    stored = now;
+                }
             }
         };
         return () -> seats.round(applicant);

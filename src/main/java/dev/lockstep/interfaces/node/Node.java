@@ -13,9 +13,9 @@ import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.consensus.RemovedFromCluster;
 import dev.lockstep.cluster.members.Members;
 import dev.lockstep.cluster.members.PeerQuestions;
-import dev.lockstep.cluster.members.Promotion;
 import dev.lockstep.disk.state.Machine;
 import dev.lockstep.disk.state.Places;
+import dev.lockstep.disk.state.PodFiles;
 import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.history.edit.CopyRemoval;
 import dev.lockstep.history.verify.PathProblem;
@@ -30,6 +30,7 @@ import dev.lockstep.interfaces.node.status.HolderStatus;
 import dev.lockstep.interfaces.node.status.LoosePlace;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import dev.lockstep.interfaces.node.status.OwnPlace;
+import dev.lockstep.interfaces.node.status.PodStatus;
 import dev.lockstep.interfaces.node.status.Readiness;
 import dev.lockstep.interfaces.node.status.StageTime;
 import dev.lockstep.interfaces.node.status.StateUse;
@@ -62,7 +63,7 @@ public final class Node implements AutoCloseable {
     private final Editing editing;
     private final ContentUpkeep upkeep;
     private final Verification verification;
-    private final Promotion promotion;
+    private final MemberDuties.Running duties;
 
     private final NodeConfig config;
     private final Consensus consensus;
@@ -128,7 +129,7 @@ public final class Node implements AutoCloseable {
             life.paced("owners", editing.owners().asking(life::tell));
         }
         life.paced("catch-up", editing.owners().first(replication.catchUp()::round));
-        this.promotion = new MemberDuties(run, endpoint, agreement).begin(replication, upkeep.holders());
+        this.duties = new MemberDuties(run, endpoint, agreement).begin(replication, upkeep.holders());
     }
 
     /// Stops the node because of a fatal error in an external component, such as the API server.
@@ -156,7 +157,7 @@ public final class Node implements AutoCloseable {
     }
 
     public boolean hasJoined() {
-        return promotion.hasJoined();
+        return duties.promotion().hasJoined();
     }
 
     public HolderSurvey holders() {
@@ -344,6 +345,8 @@ public final class Node implements AutoCloseable {
                 LoosePlace.of(places),
                 noLeases.orElse(null),
                 endpoint.port().misfits(),
+                duties.listed().ofOtherClusters(),
+                PodStatus.of(PodFiles.beside(config.state())),
                 storage.catalog().read(view -> view.conflictCopyCount()),
                 folder.entries(),
                 storage.catalog().read(view -> view.fileBytes()),

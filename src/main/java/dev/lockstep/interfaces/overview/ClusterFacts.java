@@ -76,6 +76,15 @@ record ClusterFacts(
                 erasing);
     }
 
+    /// Returns the Kubernetes namespace of this node's pod, or empty if the node does not run in a pod.
+    Optional<String> podNamespace() {
+        return those(member -> member.node().equals(node)).stream()
+                .map(member -> member.report().getPod())
+                .filter(pod -> pod.contains("/"))
+                .map(pod -> pod.substring(0, pod.indexOf('/')))
+                .findFirst();
+    }
+
     int voters() {
         return those(MemberFacts::votes).size();
     }

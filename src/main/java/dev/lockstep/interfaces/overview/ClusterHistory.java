@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /// @param completeSince the earliest time to which the folder can be rewound without needing a pruned version
 /// @param deletedSince the time since which the last version of every deleted or overwritten file is kept
 /// @param warnings one warning for each limit that caused versions to be pruned before their retention time
-///     ended, and one warning if an erasure is unfinished
+///     ended, one warning if old versions were lost, and one warning if an erasure is unfinished
 public record ClusterHistory(long completeSince, long deletedSince, List<String> warnings) {
     public ClusterHistory {
         warnings = List.copyOf(warnings);
@@ -22,12 +22,14 @@ public record ClusterHistory(long completeSince, long deletedSince, List<String>
     static ClusterHistory of(ClusterFacts facts) {
         long completeSince = 0;
         long deletedSince = 0;
+        Wire.NodeReport.Reach newestLoss = Wire.NodeReport.Reach.getDefaultInstance();
         Map<String, List<String>> pruners = new TreeMap<>();
         for (MemberFacts server :
                 facts.those(member -> member.votes() && member.isAnswering() && !facts.isWitness(member))) {
             Wire.NodeReport.Reach reach = server.report().getReach();
             completeSince = Math.max(completeSince, reach.getCompleteSince());
             deletedSince = Math.max(deletedSince, reach.getDeletedSince());
+            newestLoss = reach.getGoneUntil() > newestLoss.getGoneUntil() ? reach : newestLoss;
             if (!reach.getPrunedEarlyBy().isEmpty()) {
                 pruners.computeIfAbsent(reach.getPrunedEarlyBy(), _ -> new ArrayList<>())
                         .add(server.node());
@@ -37,6 +39,14 @@ public record ClusterHistory(long completeSince, long deletedSince, List<String>
         pruners.forEach(
                 (limit, nodes) -> warnings.add("The last versions of some files were pruned before history-age on "
                         + Words.list(nodes) + ", because " + cause(limit)));
+        // Pruning explains every missing version up to `completeSince`. A newer one was lost.
+        if (newestLoss.getGoneUntil() > completeSince) {
+            long count = newestLoss.getGoneVersions();
+            warnings.add(Words.count(count, "old version") + " cannot be restored, because no server has the data."
+                    + " This happens if disks are replaced before the other servers have copied their history.");
+            completeSince = newestLoss.getGoneUntil();
+            deletedSince = Math.max(deletedSince, completeSince);
+        }
         if (!facts.erasing().isEmpty()) {
             warnings.add("An erasure is not finished on " + Words.list(facts.erasing())
                     + ". A member that is offline finishes the erasure when it reconnects.");

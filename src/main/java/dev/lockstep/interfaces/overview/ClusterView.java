@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param bytes the total size of all files
 /// @param tooFewHolders the number of file versions, current and old, that are stored on fewer than a majority of
 ///     the servers
+/// @param isRedundant whether the servers have finished counting, and `tooFewHolders` is 0
 /// @param committed the highest commit index that any member reports
 public record ClusterView(
         String node,
@@ -23,6 +24,7 @@ public record ClusterView(
         long bytes,
         long conflicts,
         long tooFewHolders,
+        boolean isRedundant,
         long committed,
         Verdict verdict,
         ClusterHistory history,
@@ -89,6 +91,7 @@ public record ClusterView(
                 facts.fileBytes(),
                 facts.conflicts(),
                 facts.tooFewHolders(),
+                facts.areAllHeld(),
                 facts.committed(),
                 Verdict.of(facts),
                 ClusterHistory.of(facts),

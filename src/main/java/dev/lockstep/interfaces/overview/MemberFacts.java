@@ -40,7 +40,7 @@ record MemberFacts(
     /// The text fields of a status report that every user may see, because these fields never contain a file
     /// name.
     private static final Set<String> HARMLESS =
-            Set.of("version", "commit", "role", "leader", "folder", "failing_hooks");
+            Set.of("version", "commit", "role", "leader", "folder", "failing_hooks", "other_clusters", "pod");
 
     /// The rate at which a member writes to its folder.
     ///

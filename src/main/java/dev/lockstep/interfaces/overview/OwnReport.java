@@ -69,8 +69,17 @@ final class OwnReport {
                 .setMissing(status.missing())
                 .setFolder(status.folder())
                 .setIsUnsettled(!status.inSync())
+                .addAllOtherClusters(status.otherClusters())
                 .addAllFailingHooks(failingHooks);
+        Optional.ofNullable(status.pod())
+                .ifPresent(pod ->
+                        report.setPod(pod.name()).setStaleMount(Objects.requireNonNullElse(pod.staleMount(), "")));
         Optional.ofNullable(status.catchingUp()).map(OwnReport::encode).ifPresent(report::setCatchingUp);
+        addLists(report, status);
+        return report.build();
+    }
+
+    private static void addLists(Wire.NodeReport.Builder report, NodeStatus status) {
         for (OwnPlace place : status.places()) {
             report.addPlaces(Wire.NodeReport.Place.newBuilder()
                     .setDirectory(place.directory())
@@ -92,13 +101,14 @@ final class OwnReport {
                         .setMillis(peer.silentMillis()));
             }
         }
-        return report.build();
     }
 
     private static Wire.NodeReport.Reach reach(NodeStatus status) {
         return Wire.NodeReport.Reach.newBuilder()
                 .setCompleteSince(status.history().completeSince())
                 .setDeletedSince(status.history().deletedSince())
+                .setGoneVersions(status.holders().goneVersions())
+                .setGoneUntil(status.holders().goneUntil())
                 .setPrunedEarlyBy(Objects.requireNonNullElse(status.history().prunedEarlyBy(), ""))
                 .build();
     }

@@ -30,7 +30,6 @@ public record Verdict(
         @Nullable Long total,
         List<String> also) {
     private static final String RESUME = "lockstep resume --deletions";
-    private static final String RESTART = "systemctl restart lockstep";
     private static final long RESTART_MILLIS = 10_000;
     private static final long JUST_MILLIS = 600_000;
     private static final long SAME_MOMENT_MILLIS = 3_000;
@@ -78,6 +77,7 @@ public record Verdict(
         } else {
             silent(facts, found);
         }
+        found.addAll(SetupFindings.of(facts));
         found.addAll(StorageFindings.of(facts));
         facts.those(MemberFacts::hasLoosePlace).forEach(member -> found.add(loose(member, facts)));
         facts.those(MemberFacts::isHalted).forEach(member -> found.add(halted(member, facts)));
@@ -128,7 +128,8 @@ public record Verdict(
         draft.when = "Bring it back online soon.";
         draft.node = away.node();
         draft.since = away.heardMillis();
-        draft.steps.add(start("Check that the machine is running and reachable. If it is, start Lockstep on it", away));
+        draft.steps.add(
+                start("Check that the machine is running and reachable. If it is, start Lockstep on it", away, facts));
         draft.steps.add(Advice.of(
                 "If the machine will be offline for weeks, continue with one server (see docs/two-servers.md)."));
         return draft;
@@ -156,7 +157,7 @@ public record Verdict(
         String which = silent.size() == 1
                 ? silent.getFirst().node()
                 : "any " + Words.number(lacking) + " of the " + Words.number(silent.size());
-        draft.steps.add(start("If the machines have failed, start " + which, silent.getFirst()));
+        draft.steps.add(start("If the machines have failed, start " + which, silent.getFirst(), facts));
         draft.warning = "Do not create a new cluster or empty a state directory. Either action would cause a split"
                 + " brain, in which the copies of the folder diverge.";
         return draft;
@@ -195,17 +196,15 @@ public record Verdict(
                     ? "The cluster cannot tolerate another failure until " + (isOne ? names + " is" : "they are")
                             + " back."
                     : Finding.CAN_WAIT;
-            draft.steps.add(
-                    start("Check that the machine is running and reachable. If it is, start Lockstep on it", first));
-            draft.steps.add(new Advice("If its disk is lost, replace the node.", null, "nodes/" + first.node()));
+            draft.steps.add(start(
+                    "Check that the machine is running and reachable. If it is, start Lockstep on it", first, facts));
+            draft.steps.add(new MemberCommands(first, facts).replace());
         }
         found.add(draft);
     }
 
-    private static Advice start(String text, MemberFacts member) {
-        return member.isOnLoopback()
-                ? Advice.of(text + ".")
-                : new Advice(text + ":", "ssh " + member.address().host() + " " + RESTART, null);
+    private static Advice start(String text, MemberFacts member, ClusterFacts facts) {
+        return new MemberCommands(member, facts).start(text);
     }
 
     // --- members that need attention ---
@@ -334,10 +333,8 @@ public record Verdict(
         return draft;
     }
 
-    /// Returns the command, prefixed with `ssh HOST` if the member runs on another machine.
     private static String on(MemberFacts member, ClusterFacts facts, String command) {
-        boolean isHere = member.isOnLoopback() || member.node().equals(facts.node());
-        return isHere ? command : "ssh " + member.address().host() + " " + command;
+        return new MemberCommands(member, facts).run(command);
     }
 
     // --- busy members ---
@@ -486,7 +483,7 @@ public record Verdict(
                                     + " on any node appears on the other nodes a moment later. Try it:");
             draft.steps.add(
                     voters == 1
-                            ? new Advice("Add another server:", "lockstep invite", "nodes")
+                            ? MemberCommands.addServer(facts)
                             : new Advice("Save a file:", "echo Hello > " + facts.folder() + "/hello.txt", "files"));
             return draft;
         }
@@ -505,7 +502,7 @@ public record Verdict(
                                     ? "A cluster of three nodes tolerates the failure of one node."
                                     : "Replication pauses while either node is offline. Add a third server or a"
                                             + " witness to tolerate one failure."));
-            draft.steps.add(new Advice("Add another server:", "lockstep invite", "nodes"));
+            draft.steps.add(MemberCommands.addServer(facts));
             return draft;
         }
         int spare = facts.spare();

@@ -11,8 +11,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Tracks which volumes are in use on this machine. Each mount of a volume by a container or pod (called a "use")
 /// is stored in a local file, so that a container can stop while the cluster is unavailable. Each mount is also
@@ -27,6 +29,8 @@ public final class Mounts {
     private final NodeApi node;
     private final VolumeRecords records;
     private final LocalUsesFile file;
+    /// For each removed volume, the revision of its record at which its special files were deleted.
+    private final Map<VolumeName, String> cleared = new ConcurrentHashMap<>();
 
     /// One mount of a volume on this machine; see [Use].
     public record Held(VolumeName name, String id, String user) {}
@@ -107,10 +111,12 @@ public final class Mounts {
     }
 
     /// Updates the replicated volume records so that they list exactly the current mounts of this machine
-    /// (anti-entropy). If the records are already correct, this method only reads from the local node.
+    /// (anti-entropy). If the records are already correct, this method only reads from the local node. It also
+    /// deletes what containers have left of removed volumes on this machine.
     public void reconcile() throws IOException {
         String self = node.name();
         for (Recorded known : records.all(Reading.LOCAL)) {
+            clearIfRemoved(known);
             if (differs(known.volume(), self)) {
                 VolumeName name = known.volume().name();
                 VolumeRecords.repeat(name, () -> {
@@ -121,6 +127,18 @@ public final class Mounts {
                                     read.get(), withOwnUses(read.get().volume(), self));
                 });
             }
+        }
+    }
+
+    private void clearIfRemoved(Recorded known) throws IOException {
+        VolumeName name = known.volume().name();
+        if (known.volume().state() == State.REMOVED
+                && !known.revision().equals(cleared.get(name))
+                && held().stream()
+                        .noneMatch(
+                                one -> one.name().overlaps(name) || one.name().equals(name))) {
+            SpecialFiles.deleteBelow(volumes.directory(name));
+            cleared.put(name, known.revision());
         }
     }
 

@@ -24,8 +24,7 @@ public interface NodeApi {
 
     record Child(String name, boolean isDirectory, String revision) {}
 
-    /// @param index if `unsettled` is empty, all commits up to this log index have been written to the node's
-    ///     folder
+    /// @param index if `unsettled` is empty, a log index that includes all awaited changes
     /// @param unsettled one line of text for each reason to keep waiting
     record Gathered(long index, List<String> unsettled) {}
 
@@ -52,6 +51,9 @@ public interface NodeApi {
     /// Creates a directory. Does nothing if the directory already exists.
     void makeDirectory(String path) throws IOException;
 
+    /// Creates a directory that only root may enter. Does nothing if the directory already exists.
+    void makePrivateDirectory(String path) throws IOException;
+
     /// Deletes a directory recursively. The deletion stops if the directory does not have the given revision.
     ///
     /// @param until a log index; the deletion stops at a file that was changed after this index
@@ -61,6 +63,10 @@ public interface NodeApi {
     /// Waits until this node has received the changes below `path` from all other nodes, as `lockstep sync
     /// --from-all` does.
     Gathered gather(String path, Duration patience) throws IOException;
+
+    /// Waits until all nodes have committed their changes below `path`. Unlike [#gather], this does not wait until
+    /// the files are on this machine.
+    Gathered commitEverywhere(String path, Duration patience) throws IOException;
 
     /// Restores the entries that a directory had at the log index `to`. Files that were created later are kept.
     ///

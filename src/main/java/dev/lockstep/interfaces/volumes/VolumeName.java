@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 /// The name of a volume: `uploads` for Docker, `NAMESPACE/CLAIM-ID` for Kubernetes.
 public record VolumeName(String text) implements Comparable<VolumeName> {
     /// The directory in the folder that contains all volumes.
-    static final String TOP = "volumes";
+    public static final String TOP = "volumes";
 
     /// The pattern for one component of a volume name. The limit of 240 characters ensures that the component
     /// with the suffix `.json` is still a valid file name.

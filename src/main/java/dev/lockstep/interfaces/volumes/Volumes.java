@@ -58,12 +58,17 @@ public final class Volumes {
         VolumeRecords.repeat(name, () -> {
             Optional<Recorded> read = records.read(name, Reading.AGREED);
             if (read.isEmpty()) {
+                // A bind mount does not need its parents to be open, so only root has to reach the volumes.
+                node.makePrivateDirectory(VolumeName.TOP);
                 return records.add(fresh);
             }
             return switch (read.get().volume().state()) {
                 case LIVE -> true;
                 case REMOVING -> continueRemoval(read.get());
-                case REMOVED -> records.replace(read.get(), fresh);
+                case REMOVED -> {
+                    SpecialFiles.deleteBelow(directory(name));
+                    yield records.replace(read.get(), fresh);
+                }
             };
         });
         node.makeDirectory(name.path());
@@ -150,7 +155,8 @@ public final class Volumes {
     /// @return always false, because the caller has to read the record again
     private boolean continueRemoval(Recorded read) throws IOException {
         Volume volume = read.volume();
-        long until = gather(volume.name(), GATHER_MAX);
+        // The files need not be on this machine. The volume may be removed precisely because they do not fit.
+        long until = settled(volume.name(), node.commitEverywhere(volume.name().path(), GATHER_MAX));
         Optional<String> directory = revisionOfDirectory(volume.name());
         long wholeAt = read.wholeAt() == 0 ? until : read.wholeAt();
         if (directory.isEmpty()) {
@@ -193,7 +199,10 @@ public final class Volumes {
     ///
     /// @return a log index at which all of these files are committed
     long gather(VolumeName name, Duration patience) throws IOException {
-        NodeApi.Gathered gathered = node.gather(name.path(), patience);
+        return settled(name, node.gather(name.path(), patience));
+    }
+
+    private static long settled(VolumeName name, NodeApi.Gathered gathered) throws VolumeRefused {
         if (!gathered.unsettled().isEmpty()) {
             throw new VolumeRefused(
                     Reason.NOT_READY,

@@ -11,12 +11,17 @@ import org.junit.jupiter.api.Test;
 
 final class ClusterHistoryTest {
     private static MemberFacts server(String node, long completeSince, long deletedSince, String limit) {
-        Wire.NodeReport report = Wire.NodeReport.newBuilder()
-                .setReach(Wire.NodeReport.Reach.newBuilder()
-                        .setCompleteSince(completeSince)
-                        .setDeletedSince(deletedSince)
-                        .setPrunedEarlyBy(limit))
-                .build();
+        return server(
+                node,
+                Wire.NodeReport.newBuilder()
+                        .setReach(Wire.NodeReport.Reach.newBuilder()
+                                .setCompleteSince(completeSince)
+                                .setDeletedSince(deletedSince)
+                                .setPrunedEarlyBy(limit))
+                        .build());
+    }
+
+    private static MemberFacts server(String node, Wire.NodeReport report) {
         return new MemberFacts(
                 node,
                 new Address("10.0.0.1", 8001),
@@ -55,5 +60,23 @@ final class ClusterHistoryTest {
                 .satisfiesExactly(
                         pruned -> assertThat(pruned).contains("on web2, because the limit history-bytes"),
                         erasing -> assertThat(erasing).startsWith("An erasure is not finished on web1."));
+    }
+
+    private static ClusterHistory withGoneVersions(long untilMillis) {
+        Wire.NodeReport.Reach.Builder reach =
+                Wire.NodeReport.Reach.newBuilder().setGoneVersions(7).setGoneUntil(untilMillis);
+        List<MemberFacts> members = List.of(
+                server("web1", 30, 10, ""),
+                server("web2", Wire.NodeReport.newBuilder().setReach(reach).build()));
+        return ClusterHistory.of(new ClusterFacts(
+                "web1", 100, "/srv/shared", 0, 0, 0, 0, List.of(), members, Optional.empty(), Set.of(), List.of()));
+    }
+
+    @Test
+    void missingVersionsAreReportedUnlessPruningExplainsThem() {
+        assertThat(withGoneVersions(30).warnings()).isEmpty();
+        ClusterHistory history = withGoneVersions(50);
+        assertThat(history.warnings()).singleElement().asString().startsWith("7 old versions cannot be restored");
+        assertThat(history.completeSince()).isEqualTo(50);
     }
 }

@@ -20,11 +20,16 @@ import java.util.function.Supplier;
 /// change can take effect long after its request has failed, and local reads can be stale. Only one thread may
 /// use the cluster at a time.
 final class ModelCluster {
+    /// The text of a directory that only root may enter.
+    private static final String PRIVATE = "private";
+
     final Set<String> members = new HashSet<>();
     /// The percentage of requests that fail.
     int failingPercent;
 
     boolean hasMajority = true;
+    /// Whether committed files cannot be written to the folders.
+    boolean isDiskFull;
     /// Receives the path of each entry before the entry is deleted.
     Consumer<String> deleting = _ -> {};
     /// Runs at every point where another thread could be scheduled.
@@ -75,6 +80,10 @@ final class ModelCluster {
         while (!late.isEmpty() || !saved.isEmpty()) {
             catchUpOnce();
         }
+    }
+
+    boolean isPrivate(String directory) {
+        return Objects.requireNonNull(now().get(directory)).text().equals(PRIVATE);
     }
 
     boolean has(String path) {
@@ -207,6 +216,16 @@ final class ModelCluster {
         }
 
         @Override
+        public void makePrivateDirectory(String path) throws IOException {
+            var _ = request(() -> {
+                if (!has(path)) {
+                    put(path, true, PRIVATE);
+                }
+                return true;
+            });
+        }
+
+        @Override
         public boolean deleteDirectory(String path, String revision, long until) throws IOException {
             while (request(() -> deleteOne(path, revision, until))) {
                 // Each entry is deleted by a separate commit.
@@ -232,6 +251,12 @@ final class ModelCluster {
 
         @Override
         public Gathered gather(String path, Duration patience) throws IOException {
+            Gathered committed = commitEverywhere(path, patience);
+            return isDiskFull ? new Gathered(committed.index(), List.of("no space left")) : committed;
+        }
+
+        @Override
+        public Gathered commitEverywhere(String path, Duration patience) throws IOException {
             return request(() -> {
                 while (!saved.isEmpty()) {
                     put(saved.removeFirst(), false, "");

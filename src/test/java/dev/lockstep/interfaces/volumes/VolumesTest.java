@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,6 +105,38 @@ final class VolumesTest {
         here.create(NAME, Map.of());
         assertThat(cluster.files(NAME.path())).isEmpty();
         assertThat(volume().labels()).isEmpty();
+    }
+
+    @Test
+    void directoryOfAllVolumesIsPrivate() {
+        assertThat(cluster.isPrivate("volumes")).isTrue();
+    }
+
+    @Test
+    void volumeThatDoesNotFitOnThisDiskCanBeRemoved() throws IOException {
+        cluster.save(NAME.path() + "/film");
+        cluster.isDiskFull = true;
+        here.remove(NAME);
+        assertThat(cluster.has(NAME.path())).isFalse();
+        cluster.isDiskFull = false;
+        here.restore(NAME);
+        assertThat(cluster.files(NAME.path())).containsExactly(NAME.path() + "/film");
+    }
+
+    @Test
+    void socketsAreDeletedWithTheirVolumeButIgnoredFilesAreKept() throws IOException {
+        Path socket =
+                Files.createDirectories(home.resolve(NAME.path() + "/run")).resolve("s");
+        try (ServerSocketChannel listening = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            listening.bind(UnixDomainSocketAddress.of(socket));
+        }
+        Path ignored = Files.writeString(home.resolve(NAME.path() + "/notes.swp"), "never replicated");
+        there.reconcile();
+        assertThat(socket).exists();
+        here.remove(NAME);
+        there.reconcile();
+        assertThat(socket.getParent()).doesNotExist();
+        assertThat(ignored).exists();
     }
 
     @FunctionalInterface

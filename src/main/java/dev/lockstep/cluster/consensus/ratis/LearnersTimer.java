@@ -17,11 +17,20 @@ import org.apache.ratis.server.RaftServer;
 final class LearnersTimer {
     private LearnersTimer() {}
 
-    /// Starts this node as a learner, unless the stored member list names this node as a voter. Ratis starts an
-    /// unlisted node as a follower, for example after the node has rotated its key and kept its log. Without this
-    /// method, Ratis would keep that role even after the node is added as a learner. The node would start an
-    /// election as soon as the leader stops responding, and then close its log because it is not a voter.
-    static void startAsLearnerUnlessVoter(RaftServer.Division division) {
+    /// Makes this node a learner if it has been demoted from a voter to a reader. Ratis only ever changes the
+    /// role in the other direction.
+    static void followDemotion(RaftServer.Division division) {
+        if (division.getInfo().isFollower()
+                && division.getRaftConf().getPeer(division.getId(), RaftPeerRole.LISTENER) != null) {
+            becomeLearnerUnlessVoter(division);
+        }
+    }
+
+    /// Makes this node a learner, unless the member list names this node as a voter. Ratis starts an unlisted
+    /// node as a follower, for example after the node has rotated its key and kept its log. Without this method,
+    /// Ratis would keep that role even after the node is added as a learner. The node would start an election as
+    /// soon as the leader stops responding, and then close its log because it is not a voter.
+    static void becomeLearnerUnlessVoter(RaftServer.Division division) {
         synchronized (division) {
             if (division.getInfo().isFollower() && division.getRaftConf().getPeer(division.getId()) == null) {
                 try {

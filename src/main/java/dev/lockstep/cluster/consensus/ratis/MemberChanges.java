@@ -60,10 +60,14 @@ record MemberChanges(
             return failed(obstacle.get());
         }
         boolean isVoter = now.getPeer(RaftMembers.peerId(change.member())) != null;
+        if (change.isDemotion() && RaftMembers.peerId(change.member()).equals(server.getId())) {
+            // Ratis would let a demoted leader go on leading.
+            return failed(change.member().node() + " is the leader: repeat the command");
+        }
         if (isVoter
+                && !change.isDemotion()
                 && (change.standing() == Standing.LEARNER || change.standing().isReader())) {
-            // A voter is never demoted to a learner. Ratis would keep the demoted node in the follower role, and
-            // would close the node's log as soon as the node starts an election.
+            // This is a late request from the time when the voter was joining.
             return CompletableFuture.completedFuture(now.getLogEntryIndex());
         }
         SetConfigurationRequest request = new SetConfigurationRequest(

@@ -145,6 +145,8 @@ public final class RatisConsensus implements Consensus {
         SilentPeers silent = new SilentPeers(port, TERM, this::unheard, SilentPeers.reconnecting(server));
         ElectionBackoff pace = new ElectionBackoff(server, division);
         Periodic.Task upkeep = () -> {
+            // A member list can also arrive in a snapshot, which bypasses the check in StoredEntries.
+            LearnersTimer.followDemotion(division);
             silent.ask();
             confirmed.remember(division);
             pace.adjust();
@@ -236,6 +238,11 @@ public final class RatisConsensus implements Consensus {
         return new MembersFile(directory.resolve(group.toString())).keepOnly(survivor);
     }
 
+    /// Returns whether a stopped node has ever stored a member list of its cluster.
+    public static boolean hasMemberList(Path directory, UUID group) throws IOException {
+        return !new MembersFile(directory.resolve(group.toString())).known().isEmpty();
+    }
+
     private static void startLog(RatisConfig config, Address listen, RaftServer server, CatalogStateMachine machine)
             throws IOException {
         String damaged = "the log in " + config.directory() + " is damaged or incomplete: this node's state is"
@@ -257,7 +264,7 @@ public final class RatisConsensus implements Consensus {
             server.close();
             throw new LostStore(damaged);
         }
-        LearnersTimer.startAsLearnerUnlessVoter(started);
+        LearnersTimer.becomeLearnerUnlessVoter(started);
         IdleWakeups.rest(server, started);
     }
 

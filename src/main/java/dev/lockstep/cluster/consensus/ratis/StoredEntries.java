@@ -179,9 +179,12 @@ final class StoredEntries {
         LearnersTimer.end(division);
         TermIndex last = TermIndex.valueOf(request.getEntriesList().getLast());
         boolean isBeforeMembers = division.getRaftConf().getLogEntryIndex() > last.getIndex();
-        return isBeforeMembers && last.equals(division.getRaftLog().getTermIndex(last.getIndex()))
-                ? confirmAgain(request, last)
-                : server.appendEntriesAsync(request);
+        if (isBeforeMembers && last.equals(division.getRaftLog().getTermIndex(last.getIndex()))) {
+            return confirmAgain(request, last);
+        }
+        CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(request);
+        LearnersTimer.followDemotion(division);
+        return reply;
     }
 
     /// Answers an append request whose entries are all in the log already. The request is passed to Ratis as a

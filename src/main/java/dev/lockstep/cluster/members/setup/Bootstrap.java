@@ -17,10 +17,13 @@ import dev.lockstep.disk.state.StartRefused;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 
@@ -49,13 +52,21 @@ public final class Bootstrap {
 
     /// The number of founding records that this machine has accepted. Guarded by `this`.
     private long recordsTaken;
+    /// With `--expect`, the addresses that answered in the previous attempt. A name server may return only some
+    /// of the addresses of a name, and different ones each time.
+    private final Set<Address> answered = new LinkedHashSet<>();
 
     /// The machines that `--with` lists.
     ///
     /// @param text the list as the user wrote it, which must be the same on all founders
     /// @param addresses resolves the addresses again on each call
     /// @param isJoinOnly whether this machine only joins an existing cluster and never founds one
-    record Listed(String text, Supplier<List<Address>> addresses, boolean isJoinOnly) {
+    /// @param expected how many machines must answer before a cluster is founded; 0 if `--expect` was not given
+    record Listed(String text, Supplier<List<Address>> addresses, boolean isJoinOnly, int expected) {
+        Listed(String text, Supplier<List<Address>> addresses, boolean isJoinOnly) {
+            this(text, addresses, isJoinOnly, 0);
+        }
+
         Listed(String text, Supplier<List<Address>> addresses) {
             this(text, addresses, false);
         }
@@ -64,7 +75,7 @@ public final class Bootstrap {
         /// `--join-only`. Its list then differs from the list of every founder, so the machine is never used
         /// as a founder.
         String introduced() {
-            return isJoinOnly ? text + " --join-only" : text;
+            return text + (expected > 0 ? " --expect " + expected : "") + (isJoinOnly ? " --join-only" : "");
         }
     }
 
@@ -100,15 +111,25 @@ public final class Bootstrap {
         long recordsBefore = recordsTaken();
         Map<StoreId, Answer> answers = new LinkedHashMap<>();
         List<String> silent = new ArrayList<>();
-        for (Address address : listed.addresses().get()) {
+        Set<Address> asked = new LinkedHashSet<>(listed.addresses().get());
+        asked.addAll(answered);
+        answered.clear();
+        for (Address address : asked) {
             try {
                 Answer answer = meet(address);
                 answers.putIfAbsent(answer.member().store(), answer);
+                if (listed.expected() > 0) {
+                    answered.add(address);
+                }
             } catch (IOException unanswered) {
                 silent.add(String.valueOf(unanswered.getMessage()));
             }
         }
-        List<Answer> all = List.copyOf(answers.values());
+        List<Answer> all = new ArrayList<>(answers.values());
+        if (listed.expected() > 0) {
+            // Each machine has found the others in a different order, but all must choose the same founders.
+            all.sort(Comparator.comparing(one -> one.member().node()));
+        }
         List<Answer> members =
                 all.stream().filter(one -> !one.told().getCluster().isEmpty()).toList();
         if (!members.isEmpty()) {
@@ -121,6 +142,10 @@ public final class Bootstrap {
         if (!silent.isEmpty()) {
             return new Progress.Waiting(
                     "waiting for a member, or for all machines to found a cluster: " + String.join("; ", silent));
+        }
+        if (all.size() < listed.expected()) {
+            return new Progress.Waiting("waiting: " + all.size() + " of the " + listed.expected() + " expected machines"
+                    + " were found. Start the others, and check that " + listed.text() + " resolves to all of them");
         }
         Optional<String> obstacle = obstacle(all);
         return obstacle.isPresent()
@@ -186,9 +211,9 @@ public final class Bootstrap {
                         + " cluster answers. Start a member. To create a new cluster instead, remove the folder's"
                         + " marker; see docs/up.md");
             }
-            if (!one.told().getListed().equals(listed.text())) {
+            if (!one.told().getListed().equals(listed.introduced())) {
                 return Optional.of("waiting: " + name + " was given --with "
-                        + one.told().getListed() + ", but this machine was given " + listed.text()
+                        + one.told().getListed() + ", but this machine was given " + listed.introduced()
                         + "; give every machine the same list");
             }
             if (all.stream()

@@ -157,10 +157,11 @@ public final class Joining implements AutoCloseable {
     /// Starts answering calls from the machines that `--with` lists, and prepares the search for their cluster.
     ///
     /// @param isJoinOnly whether to only join an existing cluster and never found one
-    public Search search(Seeds seeds, Secret secret, boolean isJoinOnly) throws IOException {
+    public Search search(Seeds seeds, Secret secret, boolean isJoinOnly, int expected) throws IOException {
         PeerPort port = new PeerPort(self(), bound, key, new AddressBook(), new NetworkLinks(System::nanoTime));
         SecretCalls calls = new SecretCalls(key.store(), secret, port);
-        Bootstrap.Listed listed = new Bootstrap.Listed(seeds.toString(), () -> seeds.resolve(address), isJoinOnly);
+        Bootstrap.Listed listed =
+                new Bootstrap.Listed(seeds.toString(), () -> seeds.resolve(address), isJoinOnly, expected);
         Bootstrap bootstrap = new Bootstrap(self(), own, markedFor, listed, calls);
         port.serve(SecretCalls.PREFIX, calls.serving(bootstrap::answer));
         port.listen();

@@ -3,9 +3,14 @@ package dev.lockstep.cluster.members.setup;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.cluster.members.OwnAddress;
 import dev.lockstep.disk.state.InvalidConfiguration;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -15,10 +20,29 @@ import java.util.stream.Stream;
 ///
 /// @param listed the addresses in the given order, with port 0 where no port was given; must not be empty
 public record Seeds(List<Address> listed) {
-    private static final int LISTED_MAX = 64;
+    public static final int LISTED_MAX = 64;
+    private static final int FILE_BYTES_MAX = 64 << 10;
 
     public Seeds {
         listed = List.copyOf(listed);
+    }
+
+    /// Returns the machines that a value of `--with` lists. A value that begins with a slash is the path of a
+    /// file that contains the list, in which `#` begins a comment.
+    public static Seeds read(String value) throws InvalidConfiguration {
+        if (!value.startsWith("/")) {
+            return parse(value);
+        }
+        try (InputStream file = Files.newInputStream(Path.of(value))) {
+            byte[] bytes = file.readNBytes(FILE_BYTES_MAX + 1);
+            if (bytes.length > FILE_BYTES_MAX) {
+                throw new InvalidConfiguration("--with: " + value + " is too large for a list of machines");
+            }
+            return parse(new String(bytes, StandardCharsets.UTF_8).replaceAll("^\\uFEFF|#.*", ""));
+        } catch (IOException unreadable) {
+            throw new InvalidConfiguration(
+                    "--with: the file " + value + " cannot be read: check its path and its permissions");
+        }
     }
 
     /// Parses a list of hosts that are separated by commas or spaces. Each host may have a port.

@@ -65,6 +65,12 @@ public final class RequestBodies {
 
     public record Readdress(String node, String address) {}
 
+    /// Transfers the vote of the member `node` to the member `to`.
+    public record TransferVote(String node, String to) {}
+
+    /// Prepares for the loss of a member.
+    public record PrepareLoss(String node) {}
+
     public record Lead(String node) {}
 
     public record UseNumbers(boolean convert) {}

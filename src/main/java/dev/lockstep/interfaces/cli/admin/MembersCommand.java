@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             MembersCommand.Remove.class,
             MembersCommand.Replace.class,
+            MembersCommand.MoveVote.class,
             MembersCommand.At.class,
         })
 public final class MembersCommand implements Callable<Integer> {
@@ -111,6 +112,30 @@ public final class MembersCommand implements Callable<Integer> {
                     CHANGE_TIMEOUT,
                     "the cluster has dropped the old identity of " + node + ". To rejoin, start " + node
                             + " with its usual command");
+        }
+    }
+
+    @Command(
+            name = "transfer-vote",
+            description = "Make the reader TO a voter, and make the voter FROM a reader once the other servers have"
+                    + " copied its files and old versions. The cluster tolerates one failure throughout.")
+    static final class MoveVote implements Callable<Integer> {
+        @Mixin
+        private ApiOptions api = new ApiOptions();
+
+        @Parameters(index = "0", paramLabel = "FROM", description = "Name of a server that votes.")
+        private String from = "";
+
+        @Parameters(index = "1", paramLabel = "TO", description = "Name of a reader whose changes are replicated.")
+        private String to = "";
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return api.submit(
+                    "/v1/members/transfer-vote",
+                    new RequestBodies.TransferVote(from, to),
+                    CHANGE_TIMEOUT,
+                    to + " votes, and " + from + " is a reader");
         }
     }
 

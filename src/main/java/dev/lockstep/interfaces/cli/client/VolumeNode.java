@@ -127,7 +127,16 @@ public final class VolumeNode implements NodeApi {
 
     @Override
     public void makeDirectory(String path) throws IOException {
-        ApiClient.Answer answer = client().put(uri("directories", path), "", new byte[0]);
+        makeDirectory(path, "");
+    }
+
+    @Override
+    public void makePrivateDirectory(String path) throws IOException {
+        makeDirectory(path, "?mode=700");
+    }
+
+    private void makeDirectory(String path, String query) throws IOException {
+        ApiClient.Answer answer = client().put(uri("directories", path) + query, "", new byte[0]);
         if (answer.statusCode() != HTTP_CONFLICT || !isDirectory(path)) {
             answer.requireSuccess();
         }
@@ -154,10 +163,17 @@ public final class VolumeNode implements NodeApi {
 
     @Override
     public Gathered gather(String path, Duration patience) throws IOException {
+        return await(uri("gather", path), patience);
+    }
+
+    @Override
+    public Gathered commitEverywhere(String path, Duration patience) throws IOException {
+        return await(uri("gather", path) + "?until=committed", patience);
+    }
+
+    private Gathered await(String uri, Duration patience) throws IOException {
         GatherReport report = client().post(
-                        uri("gather", path),
-                        new RequestBodies.Gather(false, patience.toMillis()),
-                        patience.plus(ANSWER_MAX))
+                        uri, new RequestBodies.Gather(false, patience.toMillis()), patience.plus(ANSWER_MAX))
                 .as(GatherReport.class);
         boolean isUnexplained = !report.done() && report.unsettled().isEmpty();
         return new Gathered(

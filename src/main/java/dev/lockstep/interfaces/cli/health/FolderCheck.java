@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.cli.health;
 
 import dev.lockstep.interfaces.cli.config.InstalledService;
+import dev.lockstep.interfaces.cli.text.ShellWord;
 import dev.lockstep.interfaces.node.checks.FolderProbe;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -43,6 +45,7 @@ final class FolderCheck {
         files(folder, user, findings);
         try {
             freeSpace(folder, findings);
+            openVolumes(folder.resolve("volumes"), findings);
             unsuitable(folder, findings);
         } catch (IOException failed) {
             findings.problem(
@@ -86,6 +89,18 @@ final class FolderCheck {
             findings.problem("only " + size + " are free at " + folder, "free up disk space on " + disk);
         } else {
             findings.good(size + " are free at " + folder);
+        }
+    }
+
+    /// Warns if other users can reach the container volumes. Older versions created their directory with mode 755.
+    /// Lockstep does not change that mode for Docker, because programs on the host may be reading the volumes.
+    private static void openVolumes(Path volumes, Findings findings) throws IOException {
+        if (Files.isDirectory(volumes.resolve(".records"))
+                && Files.getPosixFilePermissions(volumes).contains(PosixFilePermission.OTHERS_EXECUTE)) {
+            findings.warning(
+                    "every user of this machine can reach the container volumes in " + volumes,
+                    "unless programs on the host need them, run this on one server: sudo chmod 700 "
+                            + ShellWord.of(volumes.toString()));
         }
     }
 

@@ -28,6 +28,9 @@ final class StatusCheck {
                             + " `lockstep members`");
         }
         status.misfits().forEach(why -> findings.problem(why, "see docs/upgrading.md"));
+        for (String address : status.otherClusters()) {
+            findings.problem(address + " has the shared secret, but belongs to another cluster", "see docs/up.md");
+        }
         for (LoosePlace place : status.loosePlaces()) {
             findings.problem("the added directory " + looseness(place), "to fix it, run: " + repairCommand(place));
         }

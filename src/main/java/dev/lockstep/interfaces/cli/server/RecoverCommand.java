@@ -1,7 +1,7 @@
 package dev.lockstep.interfaces.cli.server;
 
-import dev.lockstep.base.model.Member;
 import dev.lockstep.cluster.members.LostMembers;
+import dev.lockstep.disk.state.PodFiles;
 import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.disk.state.StateDirectory;
 import dev.lockstep.interfaces.cli.config.InstalledService;
@@ -10,7 +10,6 @@ import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.node.config.NodeConfig;
 import java.io.IOException;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +19,10 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "recover",
-        description = "Recover a cluster that has permanently lost a majority of its members. This node must be"
-                + " stopped. It becomes the only member and keeps all its data. Changes that existed only on the lost"
-                + " members cannot be recovered. Never start a lost member again with its old state directory.")
+        description =
+                "Recover a cluster that has permanently lost a majority of its members. This node must be"
+                        + " stopped. It becomes the only member and keeps all its data. If no server is left, use a reader."
+                        + " Changes that existed only on the lost members cannot be recovered. Never start a lost member again with its old state directory.")
 public final class RecoverCommand implements Callable<Integer> {
     @Mixin
     private NodeOptions options = new NodeOptions();
@@ -44,17 +44,22 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         try {
             NodeConfig config = options.configured(peers);
-            List<Member> lost = LostMembers.giveUp(config.home());
+            LostMembers.Recovered recovered = LostMembers.giveUp(config.home());
             if (InstalledService.runs(options.file())) {
                 InstalledService.own(config);
             }
             System.out.println(config.node() + " is the only member now; given up are "
-                    + lost.stream().map(member -> member.node().value()).toList()
+                    + recovered.lost().stream()
+                            .map(member -> member.node().value())
+                            .toList()
                     + ". Start this node"
-                    + (peers == null
-                            ? ": " + Objects.requireNonNullElse(InstalledService.howToStart(), "lockstep node")
-                            : " as usual")
-                    + "; then add new servers with: lockstep invite");
+                    + nextSteps(config));
+            if (recovered.wasReader()) {
+                LogFormat.tell(
+                        "warning: " + config.node() + " was a reader, so no commit has waited for it. It may lack"
+                                + " the last changes, even if `lockstep sync` confirmed them, and it lacks the old versions"
+                                + " from before it joined. `lockstep journal` shows the last changes that it has");
+            }
             LogFormat.tell("once the node is running, `lockstep status` lists the files whose contents were"
                     + " stored only on the lost members");
             return ExitCode.OK;
@@ -65,5 +70,16 @@ public final class RecoverCommand implements Callable<Integer> {
             LogFormat.tell(String.valueOf(refused.getMessage()));
             return ExitCode.FAILED;
         }
+    }
+
+    private String nextSteps(NodeConfig config) {
+        PodFiles pod = PodFiles.beside(config.state());
+        if (pod.name().isPresent()) {
+            return " by deleting " + pod.hold() + "; machines with empty disks then join automatically";
+        }
+        String start = peers == null
+                ? ": " + Objects.requireNonNullElse(InstalledService.howToStart(), "lockstep node")
+                : " as usual";
+        return start + "; then add new servers with: lockstep invite";
     }
 }

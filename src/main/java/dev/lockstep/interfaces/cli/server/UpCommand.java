@@ -4,8 +4,10 @@ import dev.lockstep.base.model.Precedence;
 import dev.lockstep.cluster.members.Identity;
 import dev.lockstep.cluster.members.JoinTerms;
 import dev.lockstep.cluster.members.OwnAddress;
+import dev.lockstep.cluster.members.VoterSlots;
 import dev.lockstep.cluster.members.setup.Bootstrap;
 import dev.lockstep.cluster.members.setup.Joining;
+import dev.lockstep.cluster.members.setup.ListedMachines;
 import dev.lockstep.cluster.members.setup.Secret;
 import dev.lockstep.cluster.members.setup.Seeds;
 import dev.lockstep.disk.state.ExpectedMounts;
@@ -19,9 +21,11 @@ import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.node.config.NodeConfig;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,7 +44,8 @@ public final class UpCommand implements Callable<Integer> {
             required = true,
             paramLabel = "HOSTS",
             description = "Comma-separated list of the machines to contact, each as HOST or HOST:PORT. The first three"
-                    + " machines in the list create the cluster as soon as all three respond.")
+                    + " machines in the list create the cluster as soon as all three respond. Instead of the list, you"
+                    + " can give the absolute path of a file that contains it.")
     private String with = "";
 
     @Option(
@@ -54,6 +59,13 @@ public final class UpCommand implements Callable<Integer> {
             description = "Never create a cluster. Wait until one of the listed machines is a member, and then join.")
     private boolean isJoinOnly;
 
+    @Option(
+            names = "--expect",
+            paramLabel = "N",
+            description = "Create a cluster only when N machines have responded. Use this option if a name in --with"
+                    + " has several addresses, and set N to the number of machines that start together.")
+    private @Nullable Integer expected;
+
     @Mixin
     private NodeOptions options = new NodeOptions();
 
@@ -63,7 +75,11 @@ public final class UpCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try {
-            Seeds seeds = Seeds.parse(with);
+            if (expected != null && (expected < VoterSlots.VOTERS || expected > Seeds.LISTED_MAX)) {
+                LogFormat.tell("--expect must be a number from " + VoterSlots.VOTERS + " to " + Seeds.LISTED_MAX);
+                return ExitCode.WRONG_USAGE;
+            }
+            Seeds seeds = Seeds.read(with);
             NodeConfig config = options.fresh(seeds::own);
             awaitDisk(config);
             Secret secret = config.secret()
@@ -72,9 +88,12 @@ public final class UpCommand implements Callable<Integer> {
                             + " every machine"));
             Optional<Identity> member = Identity.read(config.state());
             if (member.isPresent()) {
+                member.get().requireOf(config.home());
+                ListedMachines.remember(config.state(), with);
                 new RepeatedSetup(options, config, member.get()).run(false);
             } else {
                 enter(config, seeds, secret);
+                ListedMachines.remember(config.state(), with);
                 NodeRun.asInstalled(options, config, PlaceOffers::afterStart);
             }
             return ExitCode.OK;
@@ -121,7 +140,8 @@ public final class UpCommand implements Callable<Integer> {
     /// machine has instead become a founding member of a new cluster.
     private Optional<Bootstrap.Progress.Invited> search(Joining joining, Seeds seeds, Secret secret)
             throws StartRefused, IOException, InterruptedException, TimeoutException {
-        try (Joining.Search search = joining.search(seeds, secret, isJoinOnly)) {
+        try (Joining.Search search =
+                joining.search(seeds, secret, isJoinOnly, Objects.requireNonNullElse(expected, 0))) {
             while (true) {
                 switch (search.bootstrap().attempt()) {
                     case Bootstrap.Progress.Founded() -> {

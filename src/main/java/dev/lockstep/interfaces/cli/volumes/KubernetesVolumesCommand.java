@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.cli.volumes;
 
 import dev.lockstep.base.model.Build;
+import dev.lockstep.disk.state.PodFiles;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.VolumeNode;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Option;
 final class KubernetesVolumesCommand implements Callable<Integer> {
     private static final Path FOLDER = Path.of("/srv/shared");
     private static final Path PRIVATE = Path.of("/srv/.lockstep");
+    private static final Path STATE = PRIVATE.resolve(FOLDER.getFileName());
     private static final Path RUN = Path.of("/run/lockstep-kubernetes");
     private static final Path READINESS = Path.of("/tmp/lockstep-readiness");
 
@@ -57,11 +59,11 @@ final class KubernetesVolumesCommand implements Callable<Integer> {
         BlockingQueue<Throwable> defects = new ArrayBlockingQueue<>(1);
         try (KubernetesApi api = KubernetesApi.ofPod(System.getenv());
                 KubernetesDriver driver = new KubernetesDriver(
-                        new KubernetesDriver.Site(name, kubelet, PRIVATE.resolve("kubernetes"), RUN, READINESS),
+                        new KubernetesDriver.Site(name, kubelet, FOLDER, PodFiles.beside(STATE), RUN, READINESS),
                         Build.TEXT,
                         api,
                         new Volumes(new VolumeNode(node)),
-                        new KubernetesNode(node, FOLDER, PRIVATE.resolve(FOLDER.getFileName())),
+                        new KubernetesNode(node, FOLDER, STATE),
                         defects::offer)) {
             Runtime.getRuntime().addShutdownHook(new Thread(driver::close));
             driver.start();

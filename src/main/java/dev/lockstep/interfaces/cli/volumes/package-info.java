@@ -2,8 +2,8 @@
 /// Kubernetes. The input is command-line arguments. The output is requests to a node and the results as text or
 /// JSON.
 ///
-/// May use `api.json`, `cli.client`, `cli.config`, `cli.text`, `members`, `node.status`, `query`, `state`,
-/// `volumes`, `volumes.docker` and `volumes.kubernetes`.
+/// May use `api.json`, `cli.client`, `cli.config`, `cli.text`, `members`, `node.status`, `overview`, `query`,
+/// `state`, `volumes`, `volumes.docker` and `volumes.kubernetes`.
 @NullMarked
 package dev.lockstep.interfaces.cli.volumes;
 

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// @param loosePlaces the directories in `places` that are not being replicated
 /// @param noLeases why the node cannot detect open files, and the remedy; null if it can detect them
 /// @param misfits one sentence for each member whose version of Lockstep is incompatible with this node's version
+/// @param otherClusters the addresses of the machines that `lockstep up --with` lists and that have the shared
+///     secret, but belong to another cluster
+/// @param pod null unless the node runs in a pod of the Helm chart
 /// @param conflicts the number of conflict copies in the catalog
 /// @param watch the state of the file watch: `ok` or `degraded`
 /// @param watchReason the reason why the file watch is degraded
@@ -73,6 +76,8 @@ public record NodeStatus(
         List<LoosePlace> loosePlaces,
         @Nullable String noLeases,
         List<String> misfits,
+        List<String> otherClusters,
+        @Nullable PodStatus pod,
         long conflicts,
         long entries,
         long fileBytes,

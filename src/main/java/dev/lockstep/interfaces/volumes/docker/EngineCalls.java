@@ -40,6 +40,8 @@ final class EngineCalls extends Handler.Abstract {
             response.setStatus(known.isPresent() ? HttpStatus.OK_200 : HttpStatus.NOT_FOUND_404);
             answer = known.orElseGet(() -> error("the volume plug-in does not support the call " + call));
         } catch (IOException | IllegalArgumentException refused) {
+            // Docker reads the field `Err` with any status, but Podman reads it only if the status is not 200.
+            response.setStatus(HttpStatus.INTERNAL_SERVER_ERROR_500);
             answer = error(String.valueOf(refused.getMessage()));
         }
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, MEDIA_TYPE);

@@ -18,7 +18,7 @@ record DeletedNodes(KubernetesApi api, PodNode node) {
         IOException refusal = null;
         for (PodNode.Colleague member : node.colleagues()) {
             String name = member.name();
-            if (!ofPods.contains(name) || api.find("/api/v1/nodes/" + name).isPresent()) {
+            if (!ofPods.contains(name) || KubernetesMachine.find(api, name).isPresent()) {
                 continue;
             }
             try {

@@ -1,11 +1,9 @@
 package dev.lockstep.interfaces.volumes.kubernetes;
 
-import dev.lockstep.base.model.Bytes;
-import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.disk.state.PodFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,8 +32,7 @@ final class Formation {
     private final ClusterSecret secret;
     private final PodNode node;
     private final String name;
-    private final Path handed;
-    private final DurableFiles files = new DurableFiles();
+    private final PodFiles handed;
 
     /// @param name the name of this machine in Kubernetes
     /// @param handed the directory for the files that the node's container reads, on the same disk as the node's
@@ -45,14 +42,14 @@ final class Formation {
         this.secret = new ClusterSecret(api);
         this.node = node;
         this.name = name;
-        this.handed = handed;
+        this.handed = new PodFiles(handed);
     }
 
     /// @return one line that tells the user why this machine is not a cluster member yet; empty if it is a member
     Optional<String> round() throws IOException, InterruptedException {
         if (node.hasBeenMember()) {
-            Files.deleteIfExists(handed.resolve("found"));
-            Files.deleteIfExists(handed.resolve("ticket"));
+            handed.delete("found");
+            handed.delete("ticket");
             handOver(secret.change(terms -> terms.with(name).foundedBy("before " + name)), pods());
             return Optional.empty();
         }
@@ -67,7 +64,7 @@ final class Formation {
         }
         boolean isFounder = read("ticket").equals(Optional.of(terms.founder()));
         if (isFounder) {
-            write("found", "");
+            handed.write("found", "");
         }
         handOver(terms, pods);
         return Optional.of(
@@ -87,7 +84,9 @@ final class Formation {
                     + " of "
                     + Math.max(wanted, machines.size()) + " are running");
         }
+        // A deleted PersistentVolume keeps its finalizer until a cluster exists whose leader removes it.
         return PersistentVolume.list(api).stream()
+                .filter(old -> !old.isDeleted() || old.isBound())
                 .findFirst()
                 .map(old -> "cannot create a new cluster, because the PersistentVolume " + old.name()
                         + " belongs to an earlier cluster: start the machines of the earlier cluster again, or delete"
@@ -101,7 +100,7 @@ final class Formation {
     ///     Secret has been recreated since then, this method does not change it.
     private ClusterSecret.Terms apply(ClusterSecret.Terms checked) throws IOException, InterruptedException {
         String ticket = read("ticket").orElseGet(() -> name + " " + ClusterSecret.randomText());
-        write("ticket", ticket);
+        handed.write("ticket", ticket);
         return secret.change(now -> now.secret().equals(checked.secret()) ? now.foundedBy(ticket) : now);
     }
 
@@ -119,24 +118,21 @@ final class Formation {
                 .sorted()
                 .limit(ADDRESSES_MAX)
                 .collect(Collectors.joining(","));
-        write("secret", terms.secret());
+        for (JsonNode pod : pods) {
+            if (pod.at("/spec/nodeName").asString("").equals(name)) {
+                handed.write(
+                        PodFiles.NAME,
+                        api.namespace() + "/" + pod.at("/metadata/name").asString(""));
+            }
+        }
+        handed.write("secret", terms.secret());
         if (!addresses.isEmpty()) {
-            write("with", addresses);
+            handed.write("with", addresses);
         }
     }
 
     private Optional<String> read(String file) throws IOException {
-        Path path = handed.resolve(file);
+        Path path = handed.directory().resolve(file);
         return Files.exists(path) ? Optional.of(Files.readString(path)) : Optional.empty();
-    }
-
-    /// Writes a file, which is durable when this method returns.
-    private void write(String file, String text) throws IOException {
-        if (read(file).equals(Optional.of(text))) {
-            return;
-        }
-        Files.createDirectories(
-                handed, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        files.write(handed.resolve(file), Bytes.utf8(text));
     }
 }

@@ -58,6 +58,7 @@ final class KubeletSocket implements AutoCloseable {
 
     private final Path socket;
     private final PodMounts mounts;
+    private final LastWrites lastWrites;
     private final EpollEventLoopGroup loop = new EpollEventLoopGroup(1, new DefaultThreadFactory("kubelet", true));
     /// Runs the calls on platform threads instead of virtual threads, because mounting is a native call.
     private final ExecutorService calls = Executors.newCachedThreadPool(
@@ -73,10 +74,11 @@ final class KubeletSocket implements AutoCloseable {
 
     /// @param socket a path in the kubelet's `plugins_registry` directory, where the kubelet looks for drivers
     /// @param node the name of this machine in Kubernetes
-    KubeletSocket(Path socket, String node, String version, PodMounts mounts) {
+    KubeletSocket(Path socket, String node, String version, PodMounts mounts, LastWrites lastWrites) {
         GRPC_LOG.setLevel(Level.WARNING);
         this.socket = socket;
         this.mounts = mounts;
+        this.lastWrites = lastWrites;
         this.server = NettyServerBuilder.forAddress(new DomainSocketAddress(socket.toString()))
                 .channelType(EpollServerDomainSocketChannel.class)
                 .bossEventLoopGroup(loop)
@@ -165,6 +167,11 @@ final class KubeletSocket implements AutoCloseable {
         Csi.NodeUnpublishVolumeRequest request = Csi.NodeUnpublishVolumeRequest.parseFrom(bytes);
         Path target = Publication.target(request.getTargetPath());
         mounts.unpublish(Publication.volume(request.getVolumeId()), target);
+        if (!lastWrites.areSafe()) {
+            throw Status.UNAVAILABLE
+                    .withDescription("this machine is being drained, and its last changes are not replicated yet")
+                    .asException();
+        }
         return NOTHING;
     }
 

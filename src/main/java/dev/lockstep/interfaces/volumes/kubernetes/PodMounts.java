@@ -10,6 +10,7 @@ import dev.lockstep.interfaces.volumes.kubernetes.BindMounts.Restriction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -139,6 +140,29 @@ final class PodMounts {
                     changing.remove(target);
                 }
             }
+        }
+    }
+
+    /// Describes a mount on this machine whose directory is not the volume's directory in the folder. A bind mount
+    /// keeps its directory, even if the folder has moved to another disk or the directory was deleted.
+    Optional<String> staleMount(Path folder) throws IOException {
+        for (Mounts.Held held : uses.held()) {
+            Path target = Path.of(held.id());
+            if (!isSameDirectory(target, folder.resolve(held.name().path()))
+                    && !changing.contains(target)
+                    && kernel.at(target).isPresent()) {
+                return Optional.of(held.user() + " has mounted a directory that is no longer the volume " + held.name()
+                        + ". Copy its new files to a safe place, and then delete that pod");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isSameDirectory(Path one, Path other) throws IOException {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (NoSuchFileException missing) {
+            return false;
         }
     }
 

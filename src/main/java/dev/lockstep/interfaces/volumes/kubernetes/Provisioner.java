@@ -52,6 +52,8 @@ final class Provisioner {
             try {
                 if (released.isToBeRemoved()) {
                     remove(released, existing);
+                } else if (released.needsFinalizer() != released.hasFinalizer()) {
+                    boolean _ = api.replace(released.path(), released.withFinalizer(released.needsFinalizer()));
                 }
             } catch (IOException | IllegalArgumentException failed) {
                 warn(released.reference(), "VolumeFailedDelete", failed);
@@ -156,7 +158,14 @@ final class Provisioner {
         if (!isShared) {
             removeVolume(new VolumeName(released.handle()));
         }
+        // The object is deleted before its finalizer is removed, so that no round adds the finalizer again.
         api.delete(released.path(), released.uid());
+        Optional<PersistentVolume> left = api.find(released.path())
+                .map(PersistentVolume::new)
+                .filter(now -> now.uid().equals(released.uid()) && now.hasFinalizer());
+        if (left.isPresent()) {
+            boolean _ = api.replace(released.path(), left.get().withFinalizer(false));
+        }
     }
 
     private void removeVolume(VolumeName volume) throws IOException, InterruptedException {

@@ -4,21 +4,25 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides whether this node has recovered far enough that a rolling update may stop the next node. Three
+/// Decides whether this node has recovered far enough that a rolling update may stop the next node. Four
 /// conditions must be met. This node must be ready. This node must be a voter, unless the cluster already has
-/// three voters. The folder must contain the files that were committed before this node became ready.
+/// three voters. The folder must contain the files that were committed before this node became ready. And every
+/// file version must have been on a majority of the voters at some time since this node got its role.
 ///
-/// Later commits are not required, because a busy folder would otherwise block the update indefinitely. Used by a
-/// single thread.
+/// Later commits are not required, because a busy folder would otherwise block the update indefinitely. Nor does
+/// the failure of another machine make this pod unready: a DaemonSet replaces all its outdated unready pods at
+/// once. Used by a single thread.
 final class RolloutGate {
     /// The number of voters that `lockstep up` maintains.
-    private static final int VOTERS = 3;
+    static final int VOTERS = 3;
 
     private static final long UNKNOWN = -1;
 
     private final PodNode node;
     private final String name;
     private long awaitedIndex = UNKNOWN;
+    private boolean wasRedundant;
+    private boolean wasVoter;
 
     RolloutGate(PodNode node, String name) {
         this.node = node;
@@ -41,13 +45,22 @@ final class RolloutGate {
             awaitedIndex = UNKNOWN;
             return Optional.of("the node cannot reach a majority, or is catching up");
         }
-        if (!hasRole(node.colleagues())) {
+        List<PodNode.Colleague> members = node.colleagues();
+        if (!hasRole(members)) {
             return Optional.of("the node is not a voter yet");
         }
-        if (awaitedIndex == UNKNOWN) {
+        boolean isVoter = members.stream().anyMatch(one -> one.name().equals(name) && one.votes());
+        if (awaitedIndex == UNKNOWN || (isVoter && !wasVoter)) {
             awaitedIndex = condition.commitIndex();
+            wasRedundant = false;
         }
-        return node.hasPlaced(awaitedIndex) ? Optional.empty() : Optional.of("the node is fetching files");
+        wasVoter = isVoter;
+        if (!node.hasPlaced(awaitedIndex)) {
+            return Optional.of("the node is fetching files");
+        }
+        wasRedundant = wasRedundant || node.isRedundant();
+        return Optional.of("some file versions may be on only one machine, and are being counted and copied")
+                .filter(_ -> !wasRedundant);
     }
 
     private boolean hasRole(List<PodNode.Colleague> members) {

@@ -2,11 +2,14 @@ package dev.lockstep.cluster.members.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.cluster.members.setup.BootstrapScene.Machine;
 import dev.lockstep.effort.Effort;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -126,6 +129,39 @@ final class BootstrapTest {
             Machine last = scene.machines.getLast();
             last.listed = new Bootstrap.Listed("another list", last.listed.addresses());
             assertWaiting(scene, "web3 was given --with another list");
+        }
+    }
+
+    /// The name server gives the first three machines only their own addresses, and likewise the last three.
+    @Test
+    void expectOptionPreventsTwoClustersIfANameResolvesDifferently() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 6, 6)) {
+            List<Address> all = scene.machines.getFirst().listed.addresses().get();
+            for (int i = 0; i < all.size(); i++) {
+                List<Address> half = all.subList(i / 3 * 3, i / 3 * 3 + 3);
+                scene.machines.get(i).listed = new Bootstrap.Listed("web", () -> half, false, 6);
+            }
+            assertWaiting(scene, "3 of the 6 expected machines");
+        }
+    }
+
+    @Test
+    void expectOptionCreatesOneClusterIfANameResolvesToRandomAddresses() throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 6, 6)) {
+            List<Address> all =
+                    new ArrayList<>(scene.machines.getFirst().listed.addresses().get());
+            Random random = new Random(11);
+            Bootstrap.Listed partial = new Bootstrap.Listed(
+                    "web",
+                    () -> {
+                        Collections.shuffle(all, random);
+                        return List.copyOf(all.subList(0, 3));
+                    },
+                    false,
+                    6);
+            scene.machines.forEach(machine -> machine.listed = partial);
+            scene.run(5 * ROUNDS);
+            assertThat(scene.clusters()).hasSize(1);
         }
     }
 

@@ -82,6 +82,8 @@ final class OpenApiIT {
             200 GET /v1/folders
             200 GET /v1/members
             409 POST /v1/members/remove {"node":"stranger"}
+            409 POST /v1/members/transfer-vote {"node":"stranger","to":"other"}
+            409 POST /v1/members/prepare-loss {"node":"stranger"}
             200 POST /v1/lines {}
             200 POST /v1/verify {"deep":true}
             409 POST /v1/forget/d/file {}

@@ -145,8 +145,11 @@ final class DockerHost implements AutoCloseable {
 
     JsonNode ask(String call, Map<String, Object> body) throws IOException {
         String answer = send("/VolumeDriver." + call, JsonMapper.shared().writeValueAsString(body));
-        assertThat(answer).startsWith("HTTP/1.1 200 ");
-        return JsonMapper.shared().readTree(answer.substring(answer.indexOf("\r\n\r\n")));
+        JsonNode json = JsonMapper.shared().readTree(answer.substring(answer.indexOf("\r\n\r\n")));
+        assertThat(answer)
+                .as("Podman recognizes a refusal only by its status")
+                .startsWith(json.has("Err") ? "HTTP/1.1 500 " : "HTTP/1.1 200 ");
+        return json;
     }
 
     /// Sends a raw request with an empty `Host` header, as Docker 20.10 does.

@@ -23,11 +23,12 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /// A fake Kubernetes API server without controllers. It stores objects by path, and supports conflicts,
-/// preconditions and pagination with two objects per page. The claims of all namespaces are stored together,
-/// under the path of the cluster-wide claim list.
+/// preconditions, finalizers and pagination with two objects per page. The claims of all namespaces are stored
+/// together, under the path of the cluster-wide claim list.
 final class FakeApiServer implements AutoCloseable {
     private static final int PAGE_ITEMS = 2;
-    private static final Set<String> COLLECTIONS = Set.of("pods", "persistentvolumes", "persistentvolumeclaims");
+    private static final Set<String> COLLECTIONS =
+            Set.of("pods", "persistentvolumes", "persistentvolumeclaims", "poddisruptionbudgets");
 
     final KubernetesApi client;
 
@@ -133,7 +134,8 @@ final class FakeApiServer implements AutoCloseable {
             if (!old.at("/metadata/uid").equals(body.at("/preconditions/uid"))) {
                 return new Sent(409, "{}");
             }
-            objects.remove(path);
+            old.withObjectProperty("metadata").put("deletionTimestamp", "2026-12-21T13:00:00Z");
+            return store(path, old);
         }
         return new Sent(200, old.toString());
     }
@@ -153,7 +155,11 @@ final class FakeApiServer implements AutoCloseable {
         if (!metadata.has("uid")) {
             metadata.put("uid", "%08x-0000".formatted(version));
         }
-        objects.put(path, object);
+        if (metadata.has("deletionTimestamp") && metadata.path("finalizers").isEmpty()) {
+            objects.remove(path);
+        } else {
+            objects.put(path, object);
+        }
         return new Sent(200, object.toString());
     }
 

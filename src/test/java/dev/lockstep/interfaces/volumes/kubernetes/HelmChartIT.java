@@ -47,4 +47,19 @@ final class HelmChartIT {
                 .contains("\"own/image:7\"", "path: /k0s/kubelet/pods", "path: /disk", "name: LOCKSTEP_HISTORY_AGE")
                 .doesNotContain("/var/lib/", "\"lockstep:", "IfNotPresent");
     }
+
+    @Test
+    void largeNumbersInAValuesFileAreNotRenderedWithAnExponent() throws Exception {
+        Path values = Files.writeString(
+                home.resolve("values.yaml"), "settings: {history-bytes: 10000000000, history-count: 1000000, a: 1.5}");
+        assertThat(run("scripts/build/manifest.sh --values '" + values + "'"))
+                .contains("value: \"10000000000\"", "value: \"1000000\"", "value: \"1.5\"");
+    }
+
+    @Test
+    void quotaAndGuardsCanBeSwitchedOff() throws Exception {
+        assertThat(run("scripts/build/manifest.sh")).contains("kind: ResourceQuota", "kind: PodTemplate", "spc_t");
+        assertThat(run("scripts/build/manifest.sh --set priorityClassName=own,drainGuard=false"))
+                .doesNotContain("ResourceQuota", "kind: PodTemplate", "ValidatingAdmissionPolicy");
+    }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.base.wire.Csi;
+import dev.lockstep.disk.state.PodFiles;
 import dev.lockstep.interfaces.volumes.Mounts;
 import dev.lockstep.interfaces.volumes.Volume;
 import dev.lockstep.interfaces.volumes.VolumeName;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +51,7 @@ final class KubeletSocketIT {
 
     private final EpollEventLoopGroup loop = new EpollEventLoopGroup(1);
     private final List<Throwable> defects = new CopyOnWriteArrayList<>();
+    private Path folder;
     private FakeApiServer server;
     private OneNode node;
     private Volumes volumes;
@@ -63,7 +66,8 @@ final class KubeletSocketIT {
                 mkdir -p plugins_registry pods/a pods/b 'pods/c d' host
                 mount --bind pods pods && mount --make-private pods && mount --make-shared pods && mount --bind pods host""");
         server = new FakeApiServer(home);
-        node = new OneNode(home.resolve("shared"));
+        folder = home.resolve("shared");
+        node = new OneNode(folder);
         node.hasState = true;
         volumes = new Volumes(node);
         volumes.create(UPLOADS, Map.of());
@@ -89,7 +93,12 @@ final class KubeletSocketIT {
 
     private void startDriver() throws IOException {
         KubernetesDriver.Site site = new KubernetesDriver.Site(
-                "m1", home, home.resolve("handed"), home.resolve("run"), home.resolve("readiness"));
+                "m1",
+                home,
+                folder,
+                new PodFiles(home.resolve("handed")),
+                home.resolve("run"),
+                home.resolve("readiness"));
         driver = new KubernetesDriver(site, "1.2", server.client, volumes, node, defects::add);
         driver.start();
         channel = NettyChannelBuilder.forAddress(new DomainSocketAddress(socket().toString()))
@@ -396,5 +405,54 @@ final class KubeletSocketIT {
         await().atMost(SOON)
                 .until(() -> volumes.find(OTHER).orElseThrow().uses().isEmpty());
         assertThat(users()).containsExactly("pod shop/a");
+    }
+
+    @Test
+    void machineWithAnEmptyDirectoryDoesNotJoinWhileAnApplicationUsesTheOldOne() throws Exception {
+        assertThat(publish("a")).isEqualTo(Code.OK);
+        stopDriver();
+        var _ = Shell.in(home, "rm -r handed");
+        server.put("/api/v1/namespaces/lockstep/pods/own", "{\"status\": {\"hostIP\": \"192.0.2.1\"}}");
+        folder = home.resolve("another disk");
+        node.hasState = false;
+        startDriver();
+        await("the pod is not ready").atMost(SOON).until(() -> Files.exists(home.resolve("handed/stale-mount")));
+        assertThat(home.resolve("readiness")).content().contains("pod shop/a", "no longer the volume shop/uploads-1");
+        assertThat(home.resolve("handed/with")).doesNotExist();
+
+        assertThat(unpublish(UPLOADS.text(), target("a"))).isEqualTo(Code.OK);
+        await("the machine joins").atMost(SOON).until(() -> Files.exists(home.resolve("handed/with")));
+    }
+
+    @Test
+    void podOnADrainedMachineStopsOnlyAfterItsLastWritesAreCommitted() throws Exception {
+        assertThat(publish("a")).isEqualTo(Code.OK);
+        assertThat(publish("b")).isEqualTo(Code.OK);
+        node.unsettled = List.of("a large upload");
+        server.put("/api/v1/nodes/m1", "{}");
+        assertThat(unpublish(UPLOADS.text(), target("a"))).isEqualTo(Code.OK);
+        server.put("/api/v1/nodes/m1", "{\"spec\": {\"unschedulable\": true}}");
+        assertThat(unpublish(UPLOADS.text(), target("b"))).isEqualTo(Code.UNAVAILABLE);
+        node.unsettled = List.of();
+        assertThat(unpublish(UPLOADS.text(), target("b"))).isEqualTo(Code.OK);
+    }
+
+    @Test
+    void newFilesAreWritableForTheFsGroupDespiteTheUmask() throws Exception {
+        assertThat(publish("a", request -> mount(request).setVolumeMountGroup("2000"))
+                        .getCode())
+                .isEqualTo(Code.OK);
+        assertThat(Shell.in(onHost("a"), "umask 022; mkdir d; touch d/f; stat -c '%a %g' d d/f")
+                        .lines())
+                .containsExactly("2775 2000", "664 2000");
+    }
+
+    @Test
+    void volumesOfAnEarlierVersionAreMadePrivate() throws Exception {
+        var _ = Shell.in(folder, "chmod 755 volumes");
+        await("only root can enter")
+                .atMost(SOON)
+                .until(() -> Files.getPosixFilePermissions(folder.resolve("volumes"))
+                        .equals(PosixFilePermissions.fromString("rwx------")));
     }
 }

@@ -232,4 +232,20 @@ final class MembershipTest {
         node.isRunning = true;
         assertThat(gate.obstacle()).contains("the node is fetching files");
     }
+
+    @Test
+    void podIsNotReadyUntilAllVersionsAreOnAMajorityOfTheVoters() throws Exception {
+        OneNode node = new OneNode(home);
+        node.colleagues.addAll(List.of(
+                new Colleague("m2", true, false), new Colleague("m3", true, false), new Colleague("m4", false, true)));
+        RolloutGate gate = new RolloutGate(node, "m4");
+        node.isRedundant = false;
+        assertThat(gate.obstacle()).get().asString().contains("only one machine");
+        node.isRedundant = true;
+        assertThat(gate.obstacle()).isEmpty();
+        node.isRedundant = false;
+        assertThat(gate.obstacle()).as("another machine is being replaced").isEmpty();
+        node.transferVote("m3", "m4");
+        assertThat(gate.obstacle()).as("this machine has become a voter").isPresent();
+    }
 }

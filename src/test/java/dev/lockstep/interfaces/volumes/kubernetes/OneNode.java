@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,10 @@ final class OneNode implements NodeApi, PodNode {
     /// The mode that each directory had when it was committed.
     final Map<String, String> committed = new ConcurrentHashMap<>();
 
+    /// The members that do not answer.
+    final Set<String> silent = ConcurrentHashMap.newKeySet();
+
+    volatile boolean isRedundant = true;
     volatile boolean isRunning = true;
     volatile boolean hasMajority = true;
     volatile boolean isLeader = true;
@@ -114,6 +119,15 @@ final class OneNode implements NodeApi, PodNode {
     }
 
     @Override
+    public void makePrivateDirectory(String path) throws IOException {
+        answer(Reading.AGREED);
+        Files.createDirectories(folder);
+        Files.createDirectories(
+                folder.resolve(path),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    @Override
     public boolean deleteDirectory(String path, String revision, long until) throws IOException {
         Files.move(folder.resolve(path), history(path));
         return true;
@@ -133,6 +147,43 @@ final class OneNode implements NodeApi, PodNode {
         answer(Reading.AGREED);
         duringGather.run();
         return new Gathered(index.get(), unsettled);
+    }
+
+    @Override
+    public Gathered commitEverywhere(String path, Duration patience) throws IOException {
+        return gather(path, patience);
+    }
+
+    @Override
+    public Health health() {
+        Set<String> answering = new HashSet<>(members());
+        answering.removeAll(silent);
+        return new Health(answering, answering);
+    }
+
+    @Override
+    public boolean isRedundant() {
+        return isRedundant;
+    }
+
+    /// If the voter is indispensable, the heir is promoted, but the voter keeps its vote.
+    @Override
+    public void transferVote(String voter, String heir) throws IOException {
+        colleagues.replaceAll(one -> one.name().equals(heir) ? new Colleague(heir, true, false) : one);
+        prepareLoss(voter);
+        colleagues.replaceAll(one -> one.name().equals(voter) ? new Colleague(voter, false, true) : one);
+    }
+
+    @Override
+    public void prepareLoss(String voter) throws IOException {
+        if (indispensable.contains(voter)) {
+            throw new IOException("the other servers are still copying the files of " + voter);
+        }
+    }
+
+    @Override
+    public boolean commitOwnChanges() {
+        return unsettled.isEmpty();
     }
 
     @Override

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -115,6 +116,34 @@ final class ProvisionerTest {
                               "uid": "aaaaaaaa-1"},
                  "csi": {"driver": "csi.lockstep.dev", "volumeHandle": "shop/uploads-aaaaaaaa",
                          "volumeAttributes": {"staleStart": "true"}}}"""));
+    }
+
+    @Test
+    void nextClaimGetsNoOldFilesIfThePersistentVolumeWasDeletedBeforeItsClaim() throws Exception {
+        provisionWithFile('a');
+        persistent().putObject("status").put("phase", "Bound");
+        server.client.delete(
+                PERSISTENT + "/pvc-aaaaaaaa-1", persistent().at("/metadata/uid").asString());
+        provisioner.round();
+        assertThat(file(FIRST)).as("the claim still exists").exists();
+        deleteClaim();
+        provisioner.round();
+        assertThat(server.all(PERSISTENT)).isEmpty();
+        claim("uploads", 'b');
+        provisioner.round();
+        assertThat(volumes.directory(new VolumeName(handle()))).isEmptyDirectory();
+    }
+
+    @Test
+    void finalizerIsAddedToOlderPersistentVolumesAndRemovedFromRetainedOnes() throws Exception {
+        provisionWithFile('a');
+        persistent().withObject("/metadata").putArray("finalizers").add("other");
+        provisioner.round();
+        assertThat(persistent().at("/metadata/finalizers").valueStream().map(JsonNode::asString))
+                .containsExactly("other", PersistentVolume.FINALIZER);
+        persistent().withObject("/spec").put("persistentVolumeReclaimPolicy", "Retain");
+        provisioner.round();
+        assertThat(persistent().at("/metadata/finalizers")).hasSize(1);
     }
 
     @Test
