@@ -108,6 +108,9 @@ server() {
   mkdir -p "$dir/upper/etc/apt/apt.conf.d" "$dir/upper/root" "$dir/work" "$dir/root"
   echo "server$i" >"$dir/upper/etc/hostname"
   echo 'APT::Get::Assume-Yes "true";' >"$dir/upper/etc/apt/apt.conf.d/yes"
+  # The servers cannot reach a repository, and reading its package lists would cost seconds in every call of apt.
+  mkdir -p "$dir/upper/var/lib/apt/no-lists/partial"
+  echo 'Dir::State::lists "/var/lib/apt/no-lists/";' >"$dir/upper/etc/apt/apt.conf.d/no-lists"
   # All services get the tests' Java options by default. /etc/default/lockstep can override them.
   mkdir -p "$dir/upper/etc/systemd/system.conf.d"
   printf '[Manager]\nDefaultEnvironment="LOCKSTEP_JAVA_OPTS=%s"\n' "${LOCKSTEP_JAVA_OPTS:-}" >"$dir/upper/etc/systemd/system.conf.d/java.conf"

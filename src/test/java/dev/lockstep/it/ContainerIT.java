@@ -174,7 +174,8 @@ final class ContainerIT {
     void joiningPodRereadsThePeerAddressesBeforeEachAttempt() throws Exception {
         Files.writeString(home.resolve("lockstep-program"), """
                 #!/bin/sh
-                echo "ran $*"
+                for word; do [ "$before" != --with ] || list=$(cat "$word"); before=$word; done
+                echo "ran $*" | sed "s|--with [^ ]*|--with $list|"
                 grep -q 11 srv/.lockstep/kubernetes/with || exit 1
                 echo 192.0.2.12 >srv/.lockstep/kubernetes/with
                 touch srv/.lockstep/kubernetes/hold

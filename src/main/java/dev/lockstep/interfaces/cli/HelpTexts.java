@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 
 /// Reads the command groups, the one-line summaries and the examples from `help.txt`, and adds them to `--help`.
 final class HelpTexts {
-    private static final Pattern COMMAND = Pattern.compile("  (\\*?)([a-z-]+(?: [a-z]+)?)(?: {2,}(.*))?");
+    private static final Pattern COMMAND = Pattern.compile("  (\\*?)([a-z-]+(?: [a-z-]+)?)(?: {2,}(.*))?");
 
     /// The entry of one command in `help.txt`.
     ///

@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.members.setup;
 
+import dev.lockstep.cluster.consensus.MemberCodec;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Member;
@@ -95,13 +96,10 @@ public final class ListedMachines {
         List<String> others = new ArrayList<>();
         for (Address address : addresses()) {
             try {
-                Target peer = asking.find(address);
-                Optional<Member> member = members.all().stream()
-                        .filter(one -> peer.store().equals(Optional.of(one.store())))
-                        .findFirst();
-                if (member.isPresent()) {
-                    follow(member.get(), address, asking);
-                } else if (isOfAnotherCluster(peer, asking)) {
+                Wire.Introduction told = asking.meetAt(address);
+                if (told.getCluster().equals(cluster.toString())) {
+                    follow(MemberCodec.decode(told.getSelf()), asking);
+                } else if (!told.getCluster().isEmpty()) {
                     others.add(address.toString());
                 }
             } catch (IOException silent) {
@@ -126,18 +124,21 @@ public final class ListedMachines {
         }
     }
 
-    /// Records the new address of a member. The key that was named at that address is not proved yet, but the TLS
-    /// handshake of every later call checks it. A member that still answers at its known address keeps that
-    /// address, because the other machine would then be a clone.
-    private void follow(Member member, Address found, SecretCalls asking) throws IOException, InterruptedException {
-        if (member.store().equals(self.store()) || member.address().equals(found) || answers(member, asking)) {
-            return;
+    /// Records the address that a member has stated as its own. If a node with the same key still answers at the
+    /// known address, the address is not changed, because one of the two nodes is a clone.
+    private void follow(Member found, SecretCalls asking) throws IOException, InterruptedException {
+        for (Member known : members.all()) {
+            if (known.store().equals(found.store())
+                    && !known.store().equals(self.store())
+                    && !known.address().equals(found.address())
+                    && !answers(known, asking)) {
+                members.moved(known.node(), found.address());
+                log.atInfo()
+                        .addKeyValue("node", known.node())
+                        .addKeyValue("address", found.address())
+                        .log("found a member at a new address");
+            }
         }
-        members.moved(member.node(), found);
-        log.atInfo()
-                .addKeyValue("node", member.node())
-                .addKeyValue("address", found)
-                .log("found a member at a new address");
     }
 
     private static boolean answers(Member member, SecretCalls asking) throws InterruptedException {
@@ -146,13 +147,5 @@ public final class ListedMachines {
         } catch (IOException silent) {
             return false;
         }
-    }
-
-    private boolean isOfAnotherCluster(Target peer, SecretCalls asking) throws IOException, InterruptedException {
-        String theirs = Messages.decode(
-                        Wire.Introduction.parser(),
-                        asking.call(peer, SecretCalls.MEET, Bytes.EMPTY, SecretCalls.TIMEOUT))
-                .getCluster();
-        return !theirs.isEmpty() && !theirs.equals(cluster.toString());
     }
 }

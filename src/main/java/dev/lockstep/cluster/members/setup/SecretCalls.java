@@ -1,5 +1,7 @@
 package dev.lockstep.cluster.members.setup;
 
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.StoreId;
@@ -18,7 +20,7 @@ record SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
     /// The call that asks the node at an address for its key. This is the only call without a proof of the shared
     /// secret. The proof in the next call confirms that the key is genuine.
     private static final String KEY = PREFIX + "key";
-    /// The call that asks a machine for its [dev.lockstep.base.wire.Wire.Introduction].
+    /// The call that asks a machine for its [Wire.Introduction].
     static final String MEET = PREFIX + "meet";
     /// The call that sends a `FoundingRecord` to a founder.
     static final String RECORD = PREFIX + "record";
@@ -48,8 +50,20 @@ record SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
         throw new IOException(address + ": the node at this address did not present a valid key");
     }
 
+    /// Asks the node at an address to introduce itself. A call that names a member would go to the address in the
+    /// address book instead. The proofs of the secret confirm the key that the node has named.
+    Wire.Introduction meetAt(Address address) throws IOException, InterruptedException {
+        StoreId other = find(address).store().orElseThrow();
+        return Messages.decode(
+                Wire.Introduction.parser(), call(Target.anybodyAt(address), other, MEET, Bytes.EMPTY, TIMEOUT));
+    }
+
     Bytes call(Target peer, String method, Bytes request, Duration timeout) throws IOException, InterruptedException {
-        StoreId other = peer.store().orElseThrow();
+        return call(peer, peer.store().orElseThrow(), method, request, timeout);
+    }
+
+    private Bytes call(Target peer, StoreId other, String method, Bytes request, Duration timeout)
+            throws IOException, InterruptedException {
         Bytes answer = Futures.await(calls.call(peer, method, secret.prove(request, self, other), timeout), timeout);
         try {
             return secret.check(answer, other, self);

@@ -410,6 +410,7 @@ final class KubeletSocketIT {
     @Test
     void machineWithAnEmptyDirectoryDoesNotJoinWhileAnApplicationUsesTheOldOne() throws Exception {
         assertThat(publish("a")).isEqualTo(Code.OK);
+        await("the Secret names a founder").atMost(SOON).until(() -> Files.exists(home.resolve("handed/secret")));
         stopDriver();
         var _ = Shell.in(home, "rm -r handed");
         server.put("/api/v1/namespaces/lockstep/pods/own", "{\"status\": {\"hostIP\": \"192.0.2.1\"}}");
