@@ -1,13 +1,11 @@
 package dev.lockstep.cluster.members.setup;
 
-import dev.lockstep.cluster.consensus.MemberCodec;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Member;
-import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.consensus.MemberCodec;
 import dev.lockstep.cluster.consensus.PeerCalls;
-import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import dev.lockstep.cluster.members.Members;
 import dev.lockstep.disk.state.DurableFiles;
 import dev.lockstep.disk.state.InvalidConfiguration;

@@ -1,11 +1,11 @@
 package dev.lockstep.cluster.members.setup;
 
-import dev.lockstep.base.wire.Messages;
-import dev.lockstep.base.wire.Wire;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import dev.lockstep.cluster.members.JoinAnswers;
