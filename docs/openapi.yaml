@@ -426,6 +426,8 @@ paths:
       x-needs: writer
       parameters:
         - $ref: '#/components/parameters/path'
+        - {name: list, in: query, schema: {type: string, enum: [back, older, moved, gone, lost, disputed]}, description: 'Makes the field `some` of the plan list up to 1,000 files of this kind, instead of a few examples'}
+        - {name: offset, in: query, schema: {type: integer, default: 0}, description: The number of files that `list` skips}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/Rewind'}}}
@@ -502,11 +504,27 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Conflicts'}}}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/conflicts/merge:
+    get:
+      operationId: merge
+      tags: [History]
+      summary: 'Preview the three-way merge of a text file and its conflict copy'
+      x-role: read
+      x-guests: refused
+      parameters:
+        - {name: copy, in: query, required: true, schema: {type: string}, description: The path of the conflict copy}
+      responses:
+        '200':
+          description: The merged text. Nothing has been changed
+          content: {application/json: {schema: {$ref: '#/components/schemas/Merge'}}}
+        '409': {$ref: '#/components/responses/Error', description: 'The versions cannot be merged, for example because they are not text'}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/conflicts/settle:
     post:
       operationId: settle
       tags: [History]
-      summary: 'Resolve a conflict by keeping the file, its conflict copy, or both'
+      summary: 'Resolve a conflict by keeping the file, its conflict copy, both, or their merge'
       x-role: write
       x-guests: refused
       x-needs: writer
@@ -777,6 +795,19 @@ paths:
         '200':
           description: The state of this node
           content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/trends:
+    get:
+      operationId: trends
+      tags: [State]
+      summary: Get this node's activity for up to 24 hours since it started
+      x-role: read
+      x-guests: allowed
+      responses:
+        '200':
+          description: The figures of each minute
+          content: {application/json: {schema: {$ref: '#/components/schemas/Trends'}}}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/room:
@@ -1592,11 +1623,30 @@ components:
         copy: {type: string}
         copyRevision: {type: string}
         fileRevision: {type: [string, 'null'], description: Null if the file does not exist}
-        keep: {type: string, enum: [file, copy, both]}
+        keep: {type: string, enum: [file, copy, both, merged], description: '`merged` is refused with status 409 if the changes overlap'}
     Settled:
       type: object
       properties:
         path: {type: string}
+        revision: {type: string, description: The revision of the merged file}
+    Merge:
+      type: object
+      properties:
+        fileRevision: {type: string}
+        copyRevision: {type: string}
+        overlaps: {type: integer, description: The number of places at which both versions made different changes}
+        fileLines: {type: array, items: {type: integer}, description: The first 20 lines of the common version that the file has changed}
+        copyLines: {type: array, items: {type: integer}, description: The same for the conflict copy}
+        text: {type: string, description: 'The merged text, with conflict markers around each overlap'}
+    Trends:
+      description: Each array has one value per minute, up to the current minute.
+      type: object
+      properties:
+        firstMinute: {type: integer, description: 'The minute of the first value, in minutes since 1970'}
+        changes: {type: array, items: {type: integer}, description: The number of entries that commits have changed}
+        sentBytes: {type: array, items: {type: integer}, description: The bytes sent to other nodes}
+        lag: {type: array, items: {type: integer}, description: The largest measured number of commits that were not written to the folder}
+        historyBytes: {type: array, items: {type: integer}, description: The disk usage of the old versions}
     Changes:
       type: object
       properties:
@@ -1683,6 +1733,7 @@ components:
       properties:
         second: {type: integer, description: Seconds since 1970}
         placed: {type: object, additionalProperties: {type: integer}, description: The number of entries that each node wrote to its folder in that second}
+        lastMinute: {type: object, additionalProperties: {type: integer}, description: The number of committed changes in each second of the last minute}
     Sync:
       type: object
       properties:

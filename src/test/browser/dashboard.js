@@ -8,6 +8,7 @@ import { RealNode } from './node.js';
 import { accessible, base, browser, close, end, everywhere, look, node, open, pictures, RECORDED_AT, said, test } from './tools.js';
 import { tasks } from './tasks.js';
 import { workingDay } from './day.js';
+import { twoOffices } from './offices.js';
 
 const STATES = readdirSync(join(import.meta.dirname, 'answers')).map(file => file.replace('.json', ''));
 const SCREENS = [
@@ -192,7 +193,7 @@ if (!process.env.BASE) {
         while (node.listeners === listeners) await pages[0].waitForTimeout(20);
         await hears('latest/two.txt', 900_001);
         await pages[8].goto(`${base}/#files/team/`);
-        await pages[8].locator('input[type=file]').setInputFiles({
+        await pages[8].locator('input[type=file]:not([webkitdirectory])').setInputFiles({
             name: 'fresh.txt',
             mimeType: 'text/plain',
             buffer: Buffer.from('new'),
@@ -334,7 +335,7 @@ if (!process.env.BASE) {
                 const offered = await page.locator('main button').allTextContents();
                 const own = role === 'guest' ? /^(Delete$|Restore)/ : /^$/;
                 assert.deepEqual(offered.map(text => text.trim()).filter(text => changing.test(text) && !own.test(text)), [], `${role} on ${screen}`);
-                assert.equal(await page.locator('input[type=file]').count(), +(role === 'guest' && screen.startsWith('files')));
+                assert.equal(await page.locator('input[type=file]:not([webkitdirectory])').count(), +(role === 'guest' && screen.startsWith('files')));
                 await page.getByRole('button', { name: /^alice/ }).click();
                 await page.getByRole('heading', { name: 'You are alice on web1' }).waitFor();
                 await close(page);
@@ -414,5 +415,6 @@ if (!process.env.BASE) {
 if (!process.env.BASE) {
     await tasks();
     await workingDay();
+    await twoOffices();
 }
 await end();

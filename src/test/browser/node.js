@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-const PROGRAM = process.env.LOCKSTEP ?? join(import.meta.dirname, '../../../lockstep');
+export const PROGRAM = process.env.LOCKSTEP ?? join(import.meta.dirname, '../../../lockstep');
 const CERTIFICATE =
     'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 1 -subj /CN=localhost -keyout web.key -out web.crt';
 

@@ -41,10 +41,10 @@ function timeline(number) {
 }
 
 /** The most recent changes, which are only the last part of a larger deletion. */
-const lastChanges = {
+const lastChanges = length => ({
     index: 184000,
-    changes: Array.from({ length: 60 }, (_, i) => ({
-        index: 183900 + i,
+    changes: Array.from({ length }, (_, i) => ({
+        index: 183960 - length + i,
         time: '2026-03-18T09:00:00.000Z',
         node: 'web2',
         what: 'deleted',
@@ -53,7 +53,20 @@ const lastChanges = {
         type: 'file',
         size: 5,
     })),
-};
+});
+
+/** Generates 24 hours of activity, with more changes during working hours. */
+function trends(now) {
+    const firstMinute = Math.floor(now / 60_000) - 1439;
+    const changes = Array.from({ length: 1440 }, (_, i) => (i * 37) % ((firstMinute + i) % 1440 > 480 && (firstMinute + i) % 1440 < 1080 ? 41 : 3));
+    return {
+        firstMinute,
+        changes,
+        sentBytes: changes.map((one, i) => one * (i % 97 ? 40_000 : 2e6)),
+        lag: changes.map((_, i) => (i % 331 ? 0 : 12 + (i % 40))),
+        historyBytes: changes.map((_, i) => 3e9 + i * 1e6),
+    };
+}
 
 const journal = [
     ['10:20', 'edited', 'team/price-list.csv', 'studio', 'alice'],
@@ -134,19 +147,23 @@ export class RecordedNode {
             this.#json(response, 200, { name: 'alice', role: this.role, mayAdd: this.role !== 'read', readOnly: null });
             return;
         }
+        if (pathname === '/v1/trends') {
+            this.#json(response, 200, trends(this.cluster().now));
+            return;
+        }
         if (pathname.startsWith('/v1/state/')) {
             this.#json(response, 200, { servers: this.servers });
             return;
         }
         if (pathname === '/v1/journal' && !searchParams.has('before')) {
-            this.#json(response, 200, { changes: [...journal, ...lastChanges.changes.toReversed()] });
+            this.#json(response, 200, { changes: [...journal, ...lastChanges(60).changes.toReversed()] });
             return;
         }
         const found =
             pathname === '/v1/cluster' 
                 ? this.cluster()
                 : searchParams.has('last') && this.state !== 'first'
-                  ? lastChanges
+                  ? lastChanges(Number(searchParams.get('last')))
                   : pathname === '/v1/search'
                     ? { index: 184220, found: search(searchParams.get('q')) }
                     : pathname.startsWith('/v1/timeline')
@@ -178,13 +195,16 @@ export class RecordedNode {
         this.send('commits', folder.commits);
         const second = Math.floor(cluster.now / 1000);
         const end = cluster.verdict.kind === 'minority' ? cluster.verdict.since : Infinity;
+        const lastMinute = {};
         for (let ago = 59; ago >= 0; ago--) {
             const entries = [0, 0, 3, 4, 0, 2, 900, 5, 0, 0, 4][(ago * 7) % 11];
             const placing = cluster.nodes
                 .filter(node => node.answers || (second - ago) * 1000 < node.heard)
                 .filter(() => (second - ago) * 1000 < end);
+            if (entries && placing.length) lastMinute[second - ago] = entries;
             if (entries)
                 this.send('pulse', {
+                    lastMinute,
                     second: second - ago,
                     placed: Object.fromEntries(placing.map(node => [node.node, entries])),
                 });

@@ -259,7 +259,7 @@ async function returning() {
 
     await test('a group of changes that was only partly loaded is labelled "at least"', async () => {
         const page = await open('overview');
-        await page.getByText('at least 60 files').waitFor();
+        await page.getByText(/at least 1.000 files/).waitFor();
         await close(page);
     });
 

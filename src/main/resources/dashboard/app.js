@@ -60,6 +60,7 @@ async function go(isReturn = false) {
     }
     if (hash !== location.hash) return;
     const isOther = screen !== page;
+    if (isOther) close();
     page = screen;
     screens[page].open?.(path, moment, isOther || isReturn);
     draw();
@@ -130,6 +131,7 @@ function paint() {
             >`,
         part('chip'),
     );
+    part('chip').title = verdict.title;
     part('chip').className = `chip ${verdict.tone}`;
     document.title = `${['later', 'now'].includes(verdict.tone) ? '(!) ' : ''}${page === 'overview' ? verdict.title.replace(/\.$/, '') : TITLES[page]} – Lockstep`;
     announce(verdict);
@@ -331,8 +333,11 @@ function single({ key }) {
 
 addEventListener('keydown', event => {
     const { target, key } = event;
-    if (target.id === 'query' && key === 'Enter') openFirst();
-    else if ((event.ctrlKey || event.metaKey) && key === 'k') {
+    if (target.id === 'query' && key === 'Enter') {
+        // Closing the dialog returns the focus to a button, which must not receive this key press.
+        event.preventDefault();
+        openFirst();
+    } else if ((event.ctrlKey || event.metaKey) && key === 'k') {
         event.preventDefault();
         search();
     } else if (!event.altKey && before !== 'g' && !part('dialog').open && screens[page].key?.(event, hasKeys()))
@@ -373,7 +378,7 @@ go();
 setInterval(() => {
     if (
         page === 'overview' &&
-        state.placed.size &&
+        (state.placed.size || Object.keys(state.lastMinute).length) &&
         !document.hidden &&
         !matchMedia('(prefers-reduced-motion: reduce)').matches
     )

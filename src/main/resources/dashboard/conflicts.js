@@ -1,7 +1,7 @@
 // The Conflicts screen, on which the user chooses which version of a conflicting file to keep.
 import { html, nothing } from './lit-html.js';
-import { directoryOf, link, moment, nameOf, size } from './format.js';
-import { icon, ifWriting, name, whyNot } from './parts.js';
+import { directoryOf, link, many, marked, moment, nameOf, size } from './format.js';
+import { icon, ifWriting, loadStyle, name, whyNot } from './parts.js';
 import { attempt, close, open as openDialog, say, sentence } from './dialog.js';
 import { calmly, check, draw, hasMajority } from './state.js';
 import { get, post } from './api.js';
@@ -9,6 +9,9 @@ import { sides } from './compare.js';
 import * as folder from './folder.js';
 
 const SHOWN_MAX = 200;
+const MARKER = /^(<{7}|>{7}) /m;
+
+await loadStyle('conflicts.css');
 
 let conflicts = null;
 let problem = null;
@@ -17,6 +20,8 @@ let chosen = null;
 let wanted = '';
 
 let contents = [null, null];
+/** The three-way merge of the chosen conflict, `{why}` if there is none, or null while it is loading. */
+let merged = null;
 
 /** @param copy the path of the conflict copy to show, or empty to show the first conflict */
 export async function open(copy) {
@@ -28,7 +33,7 @@ export async function open(copy) {
     } catch (refused) {
         problem = sentence(refused.message);
     }
-        await choose(wanted);
+    await choose(wanted);
 }
 
 async function choose(copy) {
@@ -39,7 +44,7 @@ async function choose(copy) {
         chosen.copyRevision === conflict.copyRevision &&
         chosen.fileRevision === conflict.fileRevision;
     chosen = conflict;
-    if (!isSame) contents = [null, null];
+    if (!isSame) [contents, merged] = [[null, null], null];
     draw();
     if (!conflict) return;
     const found = await Promise.all([
@@ -47,8 +52,10 @@ async function choose(copy) {
             ? folder.content(conflict.file, conflict.fileRevision, conflict.fileBytes)
             : { why: 'The file was deleted or renamed meanwhile.' },
         folder.content(conflict.copy, conflict.copyRevision, conflict.copyBytes),
+        get(`v1/conflicts/merge?${new URLSearchParams({ copy: conflict.copy })}`).catch(refused => ({ why: refused.message })),
     ]);
     if (chosen !== conflict) return;
+    merged = found.pop();
     contents = found;
     draw();
 }
@@ -67,14 +74,14 @@ export function changed(changes) {
 
 /** For each way to resolve a conflict, returns the message to show and a function that undoes it. */
 const SETTLED = {
-    file: ({ file, fileRevision, copy }, _, merged) => [
-        merged
+    file: ({ file, fileRevision, copy }, _, saved) => [
+        saved
             ? `The merged text was saved as ${nameOf(file)}.`
             : `${nameOf(file)} was kept, and the copy was deleted.`,
         async () => {
-            if (merged) await folder.restore(file, fileRevision, merged);
+            if (saved) await folder.restore(file, fileRevision, saved);
             await folder.restore(copy);
-            say(merged ? 'Undone: both files were restored.' : 'Undone: the copy was restored.');
+            say(saved ? 'Undone: both files were restored.' : 'Undone: the copy was restored.');
         },
     ],
     copy: ({ file, fileRevision, copy }) => [
@@ -99,18 +106,18 @@ let isSettling = false;
 /**
  * Resolves the selected conflict. Further calls are ignored until the next conflict is shown.
  *
- * @param merged the new revision of the file if the merged text was saved to it
+ * @param saved the new revision of the file if the merged text was saved to it
  */
-async function settle(keep, merged) {
+async function settle(keep, saved) {
     if (isSettling) return;
     isSettling = true;
     const conflict = chosen;
     const { copy, copyRevision } = conflict;
-    const fileRevision = merged ?? conflict.fileRevision;
+    const fileRevision = saved ?? conflict.fileRevision;
     try {
-        const { path } = await post('v1/conflicts/settle', { copy, copyRevision, fileRevision, keep });
+        const { path, revision } = await post('v1/conflicts/settle', { copy, copyRevision, fileRevision, keep });
         await open('');
-        say(...SETTLED[keep](conflict, path, merged));
+        say(...(keep === 'merged' ? SETTLED.file(conflict, path, revision) : SETTLED[keep](conflict, path, saved)));
     } finally {
         isSettling = false;
     }
@@ -121,9 +128,15 @@ async function settle(keep, merged) {
 function merge() {
     const { file, fileRevision, fileNode, copyNode } = chosen;
     const [mine, copy] = contents;
+    // The node removes a byte order mark from the merged text.
+    const start = merged.why ? mine.text : (mine.text.startsWith('\ufeff') ? '\ufeff' : '') + merged.text;
     const field = () => document.getElementById('merged');
     const save = () =>
         attempt(async () => {
+            if (MARKER.test(field().value) && !MARKER.test(mine.text + copy.text)) {
+                say('Choose a text for each marked place, and remove the lines with <<<<<<<, ======= and >>>>>>>.');
+                return;
+            }
             // A text area converts all line endings to LF, so restore CRLF if the file had it.
             const text = mine.text.includes('\r\n') ? field().value.replaceAll('\n', '\r\n') : field().value;
             const revision = await folder.put(file, new Blob([text]), fileRevision);
@@ -144,13 +157,14 @@ function merge() {
                 ${sides(mine, copy)}
                 <p class="acts">
                     <span>Begin with the text of</span><button @click=${take(mine.text)}>${fileNode}</button
-                    ><button @click=${take(copy.text)}>${copyNode}</button>
+                    ><button @click=${take(copy.text)}>${copyNode}</button
+                    >${merged.why ? nothing : html`<button @click=${take(start)}>both</button>`}
                 </p>
                 <textarea
                     id="merged"
                     aria-label="The merged text"
                     spellcheck="false"
-                    .defaultValue=${mine.text}
+                    .defaultValue=${start}
                 ></textarea>
                 <p class="acts">
                     <button class="main" @click=${save}>Save</button><button @click=${close}>Cancel</button>
@@ -169,14 +183,34 @@ const button = (number, keep, label) =>
         <kbd aria-hidden="true">${number}</kbd>${label}
     </button>`);
 
+/** The node's name is added to the name of the download, so that both versions can be opened at the same time. */
+const download = (path, revision, node) =>
+    revision
+        ? html`<a class="button" href=${folder.download(path, revision)} download=${nameOf(marked(chosen.file, node ?? revision))}
+              aria-label="Download ${node ? `${node}’s` : 'this'} version">Download</a>`
+        : nothing;
+
 const side = (number, keep, node, how, time, bytes) =>
     html`<div>
         <p>
             <b>${node ?? 'Unknown'}</b><span class="soft">${how}</span
             ><small>${[moment(time), size(bytes)].filter(Boolean).join(', ')}</small>
         </p>
-        ${button(number, keep, `Keep ${node ? `${node}’s` : 'this'}`)}
+        <span class="acts">${download(chosen[keep], chosen[`${keep}Revision`], node)}${button(number, keep, `Keep ${node ? `${node}’s` : 'this'}`)}</span>
     </div>`;
+
+const changedBy = (node, lines) =>
+    lines.length ? `${node} changed ${lines.length > 1 ? 'lines' : 'line'} ${lines.slice(0, 8).join(', ')}${lines.length > 8 ? ' and more' : ''}. ` : '';
+
+/** Says who changed which lines of the common version, and offers the merge if the changes do not overlap. */
+function mergeOffer() {
+    if (!merged || merged.why) return nothing;
+    const { overlaps, fileLines, copyLines } = merged;
+    return html`<p class="acts merge">
+        <span>${changedBy(chosen.fileNode, fileLines)}${changedBy(chosen.copyNode, copyLines)}The changes ${overlaps ? `overlap in ${many(overlaps, 'place')}` : 'do not overlap'}.</span>
+        ${overlaps ? nothing : ifWriting(html`<button class="main" ?disabled=${!hasMajority()} @click=${() => attempt(() => settle('merged'))}>Merge both changes</button>`)}
+    </p>`;
+}
 
 const index = revision => Number.parseInt(revision, 10);
 
@@ -225,7 +259,7 @@ export function view() {
                 <div class="heads">
                     ${side(1, 'file', fileNode, standing(chosen), fileTime, fileBytes)}${side(2, 'copy', copyNode, 'was saved as a conflict copy', copyTime, copyBytes)}
                 </div>
-                ${sides(...contents)}${whyNot()}
+                ${sides(...contents)}${mergeOffer()}${whyNot()}
                 <footer class="bar">
                     <p>The version that you discard is kept in the history.</p>
                     <span class="acts"

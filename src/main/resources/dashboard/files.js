@@ -1,7 +1,8 @@
 // The Files screen, which shows a directory now or at an earlier time.
 import { html, nothing } from './lit-html.js';
 import { count, directoryOf, link, many, moment, nameOf, versionsLink } from './format.js';
-import { crumbs, ifWriting, name, whyNot } from './parts.js';
+import { kindOf } from './kinds.js';
+import { crumbs, icon, ifWriting, name, whyNot } from './parts.js';
 import { attempt, sentence } from './dialog.js';
 import { calmly, draw, hasMajority, mayChange, state } from './state.js';
 import { chooser, seen } from './upload.js';
@@ -17,6 +18,8 @@ const DELETIONS_SHOWN = 200;
 
 /** The module pending.js, which is loaded on demand. */
 let pending = null;
+/** The module grid.js, or null while the files are shown as a table. */
+let tiles = null;
 /** The open directory. Its path is empty or ends in a slash. */
 let listing = new Listing(null, null);
 /** The path in the URL. */
@@ -191,7 +194,7 @@ export function key(event, hasLetters) {
         return true;
     }
     if (look && isWholeWindow) return false;
-    if (!target.matches('.paper') && rows.move(listing, event)) return true;
+    if (!target.matches('.paper') && !isGrid() && rows.move(listing, event)) return true;
     const pointed = target.closest('.entries tbody') ? listing.shown[listing.at(listing.cursor)] : look?.entry;
     const entries = listing.chosen.size ? listing.chosenEntries() : pointed ? [pointed] : [];
     const action = entries.length && (hasLetters || pressed.length > 1) && offered(entries).find(one => one.key === pressed);
@@ -216,6 +219,14 @@ export function drawn() {
 const button = ({ label, key: shortcut, run, isOff }) =>
     html`<button ?disabled=${isOff} aria-keyshortcuts=${shortcut ?? nothing} @click=${run}>${label}</button>`;
 
+async function toggleGrid() {
+    tiles = tiles ? null : await import('./grid.js');
+    draw();
+}
+
+const hasPictures = () => listing.entries?.some(entry => kindOf(entry.name) === 'picture');
+const isGrid = () => tiles && hasPictures();
+
 function bar() {
     const { entries, shown, chosen, filter, isWhole } = listing;
     const type = event => {
@@ -231,6 +242,7 @@ function bar() {
         <input id="filter" type="search" aria-label="Filter" placeholder="Filter" autocomplete="off" .value=${filter} @input=${type} />
         <span class="soft" role="status">${chosen.size ? `${count(chosen.size)} selected` : total}</span>
         ${chosen.size ? html`<span class="acts" role="group" aria-label="Actions for the selection">${offered(listing.chosenEntries()).map(button)}<button class="quiet" @click=${clear}>Select none</button></span>` : nothing}
+        ${!chosen.size && hasPictures() ? html`<button class="all" aria-pressed=${String(!!tiles)} @click=${toggleGrid}>${icon('picture')}Grid</button>` : nothing}
     </div>`;
 }
 
@@ -262,7 +274,7 @@ function contents() {
                   </section>`
                 : nothing
         }
-        ${bar()}${rows.table(listing, { linkOf, opened: look?.entry.name, onMenu })}${hint()}`;
+        ${bar()}${(isGrid() ? tiles.grid : rows.table)(listing, { linkOf, opened: look?.entry.name, onMenu })}${hint()}`;
 }
 
 /** Draws the actions for the open directory. */
@@ -287,7 +299,7 @@ function acts() {
     return html`<label class="check"><input type="checkbox" .checked=${withDeleted} @change=${toggleDeleted} /> Deleted files</label>
         <details class="menu">
             <summary class="button">Directory</summary>
-            <div @click=${fold}>${all.filter(Boolean).map(button)}</div>
+            <div @click=${fold}>${mayAdd ? chooser('Upload a directory', directory, true) : nothing}${all.filter(Boolean).map(button)}</div>
         </details>
         ${ifWriting(html`<a class="button" href=${link('history', directory)}>Rewind</a>`)}${mayAdd ? chooser('Upload', directory) : nothing}`;
 }

@@ -1,6 +1,7 @@
 // Renders Markdown. The library is used only as a lexer, so no text from the file is treated as HTML, and nothing is
 // loaded from other sites.
 import { html, nothing } from './lit-html.js';
+import { loadStyle } from './parts.js';
 import { Lexer } from './marked.esm.js';
 import { directoryOf, link, named } from './format.js';
 import { kindOf } from './kinds.js';
@@ -9,10 +10,7 @@ import * as folder from './folder.js';
 /** A table that has more characters than this in one row is too wide for a phone. */
 const ROW_LETTERS_MAX = 40;
 
-await new Promise(loaded => {
-    const sheet = Object.assign(document.createElement('link'), { rel: 'stylesheet', href: 'markdown.css' });
-    document.head.append(Object.assign(sheet, { onload: loaded, onerror: loaded }));
-});
+await loadStyle('markdown.css');
 
 /** The section in another file that a clicked link points to. It is cleared when that heading is drawn. */
 let wanted = null;

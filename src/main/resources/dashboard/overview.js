@@ -116,9 +116,12 @@ function score(node) {
     const start = Math.floor(now() / 1000) - SECONDS;
     const at = second => second - start;
     let marks = '';
-    for (const [second, placed] of state.placed) {
-        if (placed[node.node] && at(second) >= 0 && at(second) < SECONDS + 1)
-            marks += `M${Math.min(at(second), SECONDS - 1) + 0.5} 24v-${height(placed[node.node]).toFixed(1)}`;
+    // For the time before the page was opened, only the commits are known. A node that is up to date has written them.
+    const opened = Math.min(...state.placed.keys());
+    const earlier = Object.entries(state.lastMinute).filter(([second]) => second < opened && node.tone === 'ok');
+    for (const [second, entries] of [...earlier, ...[...state.placed].map(([time, placed]) => [time, placed[node.node]])]) {
+        if (entries && at(second) >= 0 && at(second) < SECONDS + 1)
+            marks += `M${Math.min(at(second), SECONDS - 1) + 0.5} 24v-${height(entries).toFixed(1)}`;
     }
     const silent = node.answers ? SECONDS : Math.min(SECONDS, Math.max(0, at(node.heard / 1000)));
     return html`<svg
@@ -241,8 +244,8 @@ const transfers = () =>
 // ---- figures --------------------------------------------------------------------------------------------------------
 
 function figures() {
-    const { cluster, placed } = state;
-    const seconds = [...placed.values()].map(nodes => Math.max(...Object.values(nodes)));
+    const { cluster, lastMinute } = state;
+    const seconds = Object.entries(lastMinute).flatMap(([second, changes]) => (second > now() / 1000 - SECONDS ? [changes] : []));
     const fullest = cluster.nodes.filter(node => node.freeBytes !== null).sort((a, b) => a.freeBytes - b.freeBytes)[0];
     const facts = [
         ['Files and directories', count(cluster.entries)],
@@ -272,6 +275,14 @@ function figures() {
     </section>`;
 }
 
+/** The module trends.js, which is loaded on demand. */
+let trends = null;
+
+export async function open() {
+    trends ??= await import('./trends.js').catch(() => null);
+    draw();
+}
+
 export function view() {
     const { cluster, contact } = state;
     if (!cluster || contact === 'signed out') return sentence();
@@ -286,5 +297,6 @@ export function view() {
             </header>
             ${cluster.nodes.map(row)}
         </section>
-        <div class="two ${stale}">${stream()}${cluster.entries || cluster.transfers?.length ? figures() : nothing}</div>`;
+        <div class="two ${stale}">${stream()}${cluster.entries || cluster.transfers?.length ? figures() : nothing}</div>
+        ${trends?.view()}`;
 }

@@ -27,6 +27,19 @@ export const icon = (name, isAlone = false) =>
 /** Isolates a name, so that right-to-left text does not reorder the words around it. */
 export const name = text => html`<bdi>${text}</bdi>`;
 
+/** Loads a style sheet that only some screens need. */
+export const loadStyle = href =>
+    new Promise(loaded => {
+        const sheet = Object.assign(document.createElement('link'), { rel: 'stylesheet', href });
+        document.head.append(Object.assign(sheet, { onload: loaded, onerror: loaded }));
+    });
+
+/** Shortens a long name in the middle, because versions of a document often differ only at the end. */
+export function shortened(text) {
+    const [, start, end] = text.match(/^(.{16,})(.{12})$/su) ?? [];
+    return end ? html`<bdi class="parted"><span>${start}</span><span>${end}</span></bdi>` : name(text);
+}
+
 async function copy(text) {
     try {
         await navigator.clipboard.writeText(text);

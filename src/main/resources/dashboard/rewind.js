@@ -2,7 +2,7 @@
 import { html, nothing } from './lit-html.js';
 import { count, day, link, many, minute, moment, versionsLink } from './format.js';
 import { crumbs, name, whyNot } from './parts.js';
-import { attempt, confirm, say, sentence } from './dialog.js';
+import { attempt, closeButton, confirm, drawDialog, open as openDialog, say, sentence } from './dialog.js';
 import { calmly, draw, hasMajority, mayChange, now, state } from './state.js';
 import { deletions, during } from './deleted.js';
 import { get, post } from './api.js';
@@ -183,16 +183,42 @@ const place = key => path =>
               >${name(path)}</a
           >`;
 
+/** Opens a dialog with all files of one kind. The node sends them in pages. */
+function listAll(key, result) {
+    const { at: to, now: planned, [key]: total } = plan;
+    const paths = [];
+    let hasMore = false;
+    const read = () =>
+        attempt(async () => {
+            hasMore = false;
+            const address = `v1/rewind${directory && '/'}${folder.pathIn(directory)}?list=${key}&offset=${paths.length}`;
+            const { some } = await post(address, { to: String(to), now: planned, node: node || null, keepNew: false, plan: true });
+            paths.push(...some[key]);
+            paths.sort(new Intl.Collator(undefined, { numeric: true }).compare);
+            hasMore = some[key].length > 0 && paths.length < total;
+            drawDialog();
+        });
+    openDialog(
+        () =>
+            html`<h2 id="dialog-title">${many(total, 'file')}: ${result}</h2>
+                <ul class="met all-files" tabindex="0" aria-label="Files">
+                    ${paths.map(path => html`<li class="filename">${name(path.replace(' -> ', ' → '))}</li>`)}
+                </ul>
+                <p class="acts">${closeButton}${hasMore ? html`<button @click=${read}>Show more: ${count(total - paths.length)} left</button>` : nothing}</p>`,
+    );
+    read();
+}
+
 const kind = ([key, then, since]) => {
     const files = plan[key];
     const directories = plan.directories[key];
     if (!files && !directories) return nothing;
     const some = plan.some[key] ?? [];
-    const isAll = some.length >= files || some.some(path => path.endsWith('/'));
+    const isAll = some.filter(path => !path.endsWith('/')).length >= files;
     return html`<tr class=${key}>
         <td class="n">${count(files)}</td>
         <td>${then ?? (keepNew ? 'kept' : 'deleted')}</td>
-        <td>${some.map(place(key))}${isAll ? nothing : html`<small>and more</small>`}</td>
+        <td>${some.map(place(key))}${isAll ? nothing : html`<button class="amount" @click=${() => listAll(key, then ?? since)}>Show all ${many(files, 'file')}</button>`}</td>
         <td>${since}</td>
     </tr>`;
 };

@@ -3,7 +3,7 @@ import { html, nothing } from './lit-html.js';
 import { many, moment, size } from './format.js';
 import { iconOf } from './kinds.js';
 import { COLUMNS, order } from './listing.js';
-import { icon, name } from './parts.js';
+import { icon, shortened } from './parts.js';
 import { draw } from './state.js';
 
 /** The row height in style.css. */
@@ -33,7 +33,8 @@ export function point(listing, to) {
     listing.cursor = to;
     isFocusWanted = true;
     draw();
-    const top = (body()?.getBoundingClientRect().top ?? 0) + Math.max(0, listing.at(to)) * ROW_PIXELS;
+    if (!body()) return;
+    const top = body().getBoundingClientRect().top + Math.max(0, listing.at(to)) * ROW_PIXELS;
     const bottom = innerHeight - (innerWidth > 720 ? 8 : 64);
     const by = Math.min(0, top - COVERED_PIXELS) || Math.max(0, top + ROW_PIXELS - bottom);
     if (by) {
@@ -142,7 +143,7 @@ function row(listing, entry, number, { linkOf, opened, onMenu }, isStop) {
                     title=${entry.name}
                     href=${linkOf(entry)}
                     @click=${withKey}
-                    >${name(entry.name)}</a
+                    >${shortened(entry.name)}</a
                 >${entry.files == null ? nothing : html`<small>${many(entry.files, 'file')}</small>`}${
                     entry.isConflictCopy ? html`<a class="tag later" tabindex="-1" href="#conflicts">conflict copy</a>` : nothing
                 }${entry.type === 'symlink' ? html`<span class="tag">link</span>` : nothing}</span

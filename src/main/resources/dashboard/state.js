@@ -10,6 +10,7 @@ const CHECK_EVERY_MILLIS = 3_000;
 const ANSWER_MILLIS = 5_000;
 const TOGETHER_MILLIS = 2_000;
 const LINES_MAX = 50;
+const RECALLED_MAX = 1_000;
 const NEW_MILLIS = 10_000;
 export const SECONDS = 60;
 
@@ -24,6 +25,8 @@ export const state = {
     lines: [],
     /** The number of entries that each node wrote, by Unix second. */
     placed: new Map(),
+    /** The number of committed changes, by Unix second. */
+    lastMinute: {},
 };
 
 let skewMillis = 0;
@@ -114,9 +117,11 @@ function commits({ index, changes }) {
     heard();
 }
 
+/** Returns the directory by which changes are grouped. A deleted tree is one group. */
+const areaOf = ({ what, path }) => (what === 'deleted' ? path.slice(0, path.indexOf('/') + 1) : directoryOf(path));
+
 /** Adds a change. Similar recent changes in one directory share a line. */
 function add(change, index) {
-    const directory = directoryOf(change.path);
     const line =
         change.what === 'moved' || change.what === 'conflict'
             ? null
@@ -126,7 +131,7 @@ function add(change, index) {
                       line =>
                           line.node === change.node &&
                           line.what === change.what &&
-                          directoryOf(line.path) === directory &&
+                          areaOf(line) === areaOf(change) &&
                           change.at - line.at < TOGETHER_MILLIS,
                   );
     if (!line) {
@@ -139,6 +144,8 @@ function add(change, index) {
         });
         return;
     }
+    let directory = directoryOf(change.path);
+    while (!line.path.startsWith(directory)) directory = directoryOf(directory.slice(0, -1));
     const isSameFile = line.path === change.path && !change.path.endsWith('/');
     Object.assign(
         line,
@@ -152,18 +159,22 @@ function add(change, index) {
 const SHOWN = ['created', 'edited', 'moved', 'deleted', 'conflict'];
 
 /** Loads the changes from before the page was opened. */
-async function recall() {
-    const { index, changes } = await get(`v1/changes?agreed=true&last=${LINES_MAX}`);
+async function recall(last = LINES_MAX) {
+    const { index, changes } = await get(`v1/changes?agreed=true&last=${last}`);
+    state.lines = [];
     const shown = changes.filter(change => change.type !== 'directory' && SHOWN.includes(change.what));
     for (const { index, time, node, what, path, from, size } of shown)
         add({ at: Date.parse(time), node, what, path, from, count: 1, bytes: size ?? 0 }, index);
     // The oldest line may be incomplete.
-    if (changes.length >= LINES_MAX && state.lines.length) state.lines.at(-1).isCut = true;
+    const isCut = changes.length >= last && state.lines.length;
+    if (isCut) state.lines.at(-1).isCut = true;
     lastIndex = index;
+    if (isCut && last === LINES_MAX && state.lines.at(-1).count > 1) await recall(RECALLED_MAX);
 }
 
-function pulse({ second, placed }) {
-    state.placed.set(second, placed);
+function pulse({ second, placed, lastMinute }) {
+    state.lastMinute = lastMinute ?? {};
+    state.placed.set(second, { ...state.placed.get(second), ...placed });
     for (const old of state.placed.keys()) if (old < second - SECONDS - 5) state.placed.delete(old);
     heard();
 }

@@ -1,7 +1,7 @@
 // Uploads files, a few at a time. An upload replaces only a revision that the user has seen.
 import { html, nothing } from './lit-html.js';
-import { count, many, marked, moment, named, nameOf, directoryOf, size, span } from './format.js';
-import { attempt, close, open, say, sentence } from './dialog.js';
+import { count, many, named, nameOf, size, span } from './format.js';
+import { attempt, say, sentence } from './dialog.js';
 import { icon, name } from './parts.js';
 import { draw, drawSoon, hasMajority } from './state.js';
 
@@ -34,7 +34,7 @@ class Speed {
 }
 
 /** Queues files, given as `[{path, file}]`. */
-function upload(files) {
+export function upload(files) {
     if (!files.length) return;
     batch ??= { waiting: [], sending: new Set(), done: [], met: [], refusals: [], files: 0, bytes: 0, endedBytes: 0, speed: new Speed() };
     for (const { path, file } of files) {
@@ -54,7 +54,7 @@ function next() {
 async function run(one) {
     batch.sending.add(one);
     try {
-                const { send } = await import('./sending.js');
+        const { send } = await import('./sending.js');
         const revision = await send(one, drawSoon);
         if (revision) {
             batch.done.push({ ...one, revision });
@@ -89,7 +89,7 @@ function end() {
             : `${many(done.length, 'file')} were uploaded.`;
     if (done.length) say(told(text, { done, refusals }), () => takeBack(done));
     else if (refusals.length) say(sentence(refusals[0].message));
-    if (met.length) ask(met);
+    if (met.length) import('./existing.js').then(({ ask }) => ask(met));
 }
 
 async function takeBack(uploads) {
@@ -141,86 +141,18 @@ export function uploads() {
     </section>`;
 }
 
-/** Asks whether to replace files that the user has not seen. */
-async function ask(met) {
-    const there = [];
-    for (const directory of new Set(met.map(({ path }) => directoryOf(path)))) {
-        const listing = await attempt(() => folder.list(directory));
-        listing?.entries.forEach(entry => there.push({ ...entry, path: directory + entry.name }));
-    }
-    const found = met.map(one => ({ ...one, entry: there.find(entry => entry.path === one.path) }));
-    const files = found.filter(({ entry }) => entry?.type !== 'directory');
-    const replace = () => {
-        close();
-        files.forEach(({ path, entry }) => (entry ? seen.set(path, entry.revision) : seen.delete(path)));
-        upload(files);
-    };
-    const keepBoth = () => {
-        close();
-        upload(met.map(({ path, file }) => ({ path: marked(path, 'uploaded'), file })));
-    };
-    open(
-        () =>
-            html`<h2 id="dialog-title">
-                    ${met.length === 1 ? 'A file with this name already exists' : `${met.length} files already exist`}
-                </h2>
-                <ul class="met">
-                    ${found.slice(0, 8).map(
-                        ({ path, file, entry }) =>
-                            html`<li>
-                                <b class="filename">${nameOf(path)}</b>
-                                <small
-                                    >${entry ? html`existing: ${entry.type === 'directory' ? 'a directory' : size(entry.size)}${entry.modified ? `, ${moment(Date.parse(entry.modified))}` : ''}; ` : nothing}yours:
-                                    ${size(file.size)}</small
-                                >
-                            </li>`,
-                    )}
-                </ul>
-                <p>Replaced files are kept in the history.</p>
-                <p class="acts">
-                    <button class="main" @click=${keepBoth}>Keep both</button
-                    >${files.length ? html`<button @click=${replace}>Replace</button>` : nothing}<button
-                        @click=${close}
-                    >
-                        Do not upload
-                    </button>
-                </p>`,
-    );
-}
-
 // ---- choosing and dropping ------------------------------------------------------------------------------------------
 
 const chosen = directory => event => {
-    const files = [...event.target.files].map(file => ({ path: directory + named(file.name), file }));
+    const files = [...event.target.files].map(file => ({ path: directory + named(file.webkitRelativePath || file.name), file }));
     event.target.value = '';
     upload(files);
 };
 
-export const chooser = (label, directory) =>
-    html`<label class="button main ${hasMajority() ? '' : 'disabled'}"
-        >${label}<input type="file" multiple ?disabled=${!hasMajority()} @change=${chosen(directory)}
+export const chooser = (label, directory, isTree = false) =>
+    html`<label class="button ${isTree ? '' : 'main'} ${hasMajority() ? '' : 'disabled'}"
+        >${label}<input type="file" multiple ?webkitdirectory=${isTree} ?disabled=${!hasMajority()} @change=${chosen(directory)}
     /></label>`;
-
-const fileOf = entry =>
-    new Promise((resolve, reject) => {
-        entry.file(resolve, reject);
-    });
-const batchOf = reader =>
-    new Promise((resolve, reject) => {
-        reader.readEntries(resolve, reject);
-    });
-
-/** Lists a dropped directory recursively. */
-async function filesIn(entry, directory) {
-    const path = directory + named(entry.name);
-    if (entry.isFile) return [{ path, file: await fileOf(entry) }];
-    const found = [];
-    const reader = entry.createReader();
-    for (let batch = await batchOf(reader); batch.length; batch = await batchOf(reader)) {
-        for (const child of batch) found.push(...(await filesIn(child, `${path}/`)));
-    }
-    return found;
-}
 
 /** @param directory returns the open directory, or null if the user may not add files */
 export function acceptDrops(directory) {
@@ -243,7 +175,9 @@ export function acceptDrops(directory) {
         if (!mayDrop()) return;
         const target = directory();
         const entries = [...event.dataTransfer.items].map(item => item.webkitGetAsEntry()).filter(Boolean);
-        const found = await Promise.all(entries.map(entry => filesIn(entry, target)));
-        upload(found.flat());
+        const { filesIn } = await import('./dropped.js');
+        const found = (await Promise.all(entries.map(entry => filesIn(entry, target)))).flat();
+        upload(found.filter(({ file }) => file));
+        for (const { path } of found.filter(({ file }) => !file)) await attempt(() => folder.makeDirectory(path));
     });
 }

@@ -16,7 +16,7 @@ final class Scripts {
     static final Path ROOT = Path.of("").toAbsolutePath();
     static final int MINUTES_MAX = 30;
 
-    private static final int PORTS = 10;
+    private static final int PORTS = 20;
     private static final int LINES_BEFORE = 15;
 
     private Scripts() {}
@@ -34,7 +34,7 @@ final class Scripts {
         }
     }
 
-    /// Runs a script, and asserts that it succeeds. The script may listen on ten consecutive ports, starting at
+    /// Runs a script, and asserts that it succeeds. The script may listen on 20 consecutive ports, starting at
     /// `$TEST_PORT`.
     static void run(String script, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(

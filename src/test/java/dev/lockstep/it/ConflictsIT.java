@@ -14,6 +14,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -280,5 +282,42 @@ final class ConflictsIT {
         files.sort(Comparator.naturalOrder());
         assertThat(files).as("both files, each once").hasSize(2);
         assertThat(String.join(" ", files)).contains("in-a").contains("in-b");
+    }
+
+    @Test
+    void mergeSettlesOnlyTheConflictsWhoseChangesDoNotOverlap() throws Exception {
+        Area area = SHARED.area();
+        String rows =
+                IntStream.range(0, 5_000).mapToObj(row -> "row " + row + "\r\n").collect(Collectors.joining());
+        for (String name : List.of("apart.csv", "same-line.csv")) {
+            Files.writeString(area.on(1).resolve(name), rows);
+        }
+        cluster.awaitSame(SOON);
+        third.stop();
+        Files.writeString(area.on(1).resolve("apart.csv"), rows.replace("row 7\r", "first\r"));
+        Files.writeString(area.on(1).resolve("same-line.csv"), rows.replace("row 7\r", "first\r"));
+        Files.writeString(area.on(3).resolve("apart.csv"), rows.replace("row 8\r", "third\r"));
+        Files.writeString(area.on(3).resolve("same-line.csv"), rows.replace("row 7\r", "third\r"));
+        third.cont();
+        cluster.awaitSame(SOON);
+        assertThat(area.files(first)).hasSize(4);
+
+        Shell.Ended ended = Launch.command(
+                first.folder(),
+                "conflicts",
+                "settle",
+                "--merge",
+                "--api",
+                cluster.node(2).http(),
+                area.name());
+
+        assertThat(ended.code()).isEqualTo(1);
+        assertThat(ended.output())
+                .contains("1 conflict is settled")
+                .containsPattern("same-line .* change the same lines");
+        cluster.awaitSame(SOON);
+        assertThat(area.files(third)).hasSize(3);
+        assertThat(Files.readString(area.on(3).resolve("apart.csv")))
+                .isEqualTo(rows.replace("row 7\r", "first\r").replace("row 8\r", "third\r"));
     }
 }

@@ -23,6 +23,8 @@ final class ClusterSimulationTest {
     /// suffice here, because another test covers random combinations of these options.
     private static final long DRAWN = Long.getLong("lockstep.seeds", Effort.of(25, 30, 500));
 
+    private static final long OFFICES = Long.getLong("lockstep.officeSeeds", FIXED);
+
     @TempDir
     private Path snapshots;
 
@@ -124,6 +126,17 @@ final class ClusterSimulationTest {
                         1,
                         FIXED,
                         seed -> SimulatedOwners.addedTo(ScriptWriter.write(seed, Soak.OPTIONS.withPowerLosses(true)))))
+                .isEmpty();
+    }
+
+    @Test
+    void extendedAttributesConvergeAndRecycleBinsLoseNothing() throws IOException, InterruptedException {
+        assertThat(Soak.run(
+                        1,
+                        OFFICES,
+                        seed -> SimulatedOffices.addedTo(ScriptWriter.write(seed, Soak.OPTIONS.withPowerLosses(true)))))
+                .isEmpty();
+        assertThat(Soak.run(1, OFFICES / 5, seed -> SimulatedOffices.addedTo(ScriptWriter.ofOneWriter(seed))))
                 .isEmpty();
     }
 

@@ -248,7 +248,7 @@ final class Oracle {
     /// Returns the stat data that a file must have after a node has applied these attributes to it. The disk is
     /// assumed to support access control lists.
     private static Stamp given(Attributes attributes) {
-        Stamp before = new Stamp(Kind.FILE, 1, 1, 0, 0, 0, 0, 0, 1, 0, 0, "");
+        Stamp before = new Stamp(Kind.FILE, 1, 1, 0, 0, 0, 0, 0, 1, 0, 0).having("");
         try {
             return OWNERS.give(attributes, before, before, new EntryPermissions() {
                 @Override

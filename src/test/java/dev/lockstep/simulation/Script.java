@@ -97,8 +97,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
 
         /// The machine loses power and reboots immediately. Its node is not started.
         ///
-        /// @param afterOperations the number of disk operations that the node still performs. 0 cuts the power
-        ///     immediately
+        /// @param afterOperations the number of disk operations that the node still performs. 0 cuts the
+        ///     power immediately
         record PowerLost(int machine, int afterOperations) implements Happening {}
 
         /// The disk loses the unsynced data at the next sync of the file system, and reports that error only
@@ -115,8 +115,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
 
         record Healed() implements Happening {}
 
-        /// The network becomes unreliable, or reliable again. An unreliable network delays and loses proposals
-        /// and responses.
+        /// The network becomes unreliable, or reliable again. An unreliable network delays and loses
+        /// proposals and responses.
         record Weather(boolean isFoul) implements Happening {}
 
         record LeaderChanges(int machine) implements Happening {}
@@ -140,8 +140,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         ///     disk
         record RestoresImage(int machine, boolean isFolderOnly) implements Happening {}
 
-        /// The folder is restored from a backup. The files are copied and get new inodes, whereas [RestoresImage]
-        /// keeps the old inodes.
+        /// The folder is restored from a backup. The files are copied and get new inodes, whereas
+        /// [RestoresImage] keeps the old inodes.
         record RestoresBackup(int machine) implements Happening {}
 
         /// The node's writes fail beyond a certain file size, for a reason other than a full disk.
@@ -149,12 +149,15 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         /// @param fileBytesMax the maximum file size. [Long#MAX_VALUE] removes the limit
         record WritesFail(int machine, long fileBytesMax) implements Happening {}
 
-        /// Records this machine's folder as the expected result. No program writes afterwards, and all folders
-        /// must be in that state at the end of the run.
+        /// Records this machine's folder as the expected result. No program writes afterwards, and all
+        /// folders must be in that state at the end of the run.
         record IsFinal(int machine) implements Happening {}
 
         /// An administrator runs `lockstep owners numbers`, and repeats the command until it is committed.
         record OwnersByNumber() implements Happening {}
+
+        /// The nodes ask the cluster to replicate extended attributes, until that is committed.
+        record ReplicatesAttributes() implements Happening {}
 
         /// An administrator's command. If a script contains a command, the nodes also run their
         /// [SimulatedUpkeep].
@@ -168,11 +171,12 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         /// @param choice a random number that selects one of the paths that exist at that time
         record Gathers(int machine, int choice) implements Order {}
 
-        /// Other programs fill the disk. The node has `freeBytes` left, in addition to the reserve for its Raft
-        /// log.
+        /// Other programs fill the disk. The node has `freeBytes` left, in addition to the reserve for its
+        /// Raft log.
         record DiskFills(int machine, long freeBytes) implements Order {}
 
-        /// An administrator runs `lockstep members remove`. The removed machine and its disk are then discarded.
+        /// An administrator runs `lockstep members remove`. The removed machine and its disk are then
+        /// discarded.
         ///
         /// @param at the machine on which the command runs
         record Removes(int at, int machine) implements Order {}
@@ -185,7 +189,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         /// An administrator runs `lockstep members transfer-vote`.
         ///
         /// @param at the machine on which the command runs
-        /// @param isDeleted whether the machine `from` is destroyed as soon as it has no vote, as after a drain
+        /// @param isDeleted whether the machine `from` is destroyed as soon as it has no vote, as after a
+        ///     drain
         record TransfersVote(int at, int from, int to, boolean isDeleted) implements Order {}
 
         /// A new machine joins the cluster, and gets the next free machine number.

@@ -6,6 +6,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.LocalAttributes;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.replication.watch.Hint.Cause;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
@@ -57,16 +59,19 @@ final class SimulatedDisk {
         int mode;
         int owner;
         int group;
-        /// The access control lists, in the format of [Stamp#lists]. A directory has default lists, which a new
-        /// subdirectory inherits.
+        /// The access control lists, in the format of [Stamp#lists]. A directory has default lists, which a
+        /// new subdirectory inherits.
         String lists = "";
+
+        /// The extended attributes. A change replaces this object.
+        LocalAttributes extended = LocalAttributes.NONE;
 
         @Nullable
         Bytes ageNote;
 
         int links;
-        /// The number of open handles, for reading or writing. The field `writers` counts only the handles for
-        /// writing.
+        /// The number of open handles, for reading or writing. The field `writers` counts only the handles
+        /// for writing.
         int handles;
         int writers;
         /// The number of times that the file has been opened for writing.
@@ -100,8 +105,8 @@ final class SimulatedDisk {
                 case DIRECTORY -> DIRECTORY_BYTES;
             };
             String known = kind == Kind.SYMLINK ? "" : null;
-            return new Stamp(
-                    kind, 0, number, birthNanos, size, mtimeNanos, ctimeNanos, mode, links, owner, group, known);
+            return new Stamp(kind, 0, number, birthNanos, size, mtimeNanos, ctimeNanos, mode, links, owner, group)
+                    .having(known);
         }
 
         /// Takes a snapshot of the inode's attributes, and returns an action that restores them. The snapshot
@@ -109,6 +114,7 @@ final class SimulatedDisk {
         Runnable attributesNow() {
             Stamp stamp = stamp();
             String listsNow = lists;
+            LocalAttributes extendedNow = extended;
             Bytes note = ageNote;
             Dentry name = self;
             return () -> {
@@ -118,6 +124,7 @@ final class SimulatedDisk {
                 owner = stamp.owner();
                 group = stamp.group();
                 lists = listsNow;
+                extended = extendedNow;
                 ageNote = note;
                 links = stamp.links();
                 self = name;
@@ -162,8 +169,8 @@ final class SimulatedDisk {
     /// A listener for the changes that simulated programs make to files. The node's own operations are not
     /// reported.
     interface Witness {
-        /// Called just before a program overwrites the file, and just after a program has removed the file's last
-        /// hard link.
+        /// Called just before a program overwrites the file, and just after a program has removed the file's
+        /// last hard link.
         void destroyed(Inode inode);
 
         void written(Inode inode);
@@ -579,6 +586,13 @@ final class SimulatedDisk {
     void setLists(Dentry dentry, int mode, String lists) {
         setMode(dentry, mode);
         dentry.inode.lists = lists;
+    }
+
+    /// @param value null to remove the attribute
+    void setExtended(Dentry dentry, Bytes name, @Nullable Bytes value) {
+        Map<Bytes, Bytes> values = new TreeMap<>(dentry.inode.extended.values());
+        values.compute(name, (_, _) -> value);
+        setPermissions(dentry, inode -> inode.extended = new LocalAttributes(values));
     }
 
     void setAgeNote(Inode directory, Bytes text) {

@@ -1,12 +1,15 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.metadata.LocalAttributes;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.linux.Errno;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// A file on a [SimulatedDisk] that a node's process has opened.
 final class SimulatedFileHandle implements FileHandle {
@@ -117,6 +120,18 @@ final class SimulatedFileHandle implements FileHandle {
     public Stamp stampWithLists() {
         process.looks("fstat", path);
         return dentry.inode.stampWithLists();
+    }
+
+    @Override
+    public LocalAttributes localAttributes() {
+        return dentry.inode.extended;
+    }
+
+    @Override
+    public boolean setExtended(Bytes name, @Nullable Bytes value) {
+        process.changes("fsetxattr", path);
+        disk.setExtended(dentry, name, value);
+        return true;
     }
 
     @Override

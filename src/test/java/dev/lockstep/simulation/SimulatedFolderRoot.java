@@ -10,6 +10,7 @@ import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.disk.folder.metadata.DirectoryItem;
 import dev.lockstep.disk.folder.metadata.FreeSpace;
 import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.LocalAttributes;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.linux.Errno;
 import java.nio.file.Path;
@@ -92,6 +93,12 @@ final class SimulatedFolderRoot implements FolderRoot {
     public @Nullable Stamp statWithLists(RelativePath path) throws FolderException {
         Stamp stamp = stat(path);
         return stamp == null ? null : disk.existing(top, path, "getxattr").inode.stampWithLists();
+    }
+
+    @Override
+    public @Nullable LocalAttributes localAttributes(RelativePath path) throws FolderException {
+        SimulatedDisk.Dentry there = disk.find(top, path, "listxattr");
+        return there == null ? null : there.inode.extended;
     }
 
     @Override
@@ -238,6 +245,13 @@ final class SimulatedFolderRoot implements FolderRoot {
             public boolean setLists(int mode, String lists) throws FolderException {
                 process.changes("setxattr", path);
                 disk.setLists(there(), mode, lists);
+                return true;
+            }
+
+            @Override
+            public boolean setExtended(Bytes name, @Nullable Bytes value) throws FolderException {
+                process.changes("setxattr", path);
+                disk.setExtended(there(), name, value);
                 return true;
             }
 

@@ -61,7 +61,7 @@ final class SimulatedOwners {
         return script.setting().seed() % 2 == 0;
     }
 
-    private static Optional<RelativePath> pathOf(UserStep step) {
+    static Optional<RelativePath> pathOf(UserStep step) {
         return switch (step) {
             case UserStep.Open open ->
                 Optional.of(
@@ -81,20 +81,21 @@ final class SimulatedOwners {
                 : new UserStep.ChangeMode(path, MODES[random.nextInt(MODES.length)]);
     }
 
-    void agree() {
+    /// Proposes a command that switches an option on, until it is committed.
+    void agree(Command option) {
         boolean isAgreed = simulation.log().commits().stream()
                 .anyMatch(commit ->
-                        CommandCodec.decode(commit.command()).orElseThrow() instanceof Command.UseOwnerNumbers);
+                        CommandCodec.decode(commit.command()).orElseThrow().equals(option));
         if (isAgreed) {
             return;
         }
         for (SimulatedMachine machine : simulation.machines()) {
             SimulatedProcess process = machine.process();
             if (process != null && machine.isRunning()) {
-                var _ = process.consensus().propose(CommandCodec.encode(new Command.UseOwnerNumbers()));
+                var _ = process.consensus().propose(CommandCodec.encode(option));
             }
         }
-        simulation.time().at(simulation.time().nowNanos() + RETRY.toNanos(), this::agree);
+        simulation.time().at(simulation.time().nowNanos() + RETRY.toNanos(), () -> agree(option));
     }
 
     /// Checks the owners and mode bits in all folders. Call this after [Oracle] has checked that all trees are
@@ -146,7 +147,7 @@ final class SimulatedOwners {
 
     /// Checks that only the node on the writing machine has proposed changes. The other nodes must not mistake
     /// their own `chown` calls, or the switch to numeric owners, for a local edit.
-    private void requireNoOtherProposer() {
+    void requireNoOtherProposer() {
         LongStream.rangeClosed(1, simulation.log().size())
                 .mapToObj(simulation::proposal)
                 .flatMap(Optional::stream)

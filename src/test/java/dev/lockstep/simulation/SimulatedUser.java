@@ -165,6 +165,7 @@ final class SimulatedUser {
             case UserStep.ChangeMode(RelativePath path, int mode) -> changeMode(path, mode);
             case UserStep.ChangeOwner(RelativePath path, int owner, int group) ->
                 disk.setOwner(disk.existing(root, path, "chown"), owner, group);
+            case UserStep.SetAttribute(RelativePath path, String name, String value) -> setAttribute(path, name, value);
             case UserStep.Touch(RelativePath path, long mtimeNanos) ->
                 disk.setMtime(disk.existing(root, path, "touch"), mtimeNanos == 0 ? disk.nowNanos() : mtimeNanos);
             case UserStep.SaveRules(String text) -> save(root, RULES, text.getBytes(StandardCharsets.US_ASCII));
@@ -310,6 +311,13 @@ final class SimulatedUser {
             removeTree(path.child(name));
         }
         machine.disk().removeDirectory(machine.folder(), path);
+    }
+
+    private void setAttribute(RelativePath path, String name, String value) throws FolderException {
+        Dentry dentry = machine.disk().existing(machine.folder(), path, "setxattr");
+        if (dentry.inode.kind != Kind.SYMLINK) {
+            machine.disk().setExtended(dentry, Bytes.utf8(name), value.isEmpty() ? null : Bytes.utf8(value));
+        }
     }
 
     private void changeMode(RelativePath path, int mode) throws FolderException {

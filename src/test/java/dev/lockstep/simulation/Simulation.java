@@ -258,6 +258,7 @@ final class Simulation {
             erasures().ifPresent(ErasureOracle::judge);
             rewinds().ifPresent(RewindOracle::judge);
             owners.judge(script);
+            SimulatedOffices.judge(this, script);
             if (routine != null) {
                 routine.judge();
             }
@@ -364,7 +365,8 @@ final class Simulation {
             case Script.Happening.WritesFail(int machine, long fileBytesMax) ->
                 machine(machine).diskSpace().limitFiles(fileBytesMax);
             case Script.Happening.IsFinal(int machine) -> finalTree = new Oracle(this).tree(machine(machine));
-            case Script.Happening.OwnersByNumber() -> owners.agree();
+            case Script.Happening.OwnersByNumber() -> owners.agree(new Command.UseOwnerNumbers());
+            case Script.Happening.ReplicatesAttributes() -> owners.agree(SimulatedOffices.AGREEMENT);
             case Script.Happening.Order order ->
                 Objects.requireNonNull(operators).give(order);
         }

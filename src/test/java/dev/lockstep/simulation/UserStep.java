@@ -82,6 +82,9 @@ sealed interface UserStep {
 
     record ChangeOwner(RelativePath path, int owner, int group) implements UserStep {}
 
+    /// Sets an extended attribute, or removes it if the value is empty.
+    record SetAttribute(RelativePath path, String name, String value) implements UserStep {}
+
     /// @param mtimeNanos the new mtime, or 0 for the current time
     record Touch(RelativePath path, long mtimeNanos) implements UserStep {}
 

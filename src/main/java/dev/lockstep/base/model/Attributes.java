@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// @param mtimeNanos the modification time in nanoseconds since 1970, which may be negative; 0 for directories
 /// @param owner a user name, or a numeric id such as `+1001`; if empty, each node chooses the owner
 /// @param group a group name or id, in the same form as `owner`; access control lists may follow the name
-public record Attributes(int mode, long mtimeNanos, String owner, String group) {
+/// @param extended the extended attributes; empty for symlinks, and unless the cluster replicates them
+public record Attributes(int mode, long mtimeNanos, String owner, String group, ExtendedAttributes extended) {
     public static final int MODE_MASK = 0777;
     /// The setgid and sticky bits.
     public static final int DIRECTORY_BITS = 03000;
@@ -30,8 +31,21 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group) 
         this(mode, mtimeNanos, "", "");
     }
 
+    /// Creates attributes without extended attributes.
+    public Attributes(int mode, long mtimeNanos, String owner, String group) {
+        this(mode, mtimeNanos, owner, group, ExtendedAttributes.NONE);
+    }
+
     public Attributes ownedBy(String newOwner, String newGroup) {
-        return new Attributes(mode, mtimeNanos, newOwner, newGroup);
+        return new Attributes(mode, mtimeNanos, newOwner, newGroup, extended);
+    }
+
+    public Attributes modifiedAt(long newMtimeNanos) {
+        return new Attributes(mode, newMtimeNanos, owner, group, extended);
+    }
+
+    public Attributes with(ExtendedAttributes newExtended) {
+        return newExtended.equals(extended) ? this : new Attributes(mode, mtimeNanos, owner, group, newExtended);
     }
 
     public int directoryBits() {
@@ -40,7 +54,9 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group) 
 
     /// Returns a copy in which the setgid and sticky bits ([#DIRECTORY_BITS]) are replaced by `bits`.
     public Attributes withDirectoryBits(int bits) {
-        return bits == directoryBits() ? this : new Attributes((mode & MODE_MASK) | bits, mtimeNanos, owner, group);
+        return bits == directoryBits()
+                ? this
+                : new Attributes((mode & MODE_MASK) | bits, mtimeNanos, owner, group, extended);
     }
 
     /// Returns a copy of these attributes in which each field that differs between `before` and `now` has its
@@ -50,7 +66,8 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group) 
                 now.mode() == before.mode() ? mode : now.mode(),
                 now.mtimeNanos() == before.mtimeNanos() ? mtimeNanos : now.mtimeNanos(),
                 now.owner().equals(before.owner()) ? owner : now.owner(),
-                now.group().equals(before.group()) ? group : now.group());
+                now.group().equals(before.group()) ? group : now.group(),
+                extended.changed(before.extended(), now.extended()));
     }
 
     /// Whether the text is empty or a valid name of a user or group.
@@ -69,7 +86,8 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group) 
                 && mode == that.mode
                 && mtimeNanos == that.mtimeNanos
                 && owner.equals(that.owner)
-                && group.equals(that.group);
+                && group.equals(that.group)
+                && extended.equals(that.extended);
     }
 
     @Override

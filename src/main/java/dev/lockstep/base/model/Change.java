@@ -91,9 +91,22 @@ public sealed interface Change {
                 throw new IllegalArgumentException("a move must have at least one entry");
             }
         }
+
+        /// Returns a copy without [Relocation#base], for nodes whose release cannot read that field.
+        public Move withoutBases() {
+            return new Move(relocations.stream()
+                    .map(one -> new Relocation(one.entry(), one.to()))
+                    .toList());
+        }
     }
 
-    record Relocation(EntryId entry, EntryPath to) {}
+    /// @param base present if the move discards the entry, for example into a recycle bin: the revision that this
+    ///     node's folder had. If the entry has been edited since, it is not moved
+    record Relocation(EntryId entry, EntryPath to, Optional<Revision> base) {
+        public Relocation(EntryId entry, EntryPath to) {
+            this(entry, to, Optional.empty());
+        }
+    }
 
     /// Deletes an entry whose file was removed from the folder.
     ///
@@ -165,11 +178,25 @@ public sealed interface Change {
 
     /// Changes the attributes of an entry but not its content. The fields of unchanged attributes are empty.
     record SetAttributes(
-            EntryId entry, OptionalInt mode, OptionalLong mtimeNanos, Optional<String> owner, Optional<String> group)
+            EntryId entry,
+            OptionalInt mode,
+            OptionalLong mtimeNanos,
+            Optional<String> owner,
+            Optional<String> group,
+            Optional<ExtendedEdit> extended)
             implements Change {
         public SetAttributes {
             // The constructor of Attributes throws if a value is invalid.
             var _ = new Attributes(mode.orElse(0), 0, owner.orElse(""), group.orElse(""));
+        }
+
+        public SetAttributes(
+                EntryId entry,
+                OptionalInt mode,
+                OptionalLong mtimeNanos,
+                Optional<String> owner,
+                Optional<String> group) {
+            this(entry, mode, mtimeNanos, owner, group, Optional.empty());
         }
 
         /// Returns the change that turns the attributes `before` into the attributes `now`.
@@ -179,7 +206,9 @@ public sealed interface Change {
                     now.mode() == before.mode() ? OptionalInt.empty() : OptionalInt.of(now.mode()),
                     now.mtimeNanos() == before.mtimeNanos() ? OptionalLong.empty() : OptionalLong.of(now.mtimeNanos()),
                     Optional.of(now.owner()).filter(name -> !name.equals(before.owner())),
-                    Optional.of(now.group()).filter(name -> !name.equals(before.group())));
+                    Optional.of(now.group()).filter(name -> !name.equals(before.group())),
+                    Optional.of(new ExtendedEdit(before.extended(), now.extended()))
+                            .filter(edit -> !edit.before().equals(edit.now())));
         }
 
         /// Returns the result of applying this change to the attributes `before`.
@@ -188,7 +217,13 @@ public sealed interface Change {
                     mode.orElse(before.mode()),
                     mtimeNanos.orElse(before.mtimeNanos()),
                     owner.orElse(before.owner()),
-                    group.orElse(before.group()));
+                    group.orElse(before.group()),
+                    extended.map(edit -> before.extended().changed(edit.before(), edit.now()))
+                            .orElse(before.extended()));
         }
     }
+
+    /// The extended attributes of an entry before and after a program changed them. Only the differences are
+    /// applied, so that two nodes can change different attributes at the same time.
+    record ExtendedEdit(ExtendedAttributes before, ExtendedAttributes now) {}
 }

@@ -1,6 +1,7 @@
 package dev.lockstep.base.model;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// Changes that are proposed to the cluster as one log entry. The changes are applied in order, and each change
 /// succeeds or fails separately.
@@ -60,12 +61,16 @@ public record Proposal(
 
     /// Returns this proposal in a form that older releases can read. See [Change#withoutMarks].
     public Proposal withoutMarks() {
+        return with(Change::withoutMarks);
+    }
+
+    /// Returns this proposal in a form that release 1.0.0 can read. See [Change.Move#withoutBases].
+    public Proposal withoutMoveBases() {
+        return with(change -> change instanceof Change.Move move ? move.withoutBases() : change);
+    }
+
+    private Proposal with(UnaryOperator<Change> conversion) {
         return new Proposal(
-                operation,
-                changes.stream().map(Change::withoutMarks).toList(),
-                contents,
-                clockMillis,
-                person,
-                opensSession);
+                operation, changes.stream().map(conversion).toList(), contents, clockMillis, person, opensSession);
     }
 }

@@ -15,6 +15,7 @@ import dev.lockstep.base.model.Receipt;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.model.StoreId;
+import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.cluster.catalog.records.CatalogName;
 import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
@@ -78,6 +79,7 @@ public final class Catalog implements AutoCloseable {
     private volatile Summary summary;
 
     private volatile boolean hasOwnerNumbers;
+    private volatile AttributeSelection extendedAttributes = AttributeSelection.NONE;
 
     private HistoryBounds bounds;
     private Journal journal;
@@ -95,7 +97,7 @@ public final class Catalog implements AutoCloseable {
         summary = Summary.of(store.records());
         bounds = new HistoryBounds(limits, store.records());
         journal = new Journal(bounds);
-        readOwnerNumbers();
+        readOptions();
     }
 
     /// A consistent state of the catalog. A view is passed to a callback, and is valid only until the callback
@@ -128,8 +130,8 @@ public final class Catalog implements AutoCloseable {
         /// Visits all entries in the order of their ids.
         void forEachEntry(Consumer<Entry> action);
 
-        /// Visits the name and id of every entry, directory by directory. This is faster than [#forEachEntry],
-        /// because the entries themselves are not read.
+        /// Visits the name and id of every entry, directory by directory. This is faster than
+        /// [#forEachEntry], because the entries themselves are not read.
         void forEachName(BiConsumer<CatalogName, EntryId> action);
 
         /// Returns the next page of all entries, sorted by id.
@@ -184,8 +186,8 @@ public final class Catalog implements AutoCloseable {
 
         /// Returns the outcomes of the changes in a proposal.
         ///
-        /// @return an empty list if the proposal did not take effect, if a different proposal with the same id
-        ///     took effect, or if the outcomes have expired
+        /// @return an empty list if the proposal did not take effect, if a different proposal with the same
+        ///     id took effect, or if the outcomes have expired
         List<Outcome> outcomes(Receipt proposal);
 
         Session session(NodeId node);
@@ -213,8 +215,8 @@ public final class Catalog implements AutoCloseable {
         /// symlink at the path, and earlier files and symlinks that were deleted at the path. It also
         /// includes versions that exist only in the history, such as reverted local changes.
         ///
-        /// @param limit the maximum number of records. The records of the earliest deleted entries are omitted
-        ///     first
+        /// @param limit the maximum number of records. The records of the earliest deleted entries are
+        ///     omitted first
         List<HistoryRecord> history(RelativePath path, int limit);
 
         /// Like [#history], but also includes files that were renamed away from the path. This method is
@@ -261,10 +263,11 @@ public final class Catalog implements AutoCloseable {
         /// Returns whether a deletion is the most recent deletion at its path.
         boolean isLastDeleted(HistoryRecord end);
 
-        /// Returns the paths of the deleted files and symlinks below a directory, sorted by their bytes. Paths
-        /// that are in use again are omitted.
+        /// Returns the paths of the deleted files and symlinks below a directory, sorted by their bytes.
+        /// Paths that are in use again are omitted.
         ///
-        /// @param limit the maximum number of deleted paths to read. Fewer are read if the paths are very long
+        /// @param limit the maximum number of deleted paths to read. Fewer are read if the paths are very
+        ///     long
         List<RelativePath> deletedBelow(RelativePath directory, int limit);
 
         /// Returns the number of history records, not counting the records of current file versions.
@@ -409,6 +412,13 @@ public final class Catalog implements AutoCloseable {
                 commit(new OrderedStore.Batch().put(Keys.OWNER_NUMBERS, Bytes.EMPTY), summary.at(logIndex));
                 yield Decided.nothing(Result.APPLIED);
             }
+            case Command.ReplicateAttributes(AttributeSelection selection) -> {
+                AttributeSelection wider = selection.includes(extendedAttributes) ? selection : extendedAttributes;
+                extendedAttributes = wider;
+                Bytes number = Bytes.wrap(new byte[] {(byte) wider.number()});
+                commit(new OrderedStore.Batch().put(Keys.EXTENDED_ATTRIBUTES, number), summary.at(logIndex));
+                yield Decided.nothing(Result.APPLIED);
+            }
             case Command.StepRemoval step -> {
                 commit(VoterRemoval.apply(store.records(), step, logIndex), summary.at(logIndex));
                 yield Decided.nothing(Result.APPLIED);
@@ -456,7 +466,7 @@ public final class Catalog implements AutoCloseable {
         List<Outcome> outcomes = new ArrayList<>();
         for (Change change : proposal.changes()) {
             Revision now = new Revision(logIndex, outcomes.size());
-            draft.begin(now, signature, change.first() instanceof Change.Put put ? put.marks() : Set.of());
+            draft.begin(now, signature, change);
             outcomes.add(Rules.decide(draft, operation.node(), now, change));
         }
         Operations.Answer answer = new Operations.Answer(checksum, outcomes);
@@ -520,8 +530,15 @@ public final class Catalog implements AutoCloseable {
         return hasOwnerNumbers;
     }
 
-    private void readOwnerNumbers() {
+    /// Returns which extended attributes the cluster replicates. This method is thread-safe and takes no lock.
+    public AttributeSelection extendedAttributes() {
+        return extendedAttributes;
+    }
+
+    private void readOptions() {
         hasOwnerNumbers = store.records().get(Keys.OWNER_NUMBERS) != null;
+        Bytes selection = store.records().get(Keys.EXTENDED_ATTRIBUTES);
+        extendedAttributes = AttributeSelection.of(selection == null ? 0 : selection.at(0));
     }
 
     /// Runs a function on a consistent view of the catalog. Any thread may call this. Commits wait until the
@@ -619,7 +636,7 @@ public final class Catalog implements AutoCloseable {
         writing.lock();
         try {
             replacement.run();
-            readOwnerNumbers();
+            readOptions();
             summary = installed;
             bounds = new HistoryBounds(limits, store.records());
             journal = new Journal(bounds);

@@ -47,8 +47,11 @@ final class Draft implements Tree {
     private final List<EntryId> finished = new ArrayList<>();
     private Revision now = Revision.NONE;
     private Set<Change.Mark> marks = Set.of();
+    private Optional<Revision> base = Optional.empty();
     private HistoryRecord.@Nullable Signature by;
     private EntryId nextId;
+    /// 0 until the format has been read.
+    private int format;
 
     private record Stored(Bytes bytes, Entry entry) {}
 
@@ -59,9 +62,11 @@ final class Draft implements Tree {
     }
 
     /// Starts the next change of the commit. Until the next call, all modifications of the tree are recorded with
-    /// the given revision, author (`signature`) and flags (`itsMarks`).
-    void begin(Revision revision, HistoryRecord.Signature signature, Set<Change.Mark> itsMarks) {
-        marks = itsMarks;
+    /// the given revision and author (`signature`), and with the flags and the base revision of the change.
+    void begin(Revision revision, HistoryRecord.Signature signature, Change change) {
+        Optional<Change.Put> put = change.first() instanceof Change.Put first ? Optional.of(first) : Optional.empty();
+        marks = put.map(Change.Put::marks).orElse(Set.of());
+        base = put.map(Change.Put::base).filter(known -> !known.equals(Revision.NONE));
         now = revision;
         by = signature;
     }
@@ -95,6 +100,14 @@ final class Draft implements Tree {
             return !found[0];
         });
         return found[0];
+    }
+
+    @Override
+    public int format() {
+        if (format == 0) {
+            format = new StoreView(stored, before).format();
+        }
+        return format;
     }
 
     @Override
@@ -141,7 +154,14 @@ final class Draft implements Tree {
             noteSuperseded(version, null);
         }
         steps.add(new HistoryStep(
-                version.id(), what, now, Objects.requireNonNull(by), version, Optional.of(path), Optional.of(marks)));
+                version.id(),
+                what,
+                now,
+                Objects.requireNonNull(by),
+                version,
+                Optional.of(path),
+                Optional.of(marks),
+                base));
     }
 
     @Override
@@ -297,7 +317,14 @@ final class Draft implements Tree {
                 old == null || what.get() == HistoryRecord.What.EDITED ? Optional.empty() : path(old);
         boolean isNewContent = old == null || !old.content().equals(any.content());
         steps.add(new HistoryStep(
-                any.id(), what.get(), now, by, old, path, isNewContent ? Optional.of(marks) : Optional.empty()));
+                any.id(),
+                what.get(),
+                now,
+                by,
+                old,
+                path,
+                isNewContent ? Optional.of(marks) : Optional.empty(),
+                isNewContent ? base : Optional.empty()));
     }
 
     /// @return empty if the path is too long for the history, or if a move in progress has created a directory

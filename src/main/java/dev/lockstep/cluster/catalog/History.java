@@ -118,8 +118,10 @@ final class History {
         Optional<RelativePath> path = before != null && isSameChange ? before.path() : step.path();
         Provenance held = before == null ? Provenance.NONE : before.provenance();
         Optional<Revision> replaced = Optional.ofNullable(step.before()).map(Entry::revision);
-        Provenance provenance =
+        Provenance written =
                 step.marks().map(marks -> held.next(replaced, marks)).orElse(held);
+        Provenance provenance =
+                step.what() == HistoryRecord.What.CONFLICT_COPY ? written.basedOn(step.base()) : written;
         put(step.entry(), new HistoryCodec.Latest(step.now(), step.what(), step.by(), path, superseded, provenance));
         if (superseded > limits.perEntryMax()) {
             forgetOne(step.entry(), held.isUnfinished());

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///     only in the history (`DROPPED` or `UNDONE`), this is the version itself
 /// @param path the path before the change; empty for creations and edits
 /// @param marks flags that describe how the new content was written; empty if the content did not change
+/// @param base the revision on which the new content was based, if any
 record HistoryStep(
         EntryId entry,
         HistoryRecord.What what,
@@ -24,7 +25,8 @@ record HistoryStep(
         HistoryRecord.Signature by,
         @Nullable Entry before,
         Optional<RelativePath> path,
-        Optional<Set<Change.Mark>> marks) {
+        Optional<Set<Change.Mark>> marks,
+        Optional<Revision> base) {
     /// Classifies a change for the history.
     ///
     /// @param after the entry after the change, or null if the change removed the entry

@@ -85,6 +85,18 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         return tree.child(new CatalogName(directory, entryPath.name())) == null;
     }
 
+    /// Returns the path at which [#reach] would put the entry.
+    RelativePath destination(EntryPath entryPath) {
+        List<EntryPath.Ancestor> steps = entryPath.ancestors();
+        int known = lastKnown(steps);
+        Entry directory = known < 0 ? null : tree.entry(steps.get(known).id());
+        List<Name> names = new ArrayList<>(
+                directory == null ? List.of() : path(CatalogName.of(directory)).names());
+        steps.subList(known + 1, steps.size()).forEach(step -> names.add(step.name()));
+        names.add(entryPath.name());
+        return new RelativePath(names);
+    }
+
     /// Returns the position in `steps` of the deepest parent directory that can still be found by its id, or -1
     /// if there is none.
     private int lastKnown(List<EntryPath.Ancestor> steps) {
@@ -225,11 +237,11 @@ record NameRules(Tree tree, NodeId node, Revision now) {
     }
 
     /// Removes the attributes that are not replicated for this type of entry. A file has no setgid or sticky bit,
-    /// a directory has no mtime, and a symlink always has mode 0777.
+    /// a directory has no mtime, and a symlink has mode 0777 and no extended attributes.
     static Attributes fitting(Content content, Attributes attributes) {
         return switch (content) {
             case Content.File _ -> attributes.withDirectoryBits(0);
-            case Content.Directory() -> new Attributes(attributes.mode(), 0, attributes.owner(), attributes.group());
+            case Content.Directory() -> attributes.modifiedAt(0);
             case Content.Symlink _ ->
                 new Attributes(SYMLINK_MODE, attributes.mtimeNanos(), attributes.owner(), attributes.group());
         };

@@ -9,14 +9,18 @@ import dev.lockstep.base.model.EntryPath;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Outcome;
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.naming.DiscardedNames;
 import dev.lockstep.cluster.catalog.records.CatalogName;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// Decides the effect and the outcome of each committed change.
 ///
@@ -36,7 +40,8 @@ import java.util.Set;
 ///
 /// - If two nodes edit the same file or create the same name, the first change in the log wins. The second
 ///   version becomes a conflict copy, unless it has the same content or is a generated file.
-/// - An edit wins over a deletion, regardless of their order in the log.
+/// - An edit wins over a deletion, regardless of their order in the log. A move into a recycle bin or to a
+///   temporary name counts as a deletion in this respect; see [DiscardedNames].
 /// - The deletion of an entry that was moved, or of a directory that is not empty, is overruled.
 /// - If two nodes move the same entry or set the same attribute, the later change in the log wins.
 /// - An entry that is moved to a name in use gets a conflict name. There is one exception: if a directory is
@@ -135,7 +140,27 @@ final class Rules {
     private Outcome put(Change.Put put) {
         Entry entry = put.entry().map(tree::entry).orElse(null);
         boolean isEdit = entry != null && isSameKind(entry.content(), put.content());
-        return entry != null && isEdit ? edit(entry, put) : create(put);
+        if (entry != null && isEdit) {
+            boolean isLeftBehind =
+                    !entry.content().equals(put.content()) && isDiscarded(put, () -> names.path(CatalogName.of(entry)));
+            if (!isLeftBehind) {
+                return edit(entry, put);
+            }
+        }
+        boolean isDirectoryDiscarded = isDiscarded(put, () -> names.destination(put.entryPath()));
+        return create(
+                put, isDirectoryDiscarded ? EntryPath.byNames(put.entryPath().path()) : put.entryPath());
+    }
+
+    /// Returns whether new content would end up in a recycle bin or under a temporary name, although the proposer
+    /// saved it under an ordinary name. Another node has then discarded the file or a directory above it. Nobody
+    /// would look for the new content there, so it is stored at the proposer's path, as after a deletion.
+    ///
+    /// Release 1.0.0 lets every edit follow its file. This rule therefore applies only once the log has a command
+    /// that 1.0.0 cannot read. The move that discards a file is such a command, if all members support it.
+    private boolean isDiscarded(Change.Put put, Supplier<RelativePath> destination) {
+        return tree.format() >= CommandCodec.DISCARDING_MOVES
+                && DiscardedNames.isDiscarding(put.entryPath().path(), destination.get(), put.content());
     }
 
     /// Decides an edit of an existing entry. There are three cases.
@@ -181,8 +206,8 @@ final class Rules {
     /// directory.
     ///
     /// In all other cases the existing entry keeps the name, and the new file or symlink loses the conflict.
-    private Outcome create(Change.Put put) {
-        CatalogName catalogName = names.reach(put.entryPath());
+    private Outcome create(Change.Put put, EntryPath entryPath) {
+        CatalogName catalogName = names.reach(entryPath);
         Entry resident = tree.child(catalogName);
         if (resident == null) {
             Entry made = names.create(catalogName, put.content(), put.attributes());
@@ -305,7 +330,7 @@ final class Rules {
         return new Outcome.Accepted(entry.id(), Revision.NONE);
     }
 
-    /// Changes the mode, mtime, owner or group of an entry.
+    /// Changes the mode, mtime, owner, group or extended attributes of an entry.
     ///
     /// The change lists only the attributes that differ, and applies to whatever content the entry has.
     /// Concurrent changes of different attributes therefore all take effect. For the same attribute, the later
@@ -343,6 +368,9 @@ final class Rules {
     /// An entry that another node has already deleted is skipped. A move carries no content, so a move cannot
     /// recreate the entry.
     ///
+    /// A move that discards an entry does name its base revision. If another node has edited the entry since, the
+    /// entry is skipped, so that content which the proposer has never seen does not end up in a recycle bin.
+    ///
     /// All entries give up their old names before any entry takes its new name. This allows entries to swap names
     /// without a conflict.
     ///
@@ -350,11 +378,13 @@ final class Rules {
     /// another node moves `b` into `a`. Both directories and all their files would become unreachable from the
     /// root. The move that would close the cycle is therefore rolled back as a whole and overruled.
     private Outcome move(List<Change.Relocation> relocations) {
-        List<Change.Relocation> alive = relocations.stream()
+        List<Change.Relocation> existing = relocations.stream()
                 .filter(relocation -> tree.entry(relocation.entry()) != null)
                 .toList();
+        List<Change.Relocation> alive =
+                existing.stream().filter(relocation -> !isEdited(relocation)).toList();
         if (alive.isEmpty()) {
-            return DELETED;
+            return existing.isEmpty() ? DELETED : EDITED;
         }
         boolean isDone = tree.attempt(() -> {
             alive.forEach(relocation -> tree.detach(alive(relocation.entry())));
@@ -366,6 +396,12 @@ final class Rules {
         }
         Entry first = alive(alive.getFirst().entry());
         return new Outcome.Accepted(first.id(), first.revision());
+    }
+
+    private boolean isEdited(Change.Relocation relocation) {
+        Entry entry = alive(relocation.entry());
+        return !entry.content().isDirectory()
+                && !relocation.base().orElse(entry.revision()).equals(entry.revision());
     }
 
     /// Gives a moved entry its new name, and creates any missing parent directories.

@@ -18,6 +18,9 @@ interface Tree {
 
     boolean hasChildren(EntryId directory);
 
+    /// Returns the newest log format that any command has used, including the command that is being applied.
+    int format();
+
     /// Returns an entry id that has never been used.
     EntryId newId();
 

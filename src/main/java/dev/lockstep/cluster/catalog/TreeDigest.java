@@ -5,6 +5,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.ExtendedAttributes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 
@@ -85,10 +86,14 @@ public final class TreeDigest {
     }
 
     /// Encodes the owner and the group, separated by a line feed. User and group names cannot contain a line
-    /// feed.
+    /// feed. Extended attributes are appended after another line feed, as a digest.
     private static Bytes owners(Attributes attributes) {
-        boolean isKnown = !attributes.owner().isEmpty() || !attributes.group().isEmpty();
-        return isKnown ? Bytes.utf8(attributes.owner() + "\n" + attributes.group()) : Bytes.EMPTY;
+        ExtendedAttributes extended = attributes.extended();
+        if (attributes.owner().isEmpty() && attributes.group().isEmpty() && extended.isEmpty()) {
+            return Bytes.EMPTY;
+        }
+        String names = attributes.owner() + "\n" + attributes.group();
+        return Bytes.utf8(extended.isEmpty() ? names : names + "\n" + Digest.of(extended.encoded()));
     }
 
     private static int contentBytes(Content content) {

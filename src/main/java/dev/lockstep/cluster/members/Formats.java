@@ -75,10 +75,13 @@ public final class Formats {
     }
 
     /// Encodes a proposal so that every member can read it. Changes can carry flags (*marks*) that describe how a
-    /// file was written. These flags are omitted if any member does not support them.
+    /// file was written, and moves can carry a base revision. Both are omitted if any member does not support
+    /// them.
     public Bytes encode(Proposal proposal) {
+        int format = readByAll(inLog());
+        Proposal readable = format >= CommandCodec.DISCARDING_MOVES ? proposal : proposal.withoutMoveBases();
         return CommandCodec.encode(
-                new Command.Propose(mayPropose(CommandCodec.MARKS) ? proposal : proposal.withoutMarks()));
+                new Command.Propose(format >= CommandCodec.MARKS ? readable : readable.withoutMarks()));
     }
 
     /// Returns the maximum number of changes in one proposal. The limit depends on the newest command format that

@@ -7,6 +7,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /// A connection without encryption.
 public final class PlainStream implements Stream {
@@ -14,12 +15,19 @@ public final class PlainStream implements Stream {
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
 
     private final SocketChannel socket;
+    private final LongConsumer sent;
     private final Watchdog reads;
     private final Watchdog writes = new Watchdog(WRITE_TIMEOUT);
 
     /// @param socket a connected socket in blocking mode, which is closed together with this stream
     /// @param readTimeout the maximum time without any data during a read
     public PlainStream(SocketChannel socket, Duration readTimeout) {
+        this(socket, readTimeout, _ -> {});
+    }
+
+    /// @param sent receives the size of each write
+    public PlainStream(SocketChannel socket, Duration readTimeout, LongConsumer sent) {
+        this.sent = sent;
         this.socket = socket;
         this.reads = new Watchdog(readTimeout);
     }
@@ -51,7 +59,7 @@ public final class PlainStream implements Stream {
     public void write(ByteBuffer source) throws IOException {
         writes.guard(() -> {
             while (source.hasRemaining()) {
-                socket.write(source);
+                sent.accept(socket.write(source));
             }
         });
     }

@@ -5,16 +5,18 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.ExtendedAttributes;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.disk.folder.EntryPermissions;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.RenameMode;
-import dev.lockstep.disk.folder.metadata.KeptAttributes;
+import dev.lockstep.disk.folder.metadata.LocalAttributes;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
@@ -56,9 +58,9 @@ public final class Staging {
     /// SELinux label of that directory.
     private @Nullable Stamp labelling;
 
-    private KeptAttributes label = KeptAttributes.NONE;
+    private LocalAttributes label = LocalAttributes.NONE;
     /// The extended attributes to set on the file that is currently being staged.
-    private KeptAttributes kept = KeptAttributes.NONE;
+    private LocalAttributes kept = LocalAttributes.NONE;
 
     /// Creates the staging area for one run of the node.
     ///
@@ -92,12 +94,13 @@ public final class Staging {
     /// Prepares the file or symlink for the current revision of an entry.
     ///
     /// @param to the target location in the folder
-    /// @param replaced the content that is at the target, or null if the target does not exist
+    /// @param old describes the file that is at the target, or is null if the target does not exist
     /// @param like supplies the fallback owner, which is used if the replicated owner cannot be set
     /// @return null if the content must be fetched or copied first; see [#takeWanted]
-    public @Nullable Staged stage(Entry entry, Location to, @Nullable Content replaced, Revision base, Stamp like)
-            throws IOException {
-        kept = replaced == null ? label(to, like) : to.root().keptAttributes(to.path(), false);
+    public @Nullable Staged stage(Entry entry, Location to, @Nullable IndexRecord old, Stamp like) throws IOException {
+        kept = old == null ? label(to, like) : localOnly(to, old);
+        Content replaced = old == null ? null : old.content();
+        Revision base = old == null ? Revision.NONE : old.revision();
         Staged staged = stageOnce(entry, to, replaced, base, like);
         if (staged == null || staged.isTaken() || !isNumberKnown(staged.stamp())) {
             return staged;
@@ -109,9 +112,18 @@ public final class Staging {
         return other;
     }
 
-    private KeptAttributes label(Location to, Stamp directory) throws IOException {
+    /// Returns the extended attributes of an existing file that are not replicated. The replicated attributes are
+    /// taken from the new revision instead.
+    private static LocalAttributes localOnly(Location at, IndexRecord old) throws IOException {
+        LocalAttributes all = at.root().localAttributes(at.path());
+        return all == null || all.isEmpty()
+                ? LocalAttributes.NONE
+                : all.without(old.attributes().extended().toMap().keySet());
+    }
+
+    private LocalAttributes label(Location to, Stamp directory) throws IOException {
         if (!directory.equals(labelling)) {
-            label = to.root().keptAttributes(to.path(), true);
+            label = to.root().inheritedAttributes(to.path());
             labelling = directory;
         }
         return label;
@@ -335,8 +347,10 @@ public final class Staging {
             return new Staged(at, give(entry, at, like), true);
         }
         try {
-            Stamp stamp = file.stampWithLists();
-            if (!kept.isEmpty() || !owners.isGiven(entry.attributes(), stamp, like)) {
+            Stamp stamp = owners.xattrs().stamp(file);
+            if (!kept.isEmpty()
+                    || !entry.attributes().extended().isEmpty()
+                    || !owners.isGiven(entry.attributes(), stamp, like)) {
                 stamp = finish(entry, file, stamp, like);
             }
             return new Staged(at, stamp, true, file);
@@ -364,28 +378,30 @@ public final class Staging {
     ///
     /// @param now the current owner, group and ACLs of the file
     private Stamp finish(Entry entry, FileHandle target, Stamp now, Stamp like) throws IOException {
-        if (!kept.isEmpty()) {
-            target.setKept(kept);
-        }
+        giveExtended(entry, now, target);
         Stamp given = owners.give(entry.attributes(), now, like, target);
         target.setMtime(entry.attributes().mtimeNanos());
         FailPoint.STAGING_WRITTEN.pass();
-        return "".equals(given.lists()) ? target.stamp().having("") : target.stampWithLists();
+        boolean isPlain = "".equals(given.lists()) && owners.xattrs().selection() == AttributeSelection.NONE;
+        return isPlain ? target.stamp().having("") : owners.xattrs().stamp(target);
+    }
+
+    private void giveExtended(Entry entry, Stamp now, EntryPermissions permissions) throws IOException {
+        owners.xattrs().keep(kept, entry.name(), permissions);
+        owners.xattrs().give(ExtendedAttributes.NONE, entry.attributes().extended(), now, permissions);
     }
 
     private Stamp give(Entry entry, Location at, Stamp like) throws IOException {
         Stamp now = stamp(at);
         EntryPermissions permissions = at.root().rights(at.path(), now);
-        if (!kept.isEmpty()) {
-            permissions.setKept(kept);
-        }
+        giveExtended(entry, now, permissions);
         owners.give(entry.attributes(), now, like, permissions);
         at.root().setMtime(at.path(), entry.attributes().mtimeNanos());
         return stamp(at);
     }
 
-    private static Stamp stamp(Location at) throws IOException {
-        Stamp stamp = at.root().statWithLists(at.path());
+    private Stamp stamp(Location at) throws IOException {
+        Stamp stamp = owners.xattrs().stat(at.root(), at.path());
         if (stamp == null) {
             throw new IOException(
                     "the staged file has disappeared: " + at.root().location() + "/" + at.path());

@@ -1,6 +1,7 @@
 package dev.lockstep.disk.folder;
 
-import dev.lockstep.disk.folder.metadata.KeptAttributes;
+import dev.lockstep.base.model.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /// Sets the owner and permissions of one entry. Set the owner before the mode. Symlinks have no mode.
 public interface EntryPermissions {
@@ -32,7 +33,11 @@ public interface EntryPermissions {
         return 0;
     }
 
-    /// Sets the given extended attributes, and skips any that this process may not set. Call this before changing
-    /// the owner or mode, because the process may lack the permission afterwards.
-    default void setKept(KeptAttributes attributes) throws FolderException {}
+    /// Sets an extended attribute, or removes it if the value is null. Call this before changing the owner or
+    /// mode, because the process may lack the permission afterwards.
+    ///
+    /// @return false if the file system refuses the attribute, or if this process may not set it
+    default boolean setExtended(Bytes name, @Nullable Bytes value) throws FolderException {
+        return false;
+    }
 }

@@ -1,9 +1,11 @@
 package dev.lockstep.disk.folder;
 
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.metadata.LocalAttributes;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// An open regular file, as returned by [FolderRoot#openRead] (read-only) or [FolderRoot#createExclusive]. The
 /// handle still refers to the same file after a rename. There is no current position, so every call passes its
@@ -20,6 +22,11 @@ public interface FileHandle extends EntryPermissions, AutoCloseable {
 
     /// Like [#stamp], but also reads the access control lists.
     Stamp stampWithLists() throws FolderException;
+
+    /// Returns the extended attributes of the file, or null if they cannot be read.
+    default @Nullable LocalAttributes localAttributes() {
+        return LocalAttributes.NONE;
+    }
 
     /// Performs one read into the remaining space of `target`. Reads at most 64 KiB unless the buffer is direct.
     ///

@@ -5,8 +5,8 @@ import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.metadata.DirectoryItem;
 import dev.lockstep.disk.folder.metadata.FreeSpace;
-import dev.lockstep.disk.folder.metadata.KeptAttributes;
 import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.LocalAttributes;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
@@ -119,12 +119,14 @@ public interface FolderRoot extends AutoCloseable {
     @Nullable
     Stamp statWithLists(RelativePath path) throws FolderException;
 
-    /// Returns the extended attributes that a file must get before it is moved to `path`. These are the
-    /// attributes to preserve from the existing file, or the SELinux label for a new file.
-    ///
-    /// @param isNew true if no entry exists at the path yet
-    default KeptAttributes keptAttributes(RelativePath path, boolean isNew) throws FolderException {
-        return KeptAttributes.NONE;
+    /// Returns the extended attributes of an entry, or null if they cannot be read.
+    default @Nullable LocalAttributes localAttributes(RelativePath path) throws FolderException {
+        return LocalAttributes.NONE;
+    }
+
+    /// Returns the extended attributes that a new file at this path inherits from its directory.
+    default LocalAttributes inheritedAttributes(RelativePath path) throws FolderException {
+        return LocalAttributes.NONE;
     }
 
     /// Returns all entries of a directory, in no particular order.

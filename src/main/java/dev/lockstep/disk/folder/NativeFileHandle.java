@@ -1,8 +1,9 @@
 package dev.lockstep.disk.folder;
 
+import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.disk.folder.metadata.KeptAttributes;
 import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.LocalAttributes;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.disk.linux.NativeCalls;
@@ -16,6 +17,7 @@ import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// An open regular file on Linux.
 final class NativeFileHandle implements FileHandle {
@@ -336,14 +338,26 @@ final class NativeFileHandle implements FileHandle {
     }
 
     @Override
-    public void setKept(KeptAttributes attributes) {
+    public boolean setExtended(Bytes name, @Nullable Bytes value) {
         int number = descriptor.acquire();
         Scratch scratch = scratches.take();
         try {
-            attributes.write(
-                    scratch,
-                    SystemCall.FSETXATTR,
-                    (set, name, value, size) -> NativeCalls.call(scratch, set, number, name, value, size, 0, 0));
+            LocalAttributes.Call call =
+                    (set, key, bytes, size) -> NativeCalls.call(scratch, set, number, key, bytes, size, 0, 0);
+            return LocalAttributes.write(scratch, name, value, SystemCall.FSETXATTR, SystemCall.FREMOVEXATTR, call);
+        } finally {
+            give(scratch);
+        }
+    }
+
+    @Override
+    public @Nullable LocalAttributes localAttributes() {
+        int number = descriptor.acquire();
+        Scratch scratch = scratches.take();
+        try {
+            LocalAttributes.Call call =
+                    (get, name, value, size) -> NativeCalls.call(scratch, get, number, name, value, size);
+            return LocalAttributes.read(scratch, SystemCall.FLISTXATTR, SystemCall.FGETXATTR, call);
         } finally {
             give(scratch);
         }

@@ -6,8 +6,8 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.ReadOnlyDirectories.Directory;
 import dev.lockstep.disk.folder.metadata.DirectoryItem;
 import dev.lockstep.disk.folder.metadata.FreeSpace;
-import dev.lockstep.disk.folder.metadata.KeptAttributes;
 import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.LocalAttributes;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.disk.linux.NativeCalls;
@@ -26,6 +26,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -222,13 +224,27 @@ public final class NativeFolderRoot implements FolderRoot {
     }
 
     @Override
-    public KeptAttributes keptAttributes(RelativePath path, boolean isNew) throws FolderException {
+    public @Nullable LocalAttributes localAttributes(RelativePath path) throws FolderException {
         return within(scratch -> {
-            KeptAttributes.Call call = (get, name, value, size) -> atParent(scratch, path, parent -> {
-                long of = isNew ? scratch.putDescriptor(parent) : scratch.putBelow(parent, path.name());
-                return NativeCalls.call(scratch, get, of, name, value, size);
-            });
-            return isNew ? KeptAttributes.readLabel(scratch, call) : KeptAttributes.read(scratch, call);
+                    LocalAttributes.Call call = (get, name, value, size) -> atParent(
+                            scratch,
+                            path,
+                            parent -> NativeCalls.call(
+                                    scratch, get, scratch.putBelow(parent, path.name()), name, value, size));
+                    return Optional.ofNullable(
+                            LocalAttributes.read(scratch, SystemCall.LLISTXATTR, SystemCall.LGETXATTR, call));
+                })
+                .orElse(null);
+    }
+
+    @Override
+    public LocalAttributes inheritedAttributes(RelativePath path) throws FolderException {
+        return within(scratch -> {
+            LocalAttributes.Call call = (get, name, value, size) -> atParent(
+                    scratch,
+                    path,
+                    parent -> NativeCalls.call(scratch, get, scratch.putDescriptor(parent), name, value, size));
+            return Objects.requireNonNullElse(LocalAttributes.readLabel(scratch, call), LocalAttributes.NONE);
         });
     }
 

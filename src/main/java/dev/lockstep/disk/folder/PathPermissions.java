@@ -1,14 +1,16 @@
 package dev.lockstep.disk.folder;
 
 import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.disk.folder.metadata.KeptAttributes;
 import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.LocalAttributes;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.disk.linux.NativeCalls;
 import dev.lockstep.disk.linux.Scratch;
 import dev.lockstep.disk.linux.SystemCall;
+import org.jspecify.annotations.Nullable;
 
 /// Implements [EntryPermissions] for an entry that is identified by its path in a [NativeFolderRoot].
 ///
@@ -59,14 +61,11 @@ record PathPermissions(NativeFolderRoot root, RelativePath path, Stamp expected)
     }
 
     @Override
-    public void setKept(KeptAttributes attributes) throws FolderException {
-        root.atPlace("set extended attributes of", path, expected, (scratch, place, _) -> {
-            attributes.write(
-                    scratch,
-                    SystemCall.SETXATTR,
-                    (set, name, value, size) ->
-                            NativeCalls.call(scratch, set, scratch.putDescriptor(place), name, value, size, 0, 0));
-            return true;
+    public boolean setExtended(Bytes name, @Nullable Bytes value) throws FolderException {
+        return root.atPlace("set extended attributes of", path, expected, (scratch, place, _) -> {
+            LocalAttributes.Call call = (set, key, bytes, size) ->
+                    NativeCalls.call(scratch, set, scratch.putDescriptor(place), key, bytes, size, 0, 0);
+            return LocalAttributes.write(scratch, name, value, SystemCall.SETXATTR, SystemCall.REMOVEXATTR, call);
         });
     }
 

@@ -97,7 +97,8 @@ final class Statx {
                 statx.get(ValueLayout.JAVA_INT, 16),
                 statx.get(ValueLayout.JAVA_INT, 20),
                 statx.get(ValueLayout.JAVA_INT, 24),
-                kind == Kind.SYMLINK ? "" : null);
+                kind == Kind.SYMLINK ? "" : null,
+                null);
     }
 
     private static long nanosAt(MemorySegment statx, long offset) {

@@ -119,7 +119,7 @@ public record IndexRecord(
         return with(Optional.of(new Intent(diskName, attributes, Optional.of(longer))));
     }
 
-    private IndexRecord with(Optional<Intent> next) {
+    IndexRecord with(Optional<Intent> next) {
         return new IndexRecord(
                 id, inode, diskName, content, revision, attributes, isSpare, next, stamp, isSettled, writer);
     }

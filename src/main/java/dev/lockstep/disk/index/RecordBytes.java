@@ -5,9 +5,12 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.ExtendedAttributes;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.SeenAttributes;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.owners.Owners;
 import java.nio.ByteBuffer;
@@ -17,7 +20,7 @@ import java.util.Optional;
 /// Encodes and decodes the records of the folder index. The format is local, and is never sent to other nodes.
 final class RecordBytes {
     /// An upper bound on the size of an encoded record.
-    static final int BYTES_MAX = 12 << 10;
+    static final int BYTES_MAX = (12 << 10) + 3 * ExtendedAttributes.BYTES_MAX + 16;
     private static final byte IS_SPARE = 1;
     private static final byte IS_SETTLED = 2;
     private static final byte HAS_INTENT = 4;
@@ -28,6 +31,9 @@ final class RecordBytes {
 
     private static final byte IS_MIDWAY = 32;
     private static final byte IS_OVERTAKEN = 64;
+    /// A flag that is set if the record ends with extended attributes. Such records exist only in a state
+    /// directory that release 1.0.0 refuses to open.
+    private static final int HAS_EXTENDED = 128;
     /// The file types. Each type is stored as its index in this list.
     private static final List<Kind> KINDS = List.of(Kind.FILE, Kind.DIRECTORY, Kind.SYMLINK, Kind.SPECIAL);
 
@@ -55,7 +61,8 @@ final class RecordBytes {
                 | (record.writer().isOvertaken() ? IS_OVERTAKEN : 0)
                 | (record.isSettled() ? IS_SETTLED : 0)
                 | (record.intent().isPresent() ? HAS_INTENT : 0)
-                | (record.stamp().lists() == null ? 0 : HAS_LISTS);
+                | (record.stamp().lists() == null ? 0 : HAS_LISTS)
+                | (hasExtended(record) ? HAS_EXTENDED : 0);
         out.put((byte) flags).putLong(record.id().value());
         put(out, record.inode());
         put(out, record.diskName());
@@ -71,6 +78,49 @@ final class RecordBytes {
             put(out, Bytes.utf8(record.stamp().lists()));
         }
         longer.ifPresent(content -> put(out, content));
+        if (hasExtended(record)) {
+            putExtended(out, record);
+        }
+    }
+
+    private static boolean hasExtended(IndexRecord record) {
+        return record.stamp().extended() != null
+                || !record.attributes().extended().isEmpty()
+                || (record.intent().isPresent()
+                        && !record.intent().get().attributes().extended().isEmpty());
+    }
+
+    /// Writes the replicated, the intended and the seen attributes. The seen values usually equal the replicated
+    /// values, and are then not repeated.
+    private static void putExtended(ByteBuffer out, IndexRecord record) {
+        ExtendedAttributes agreed = record.attributes().extended();
+        put(out, agreed.encoded());
+        record.intent()
+                .ifPresent(intent -> put(out, intent.attributes().extended().encoded()));
+        SeenAttributes seen = record.stamp().extended();
+        out.put((byte) (seen == null ? 0 : seen.selection().number()));
+        if (seen != null) {
+            boolean isAgreed = seen.values().equals(agreed);
+            out.put((byte) (seen.isPartial() ? 1 : 0)).put((byte) (isAgreed ? 1 : 0));
+            put(out, isAgreed ? Bytes.EMPTY : seen.values().encoded());
+        }
+    }
+
+    private static IndexRecord withExtended(IndexRecord plain, ByteBuffer in) {
+        ExtendedAttributes agreed = new ExtendedAttributes(bytes(in));
+        Optional<IndexRecord.Intent> intent = plain.intent()
+                .map(one -> new IndexRecord.Intent(
+                        one.diskName(), one.attributes().with(new ExtendedAttributes(bytes(in))), one.longer()));
+        IndexRecord record = plain.with(plain.attributes().with(agreed)).with(intent);
+        AttributeSelection selection = AttributeSelection.of(in.get());
+        if (selection == AttributeSelection.NONE) {
+            return record;
+        }
+        boolean isPartial = in.get() != 0;
+        boolean isAgreed = in.get() != 0;
+        ExtendedAttributes other = new ExtendedAttributes(bytes(in));
+        SeenAttributes seen = new SeenAttributes(selection, isAgreed ? agreed : other, isPartial);
+        return record.seen(record.stamp().with(seen), record.isSettled());
     }
 
     static IndexRecord record(ByteBuffer in) {
@@ -104,7 +154,8 @@ final class RecordBytes {
                 stamp,
                 isSettled,
                 new Writer((flags & IS_MIDWAY) != 0, (flags & IS_OVERTAKEN) != 0));
-        return (flags & IS_APPENDING) == 0 ? record : record.appending(content(in));
+        IndexRecord plain = (flags & IS_APPENDING) == 0 ? record : record.appending(content(in));
+        return (flags & HAS_EXTENDED) == 0 ? plain : withExtended(plain, in);
     }
 
     static void put(ByteBuffer out, Inode inode) {

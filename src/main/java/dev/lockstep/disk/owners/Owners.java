@@ -1,8 +1,10 @@
 package dev.lockstep.disk.owners;
 
 import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.ExtendedAttributes;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.disk.folder.EntryPermissions;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
@@ -18,6 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Translates owners and permissions between the cluster and the local disk. The cluster replicates user and
@@ -47,16 +50,28 @@ public final class Owners {
     private final BooleanSupplier isByNumber;
     private final Accounts users;
     private final Accounts groups;
+    private final Xattrs xattrs;
     private volatile Set<String> unset = new ConcurrentSkipListSet<>();
     private volatile Set<String> unsetBefore = Set.of();
     private volatile boolean wereCompared;
 
     /// @param clock a monotonic clock in nanoseconds
     /// @param isByNumber whether the cluster currently replicates owners by number
-    public Owners(LongSupplier clock, BooleanSupplier isByNumber) {
+    /// @param selection returns which extended attributes the cluster currently replicates
+    public Owners(LongSupplier clock, BooleanSupplier isByNumber, Supplier<AttributeSelection> selection) {
+        this.xattrs = new Xattrs(selection);
         this.isByNumber = isByNumber;
         this.users = Accounts.users(clock, isByNumber);
         this.groups = Accounts.groups(clock, isByNumber);
+    }
+
+    /// Creates an instance for callers that do not read or write extended attributes.
+    public Owners(LongSupplier clock, BooleanSupplier isByNumber) {
+        this(clock, isByNumber, () -> AttributeSelection.NONE);
+    }
+
+    public Xattrs xattrs() {
+        return xattrs;
     }
 
     public boolean isByNumber() {
@@ -69,6 +84,12 @@ public final class Owners {
     /// @param agreed the last replicated attributes; null for a new entry
     /// @param left the stat data from when this node last set or recorded the attributes
     public Attributes attributesOf(Stamp now, @Nullable Attributes agreed, @Nullable Stamp left) {
+        ExtendedAttributes extended =
+                Xattrs.of(now, agreed == null ? ExtendedAttributes.NONE : agreed.extended(), left);
+        return permissionsOf(now, agreed, left).with(extended);
+    }
+
+    private Attributes permissionsOf(Stamp now, @Nullable Attributes agreed, @Nullable Stamp left) {
         int bits = isByNumber() ? now.directoryBits() : 0;
         if (agreed == null || left == null) {
             Attributes owned = now.attributes().ownedBy(users.agreedName(now.owner()), groups.agreedName(now.group()));
@@ -350,14 +371,15 @@ public final class Owners {
 
     // --- owners that could not be set ---
 
-    /// Compares the owner, group and access control lists on disk with the replicated values. Any differences are
-    /// recorded for `lockstep status`.
+    /// Compares the owner, group, access control lists and extended attributes on disk with the replicated
+    /// values. Any differences are recorded for `lockstep status`.
     ///
     /// @param file the name of the file, for the message
     public void compare(Attributes agreed, Stamp left, Name file) {
         if (unset.size() >= UNSET_MAX) {
             return;
         }
+        Xattrs.problem(agreed.extended(), left, file).ifPresent(unset::add);
         compare("user ", agreed.owner(), users, left.owner());
         compare("group ", AccessLists.groupIn(agreed.group()), groups, left.group());
         privateFileReader(agreed, left)
@@ -444,11 +466,12 @@ public final class Owners {
         unset = new ConcurrentSkipListSet<>();
     }
 
-    /// Describes the users, groups and access control lists that should be set in this folder but are not.
-    /// Returns an empty string if there are none.
+    /// Describes the users, groups, access control lists and extended attributes that should be set in this
+    /// folder but are not. Returns an empty string if there are none.
     public String unset() {
         Set<String> all = new TreeSet<>(unsetBefore);
         all.addAll(unset);
+        xattrs.lost().ifPresent(all::add);
         return String.join(", ", all);
     }
 }

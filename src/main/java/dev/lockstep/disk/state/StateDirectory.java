@@ -21,7 +21,7 @@ public final class StateDirectory implements AutoCloseable {
     private final DurableFiles files;
     private final DirectoryLock stateLock;
     private final DirectoryLock folderLock;
-    private volatile boolean hasOwnerNumbers;
+    private volatile int raisedFormat;
 
     private StateDirectory(Path path, DurableFiles files, DirectoryLock stateLock, DirectoryLock folderLock) {
         this.path = path;
@@ -176,10 +176,19 @@ public final class StateDirectory implements AutoCloseable {
     ///
     /// @throws UncheckedIOException if the version cannot be written
     public void useOwnerNumbers() {
+        raiseFormat(StateFormat.OWNER_NUMBERS);
+    }
+
+    /// Like [#useOwnerNumbers], for a cluster that replicates extended attributes.
+    public void useExtendedAttributes() {
+        raiseFormat(StateFormat.EXTENDED_ATTRIBUTES);
+    }
+
+    private void raiseFormat(int version) {
         try {
-            if (!hasOwnerNumbers) {
-                StateFormat.raise(files, path, StateFormat.OWNER_NUMBERS);
-                hasOwnerNumbers = true;
+            if (raisedFormat < version) {
+                StateFormat.raise(files, path, version);
+                raisedFormat = version;
             }
         } catch (IOException | StartRefused failed) {
             throw new UncheckedIOException(new IOException(failed.getMessage(), failed));

@@ -16,7 +16,11 @@ final class StateFormat {
     /// index may contain root's numeric id, and the setgid and sticky bits of directories.
     static final int OWNER_NUMBERS = 2;
 
-    private static final int NEWEST = OWNER_NUMBERS;
+    /// The format version for clusters that replicate extended attributes. In this format, the records of the
+    /// folder index may contain such attributes.
+    static final int EXTENDED_ATTRIBUTES = 3;
+
+    private static final int NEWEST = EXTENDED_ATTRIBUTES;
     private static final Pattern FORM = Pattern.compile("format (\\d{1,9})\nbuild (.*)\n");
 
     private StateFormat() {}

@@ -161,7 +161,7 @@ public final class FileWriter {
             Attributes before = live.filter(entry -> entry.content() instanceof Content.File)
                     .map(Entry::attributes)
                     .orElse(fresh.file());
-            Attributes attributes = new Attributes(before.mode(), mtimeNanos, before.owner(), before.group());
+            Attributes attributes = before.modifiedAt(mtimeNanos);
             return propose(
                     entryPath,
                     live,

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The effect that a rewind would have.
 ///
@@ -42,6 +44,13 @@ public record RewindPlan(
         DISPUTED
     }
 
+    /// A request for one page of all files that have a [Fate]. [RewindPlan#some] then holds that page.
+    ///
+    /// @param offset the number of files to skip
+    public record Page(Fate kind, long offset) {
+        public static final int FILES_MAX = 1_000;
+    }
+
     /// Counts the entries of a plan by [Fate]. Not thread-safe.
     static final class Count {
         private static final int SHOWN_MAX = 3;
@@ -49,7 +58,14 @@ public record RewindPlan(
         private final Map<Fate, Integer> files = new EnumMap<>(Fate.class);
         private final Map<Fate, Integer> directories = new EnumMap<>(Fate.class);
         private final Map<Fate, SequencedSet<String>> some = new EnumMap<>(Fate.class);
+        private final @Nullable Page page;
         private long growth;
+        /// The number of files of the page's kind so far.
+        private long passed;
+
+        Count(@Nullable Page page) {
+            this.page = page;
+        }
 
         void add(Fate kind, boolean isDirectory) {
             (isDirectory ? directories : files).merge(kind, 1, Integer::sum);
@@ -60,6 +76,17 @@ public record RewindPlan(
             files.merge(kind, -1, Integer::sum);
             add(Fate.LOST, false);
             show(Fate.LOST, path);
+            list(Fate.LOST, () -> path);
+        }
+
+        /// Adds a file to the requested page, if it belongs there.
+        void list(Fate kind, Supplier<String> path) {
+            if (page != null
+                    && page.kind() == kind
+                    && ++passed > page.offset()
+                    && passed <= page.offset() + Page.FILES_MAX) {
+                some.computeIfAbsent(kind, _ -> new LinkedHashSet<>()).add(path.get());
+            }
         }
 
         void grow(long bytes) {
@@ -67,7 +94,7 @@ public record RewindPlan(
         }
 
         boolean wantsPath(Fate kind) {
-            return !some.containsKey(kind) || some.get(kind).size() < SHOWN_MAX;
+            return page == null && (!some.containsKey(kind) || some.get(kind).size() < SHOWN_MAX);
         }
 
         void show(Fate kind, String path) {

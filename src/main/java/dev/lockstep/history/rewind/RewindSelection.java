@@ -25,7 +25,7 @@ final class RewindSelection {
     private final Catalog.View planned;
     private final Counterparts atPlan;
     private final BiPredicate<RelativePath, Boolean> ignored;
-    private final RewindPlan.Count count = new RewindPlan.Count();
+    private final RewindPlan.Count count;
 
     /// @param planned the tree as it was when the rewind was planned
     /// @param ignored decides whether a path is currently ignored. Its second argument is true for a directory
@@ -36,6 +36,7 @@ final class RewindSelection {
         this.then = past.view();
         this.planned = planned;
         this.atPlan = new Counterparts(then, planned);
+        this.count = new RewindPlan.Count(wish.page());
         this.ignored = ignored;
     }
 
@@ -137,6 +138,9 @@ final class RewindSelection {
         RelativePath shown = path == null ? then.path(entry.id()) : path;
         count.add(kind, entry.content().isDirectory());
         count.show(kind, String.valueOf(shown));
+        if (!entry.content().isDirectory()) {
+            count.list(kind, () -> String.valueOf(shown));
+        }
         return false;
     }
 
@@ -157,6 +161,9 @@ final class RewindSelection {
     /// @param tree the tree in which to look up the path that is shown to the user
     private boolean count(Fate kind, EntryId id, Entry entry, Catalog.View tree) {
         count.add(kind, entry.content().isDirectory());
+        if (!entry.content().isDirectory()) {
+            count.list(kind, () -> tree.path(id) + (kind == Fate.MOVED ? " -> " + then.path(id) : ""));
+        }
         if (count.wantsPath(kind)) {
             EntryId top = id;
             for (Entry above = tree.entry(entry.parent());

@@ -112,13 +112,15 @@ public final class Rewinder {
     ///     changed them later
     /// @param keepsNew whether to keep the entries that were created after `to`
     /// @param isDeletedOnly whether to restore only deleted entries
+    /// @param page the files to list in the plan, or null for a few examples of each kind
     public record Wish(
             RelativePath path,
             long to,
             OptionalLong now,
             @Nullable NodeId node,
             boolean keepsNew,
-            boolean isDeletedOnly) {}
+            boolean isDeletedOnly,
+            RewindPlan.@Nullable Page page) {}
 
     /// Receives the progress of a rewind.
     @FunctionalInterface

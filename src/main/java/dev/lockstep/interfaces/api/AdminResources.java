@@ -118,7 +118,7 @@ final class AdminResources {
     }
 
     void owners(ApiCall call) throws IOException {
-        call.json(new Responses.OwnerKind(node.editing().owners().isByNumber() ? "numbers" : "names"));
+        call.json(new Responses.OwnerKind(node.editing().owners().isOn() ? "numbers" : "names"));
     }
 
     void useOwnerNumbers(ApiCall call) throws IOException, InterruptedException {

@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.api;
 
 import dev.lockstep.base.model.Address;
+import dev.lockstep.base.periodic.Periodic;
 import dev.lockstep.disk.state.ApiSocket;
 import dev.lockstep.disk.state.DurableFiles;
 import dev.lockstep.interfaces.api.json.Responses;
@@ -11,10 +12,12 @@ import dev.lockstep.interfaces.api.request.Route;
 import dev.lockstep.interfaces.node.Node;
 import dev.lockstep.interfaces.overview.ClusterOverview;
 import dev.lockstep.interfaces.overview.EventStream;
+import dev.lockstep.interfaces.overview.Trends;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +56,7 @@ public final class ApiServer implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 1024;
     private static final int SOCKET_CONNECTIONS_MAX = 256;
     private static final long IDLE_MILLIS = 60_000;
+    private static final Duration MEASURE_EVERY = Duration.ofSeconds(10);
 
     private static final Logger log = LoggerFactory.getLogger(ApiServer.class);
 
@@ -62,6 +66,7 @@ public final class ApiServer implements AutoCloseable {
     private final ClusterOverview overview;
     private final EventStream events;
     private final Routes routes;
+    private final Periodic measuring;
 
     private ApiServer(
             Server server,
@@ -69,7 +74,9 @@ public final class ApiServer implements AutoCloseable {
             EventStream events,
             Routes routes,
             FolderRegistry board,
-            FolderPage page) {
+            FolderPage page,
+            Periodic measuring) {
+        this.measuring = measuring;
         this.server = server;
         this.overview = overview;
         this.events = events;
@@ -120,7 +127,8 @@ public final class ApiServer implements AutoCloseable {
         // Further connections have to wait.
         server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, server));
         ClusterOverview overview = new ClusterOverview(node, InstantSource.system());
-        EventStream events = new EventStream(node, overview);
+        Trends trends = new Trends(InstantSource.system());
+        EventStream events = new EventStream(node, overview, trends);
         Access access = Access.open(new DurableFiles(), node.config().state(), InstantSource.system());
         ServletContextHandler context = new ServletContextHandler();
         context.getServletHandler().setDecodeAmbiguousURIs(true);
@@ -129,7 +137,7 @@ public final class ApiServer implements AutoCloseable {
                 access,
                 () -> bound(connector),
                 () -> Optional.ofNullable(secure).map(ApiServer::bound));
-        Routes routes = new Routes(node, overview, events, page, board);
+        Routes routes = new Routes(node, overview, events, trends, page, board);
         context.addServlet(
                 new ServletHolder(new ApiServlet(node, routes, new Authorizer(node, access, callers))), "/*");
         context.setErrorHandler(new PlainErrors());
@@ -143,7 +151,21 @@ public final class ApiServer implements AutoCloseable {
         }
         listenLocally(server, node.config().state(), isFirst, callers, configuration);
         board.add(page);
-        return new ApiServer(server, overview, events, routes, board, page);
+        return new ApiServer(server, overview, events, routes, board, page, record(node, trends));
+    }
+
+    /// Starts to record the node's activity, and returns the loop that takes the measurements.
+    private static Periodic record(Node node, Trends trends) {
+        node.listens(applied -> trends.changed(applied.touched().size()));
+        Periodic measuring = Periodic.paced(
+                "trends",
+                () -> {
+                    trends.measured(node.sentBytes(), node.lag(), node.historyBytes());
+                    return Optional.of(MEASURE_EVERY);
+                },
+                node::fail);
+        measuring.start();
+        return measuring;
     }
 
     private static ServerConnector listen(Server server, Address address, ServerConnector connector) {
@@ -229,6 +251,7 @@ public final class ApiServer implements AutoCloseable {
     @Override
     public void close() throws IOException {
         board.remove(page);
+        measuring.close();
         events.close();
         overview.close();
         try {

@@ -7,6 +7,7 @@ import dev.lockstep.interfaces.node.status.StageTime;
 import dev.lockstep.interfaces.node.status.UndoneStatus;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -32,6 +33,9 @@ final class MetricsText {
         }
     }
 
+    /// The counts since the node started, and the current lag.
+    record Totals(long changes, long sentBytes, long streamFallbacks, long lag) {}
+
     /// Returns the text of all metrics.
     ///
     /// @param folders the folders of this machine, or an empty list if another node exports the per-folder
@@ -41,7 +45,7 @@ final class MetricsText {
             Members members,
             List<StageTime> times,
             Duration longestTask,
-            long streamFallbacks,
+            Totals totals,
             List<FolderRegistry.Row> folders)
             throws IOException {
         List<Figure> figures = figures(status);
@@ -65,7 +69,11 @@ final class MetricsText {
                 "lockstep_stream_fallbacks",
                 "Number of file transfers since startup that used remote procedure calls because the streaming"
                         + " connection failed",
-                streamFallbacks));
+                totals.streamFallbacks()));
+        figures.add(gauge(
+                "lockstep_lag_commits",
+                "Number of commits that are not completely written to the folder yet",
+                totals.lag()));
         for (FolderRegistry.Row row : folders) {
             List<Figure> own = row.status() == null ? new ArrayList<>() : figures(row.status());
             own.add(flag(
@@ -75,7 +83,13 @@ final class MetricsText {
             own.add(flag("lockstep_stopped", "1 if an administrator has stopped this folder", row.isStopped()));
             own.forEach(figure -> figures.add(figure.of(row.folder())));
         }
-        List<MetricSnapshot> all = new ArrayList<>(List.of(stages(times)));
+        List<MetricSnapshot> all = new ArrayList<>(List.of(
+                stages(times),
+                counter(
+                        "lockstep_changes",
+                        "Number of entries that commits have changed since startup",
+                        totals.changes()),
+                counter("lockstep_sent_bytes", "Bytes sent to other nodes since startup", totals.sentBytes())));
         figures.stream().collect(Collectors.groupingBy(Figure::name)).values().forEach(one -> all.add(series(one)));
         MetricSnapshots snapshots = new MetricSnapshots(all);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -242,6 +256,17 @@ final class MetricsText {
                     .build());
         }
         return stages.build();
+    }
+
+    /// The text format appends `_total` to the name.
+    private static MetricSnapshot counter(String name, String help, long value) {
+        return CounterSnapshot.builder()
+                .name(name)
+                .help(help)
+                .dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                        .value((double) value)
+                        .build())
+                .build();
     }
 
     private static Figure flag(String name, String help, boolean isSet) {

@@ -17,6 +17,7 @@ import dev.lockstep.interfaces.overview.ClusterOverview;
 import dev.lockstep.interfaces.overview.ClusterView;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -65,7 +66,8 @@ final class RewindResources {
                 asked.now() == null ? OptionalLong.empty() : OptionalLong.of(asked.now()),
                 asked.node().isEmpty() ? null : NodeId.typed(asked.node()),
                 asked.keepNew(),
-                isDeletion);
+                isDeletion,
+                page(call));
         boolean isPlan = asked.plan() == null || asked.plan();
         if (!isPlan && wish.now().isPresent()) {
             // The caller has already confirmed a preview of this rewind.
@@ -85,6 +87,17 @@ final class RewindResources {
         } else {
             make(wish, call);
         }
+    }
+
+    private static RewindPlan.@Nullable Page page(ApiCall call) {
+        return call.parameter("list")
+                .map(kind -> Arrays.stream(Fate.values())
+                        .filter(fate -> fate.name().equalsIgnoreCase(kind))
+                        .findFirst()
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "the parameter 'list' must be back, older, moved, gone, lost or disputed")))
+                .map(kind -> new RewindPlan.Page(kind, call.number("offset", 0, 0, Integer.MAX_VALUE)))
+                .orElse(null);
     }
 
     private void make(Rewinder.Wish wish, ApiCall call) throws IOException, InterruptedException {

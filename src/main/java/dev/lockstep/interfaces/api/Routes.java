@@ -17,6 +17,7 @@ import dev.lockstep.interfaces.node.Node;
 import dev.lockstep.interfaces.node.checks.FolderAccess.Wish;
 import dev.lockstep.interfaces.overview.ClusterOverview;
 import dev.lockstep.interfaces.overview.EventStream;
+import dev.lockstep.interfaces.overview.Trends;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -70,16 +71,23 @@ final class Routes {
             nodes{node address role votes witness reader halted tone why note answers heard version commit started
             applied placed behind pending toPlace placedEntries entries diskBytes freeBytes historyBytes watching
             watchedDirectories unsupported}""";
-    private static final String EVENTS = CLUSTER + " second placed{*}";
+    private static final String EVENTS = CLUSTER + " second placed{*} lastMinute{*}";
 
     private final DashboardFiles dashboard = new DashboardFiles();
     private final List<Route> page = List.of(new Route("GET", "/", ANYBODY, NOTHING, ALLOWED, dashboard::send));
     private final Map<String, List<Route>> byPath = new LinkedHashMap<>();
 
-    Routes(Node node, ClusterOverview overview, EventStream events, FolderPage own, FolderRegistry board) {
+    Routes(
+            Node node,
+            ClusterOverview overview,
+            EventStream events,
+            Trends trends,
+            FolderPage own,
+            FolderRegistry board) {
         files(new HistoryResources(node), new WriteResources(node.editing()), new PathResources(node));
+        conflicts(new ConflictResources(node.editing(), node.queries().history()));
         changes(node, overview);
-        state(new StateResources(node, overview, events, board));
+        state(new StateResources(node, overview, events, trends, board));
         administration(
                 new AdminResources(node, overview),
                 new AccessResources(own, board, () -> own.home(node.address().host()), dashboard));
@@ -96,12 +104,16 @@ final class Routes {
         add("GET", "/v1/archive/", READ, NOTHING, asOnDisk(Wish.LIST, ""), reads::archive);
         add("GET", "/v1/history/", READ, NOTHING, asOnDisk(Wish.READ, HISTORY), reads::log);
         add("POST", "/v1/restore/", WRITE, WRITER, asOnDisk(Wish.RESTORE, WRITTEN), writes::restore);
-        add("GET", "/v1/conflicts", READ, NOTHING, allowed(CONFLICTS), writes::conflicts);
-        add("POST", "/v1/conflicts/settle", WRITE, WRITER, REFUSED, writes::settle);
         add("PUT", "/v1/directories/", WRITE, WRITER, REFUSED, paths::create);
         add("DELETE", "/v1/directories/", WRITE, WRITER, REFUSED, paths::delete);
         add("POST", "/v1/move/", WRITE, WRITER, REFUSED, paths::move);
         add("POST", "/v1/copy/", WRITE, WRITER, REFUSED, paths::copy);
+    }
+
+    private void conflicts(ConflictResources conflicts) {
+        add("GET", "/v1/conflicts", READ, NOTHING, allowed(CONFLICTS), conflicts::list);
+        add("GET", "/v1/conflicts/merge", READ, NOTHING, REFUSED, conflicts::preview);
+        add("POST", "/v1/conflicts/settle", WRITE, WRITER, REFUSED, conflicts::settle);
     }
 
     private void changes(Node node, ClusterOverview overview) {
@@ -126,6 +138,13 @@ final class Routes {
         add("GET", "/v1/status", READ, NOTHING, allowed(STATUS), state::status);
         add("GET", "/v1/cluster", READ, NOTHING, allowed(CLUSTER), state::cluster);
         add("GET", "/v1/events", READ, NOTHING, allowed(EVENTS), state::events);
+        add(
+                "GET",
+                "/v1/trends",
+                READ,
+                NOTHING,
+                allowed("firstMinute changes sentBytes lag historyBytes"),
+                state::trends);
         add("GET", "/v1/members", READ, NOTHING, allowed(MEMBERS), state::members);
         add("GET", "/v1/me/", READ, NOTHING, allowed("name role mayAdd readOnly"), state::me);
         add("GET", "/v1/room", READ, NOTHING, REFUSED, state::room);

@@ -14,6 +14,7 @@ import dev.lockstep.interfaces.node.status.NodeStatus;
 import dev.lockstep.interfaces.overview.ClusterOverview;
 import dev.lockstep.interfaces.overview.EventStream;
 import dev.lockstep.interfaces.overview.MemberBuild;
+import dev.lockstep.interfaces.overview.Trends;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -32,9 +33,11 @@ final class StateResources {
     private final Node node;
     private final ClusterOverview overview;
     private final EventStream events;
+    private final Trends trends;
     private final FolderRegistry board;
 
-    StateResources(Node node, ClusterOverview overview, EventStream events, FolderRegistry board) {
+    StateResources(Node node, ClusterOverview overview, EventStream events, Trends trends, FolderRegistry board) {
+        this.trends = trends;
         this.node = node;
         this.overview = overview;
         this.events = events;
@@ -64,7 +67,7 @@ final class StateResources {
                         node.members(),
                         node.stageTimes(),
                         node.longestTask(),
-                        node.streamFallbacks(),
+                        new MetricsText.Totals(trends.changes(), node.sentBytes(), node.streamFallbacks(), node.lag()),
                         board.rows(status)));
     }
 
@@ -76,6 +79,11 @@ final class StateResources {
                 node.members().all().stream()
                         .map(member -> overview.build(member.node()))
                         .toList()));
+    }
+
+    void trends(ApiCall call) throws IOException {
+        trends.measured(node.sentBytes(), node.lag(), node.historyBytes());
+        call.json(trends.day());
     }
 
     void room(ApiCall call) throws IOException {

@@ -2,38 +2,30 @@ package dev.lockstep.interfaces.api;
 
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
-import dev.lockstep.history.edit.Conflict;
-import dev.lockstep.history.edit.Conflicts;
 import dev.lockstep.history.edit.Edits;
 import dev.lockstep.history.edit.FileWriter;
 import dev.lockstep.history.edit.Uploads;
 import dev.lockstep.history.edit.WriteResult;
-import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.AdmissionControl;
 import dev.lockstep.interfaces.api.request.ApiCall;
-import dev.lockstep.interfaces.api.request.Clearance;
 import dev.lockstep.interfaces.api.request.ETags;
-import dev.lockstep.interfaces.api.request.PathParameter;
 import dev.lockstep.interfaces.node.Editing;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Handles the requests that upload, delete or restore files, and that list or resolve conflicts.
+/// Handles the requests that upload, delete or restore files.
 final class WriteResources {
     private static final int INSUFFICIENT_STORAGE = 507;
     private static final Pattern UPLOAD = Pattern.compile("[A-Za-z0-9-]{16,64}");
     private static final Pattern REST = Pattern.compile("bytes (\\d{1,18})-(\\d{1,18})/(\\d{1,18})");
-    private static final int CONFLICTS_USUAL = 1_000;
-    private static final int CONFLICTS_MAX = 20_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Edits edits;
@@ -131,40 +123,6 @@ final class WriteResources {
                                 call.clearance().ofRestored(call.path()),
                                 call.timeout()),
                 call);
-    }
-
-    void conflicts(ApiCall call) throws IOException, InterruptedException {
-        int limit = (int) call.number("limit", CONFLICTS_USUAL, 1, CONFLICTS_MAX);
-        call.load().awaitTurn();
-        Clearance sender = call.clearance();
-        List<Conflict> shown = edits.conflicts().list(limit).stream()
-                .filter(one -> !sender.isGuest() || sender.maySee(PathParameter.shown(one.copy()), true))
-                .toList();
-        call.json(new Responses.Copies(shown));
-    }
-
-    void settle(ApiCall call) throws IOException, InterruptedException {
-        RequestBodies.Decide asked = call.body(RequestBodies.Decide.class);
-        Conflicts.Settlement settlement = new Conflicts.Settlement(
-                PathParameter.shown(asked.copy()),
-                Revision.parse(asked.copyRevision()),
-                Optional.ofNullable(asked.fileRevision()).map(Revision::parse),
-                keep(asked.keep()));
-        WriteResult result = edits(call).conflicts().settle(settlement, TIMEOUT);
-        if (result instanceof WriteResult.Done(RelativePath kept, Optional<Revision> _, boolean _)) {
-            call.json(Map.of("path", kept.toString()));
-        } else {
-            tell(result, call);
-        }
-    }
-
-    private static Conflicts.Keep keep(String word) {
-        return switch (word) {
-            case "file" -> Conflicts.Keep.FILE;
-            case "copy" -> Conflicts.Keep.COPY;
-            case "both" -> Conflicts.Keep.BOTH;
-            default -> throw new IllegalArgumentException("the field 'keep' must be 'file', 'copy' or 'both'");
-        };
     }
 
     static void tell(WriteResult result, ApiCall call) throws IOException {

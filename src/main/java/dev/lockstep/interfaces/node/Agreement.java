@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.node;
 
 import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.consensus.Consensus;
 import dev.lockstep.cluster.consensus.ratis.RatisConfig;
@@ -49,6 +50,9 @@ record Agreement(
         LongConsumer passed = logIndex -> {
             if (catalog.hasOwnerNumbers()) {
                 run.directory().useOwnerNumbers();
+            }
+            if (catalog.extendedAttributes() != AttributeSelection.NONE) {
+                run.directory().useExtendedAttributes();
             }
             comparison.applied(logIndex);
             progress.passed(logIndex);

@@ -11,7 +11,9 @@ import dev.lockstep.cluster.consensus.ReplicatedState;
 import dev.lockstep.replication.replica.FolderReplica;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -27,7 +29,7 @@ public final class CatalogDriver implements ReplicatedState {
     private final LongConsumer passed;
     private final CompletableFuture<FolderReplica> replica = new CompletableFuture<>();
     private final Consumer<Throwable> failed;
-    private volatile Consumer<Applied> listener = _ -> {};
+    private final List<Consumer<Applied>> listeners = new CopyOnWriteArrayList<>();
     private volatile long installedIndex;
 
     /// @param syncedIndex the log index up to which an earlier run has synced its writes to disk; see
@@ -50,8 +52,8 @@ public final class CatalogDriver implements ReplicatedState {
     }
 
     /// @param theListener receives each applied commit on the thread that applies commits, and must not block
-    public void listens(Consumer<Applied> theListener) {
-        listener = theListener;
+    public void listens(Consumer<Applied> listener) {
+        listeners.add(listener);
     }
 
     /// Returns the log index of the last Raft snapshot that the node has begun to install since it started, or 0
@@ -73,7 +75,7 @@ public final class CatalogDriver implements ReplicatedState {
         }
         Applied applied = catalog.apply(commit.logIndex(), commit.command());
         passed.accept(commit.logIndex());
-        listener.accept(applied);
+        listeners.forEach(listener -> listener.accept(applied));
         FailPoint.CATALOG_APPLIED.pass();
         if (applied.result() == Result.UNREADABLE) {
             log.atWarn().addKeyValue("logIndex", commit.logIndex()).log("skipped an unreadable log entry");

@@ -3,7 +3,7 @@ package dev.lockstep.interfaces.node;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
-import dev.lockstep.cluster.members.OwnerAgreement;
+import dev.lockstep.cluster.members.OptionAgreement;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.index.Workspace;
 import dev.lockstep.history.edit.Edits;
@@ -25,7 +25,7 @@ public record Editing(
         Rewinder rewinder,
         Eraser eraser,
         Forgetter forgetter,
-        OwnerAgreement owners,
+        OptionAgreement owners,
         OwnerConversion conversion) {
 
     static Editing of(NodeId self, Storage storage, Agreement agreement, Replication replication) {
@@ -50,7 +50,7 @@ public record Editing(
                 new Rewinder(catalog, readPoint, search, replica, edits, isLastChangeKnown, workspace),
                 new Eraser(self, catalog, agreement.consensus(), agreement.members(), workspace),
                 new Forgetter(catalog, readPoint, replica),
-                new OwnerAgreement(agreement.members(), catalog),
+                new OptionAgreement(OptionAgreement.Option.OWNER_NUMBERS, agreement.members(), catalog),
                 new OwnerConversion(catalog, storage.stores().index(), replica));
     }
 }

@@ -12,6 +12,7 @@ import dev.lockstep.cluster.consensus.ConsensusStatus;
 import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.consensus.RemovedFromCluster;
 import dev.lockstep.cluster.members.Members;
+import dev.lockstep.cluster.members.OptionAgreement;
 import dev.lockstep.cluster.members.PeerQuestions;
 import dev.lockstep.disk.state.Machine;
 import dev.lockstep.disk.state.Places;
@@ -46,6 +47,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +130,14 @@ public final class Node implements AutoCloseable {
         if (config.asksForOwnerNumbers()) {
             life.paced("owners", editing.owners().asking(life::tell));
         }
-        life.paced("catch-up", editing.owners().first(replication.catchUp()::round));
+        OptionAgreement extended = new OptionAgreement(
+                OptionAgreement.Option.extendedAttributes(config.policy().extendedAttributes()),
+                members(),
+                storage.catalog());
+        if (!extended.isOn()) {
+            life.paced("extended-attributes", extended.asking(life::tell));
+        }
+        life.paced("catch-up", editing.owners().first(extended.first(replication.catchUp()::round)));
         this.duties = new MemberDuties(run, endpoint, agreement).begin(replication, upkeep.holders());
     }
 
@@ -305,6 +314,26 @@ public final class Node implements AutoCloseable {
     /// failed or could not be opened.
     public long streamFallbacks() {
         return replication.transfer().streamFallbacks();
+    }
+
+    /// Returns the number of bytes that this node has sent to its peers since it started.
+    public long sentBytes() {
+        return endpoint.port().sentBytes();
+    }
+
+    /// Returns the number of commits that are not completely written to the folder yet. While the control loop is
+    /// busy or still comparing the folder, only the commits that it has not received are counted.
+    public long lag() {
+        long committed = consensus.status().commitIndex();
+        long placed = replica.placedIndex()
+                .completeOnTimeout(0L, 1, TimeUnit.SECONDS)
+                .exceptionally(_ -> 0L)
+                .join();
+        return Math.max(0, committed - (placed == 0 ? replica.handledIndex() : placed));
+    }
+
+    public long historyBytes() {
+        return upkeep.history().bytes();
     }
 
     public List<StageTime> stageTimes() {

@@ -39,6 +39,7 @@ public final class EventStream implements AutoCloseable {
 
     private final ClusterOverview overview;
     private final CommitFeed feed;
+    private final Trends trends;
     private final Consumer<Throwable> failed;
 
     private final List<Subscription> subscriptions = new ArrayList<>();
@@ -56,6 +57,7 @@ public final class EventStream implements AutoCloseable {
     // Only the thread that sends the cluster state uses the following fields.
     private @Nullable Gist sentGist;
     private long sentNanos;
+    private long sentChanges;
     private Map<String, Long> placedBefore = Map.of();
 
     /// One server-sent event.
@@ -118,7 +120,8 @@ public final class EventStream implements AutoCloseable {
         }
     }
 
-    public EventStream(Node node, ClusterOverview overview) {
+    public EventStream(Node node, ClusterOverview overview, Trends trends) {
+        this.trends = trends;
         this.overview = overview;
         this.feed = new CommitFeed(node);
         this.failed = node::fail;
@@ -148,6 +151,9 @@ public final class EventStream implements AutoCloseable {
                 subscription.offer(state(facts));
                 remembered.forEach(subscription::offer);
             }
+            if (!trends.lastMinute().isEmpty()) {
+                subscription.offer(pulse(facts.nowMillis(), Map.of()));
+            }
             subscriptions.add(subscription);
         }
         return subscription;
@@ -162,6 +168,8 @@ public final class EventStream implements AutoCloseable {
         isRunning = true;
         int thisRun = ++run;
         remembered.clear();
+        // The first pulse must not count what was written while nobody was subscribed.
+        placedBefore = Map.of();
         lastIndex = feed.turnOn();
         rememberedAfter = lastIndex;
         loops = List.of(
@@ -201,7 +209,13 @@ public final class EventStream implements AutoCloseable {
     /// @param index the log index of the last commit that is included
     private record Commits(long index, List<Activity.Line> changes) {}
 
-    private record Pulse(long second, Map<String, Long> placed) {}
+    /// @param lastMinute the number of committed changes in each second of the last minute
+    private record Pulse(long second, Map<String, Long> placed, Map<Long, Long> lastMinute) {}
+
+    private Message pulse(long nowMillis, Map<String, Long> placed) {
+        Pulse pulse = new Pulse(TimeUnit.MILLISECONDS.toSeconds(nowMillis), placed, trends.lastMinute());
+        return new Message(lastIndex, "pulse", pulse, () -> pulse);
+    }
 
     private void sendCommits() {
         CommitFeed.Taken taken = feed.take();
@@ -226,9 +240,9 @@ public final class EventStream implements AutoCloseable {
         Gist gist = Gist.of(view);
         boolean isNews = !gist.equals(sentGist) || System.nanoTime() - sentNanos > CLUSTER_EVERY_NANOS;
         synchronized (this) {
-            if (!placed.isEmpty()) {
-                Pulse pulse = new Pulse(TimeUnit.MILLISECONDS.toSeconds(view.now()), placed);
-                sendAll(new Message(lastIndex, "pulse", pulse, () -> pulse));
+            if (!placed.isEmpty() || trends.changes() != sentChanges) {
+                sentChanges = trends.changes();
+                sendAll(pulse(view.now(), placed));
             }
             if (isNews) {
                 sentGist = gist;

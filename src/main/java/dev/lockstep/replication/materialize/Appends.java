@@ -1,7 +1,6 @@
 package dev.lockstep.replication.materialize;
 
 import dev.lockstep.base.failpoint.FailPoint;
-import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
@@ -19,6 +18,7 @@ import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Writer;
+import dev.lockstep.disk.owners.Xattrs;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.io.IOException;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// [Writer#isOvertaken].
 ///
 /// @param leased the combinations of device and file owner for which the kernel has granted a lease before
-record Appends(FolderIndex index, Observation observation, ContentStore contents, Set<Owner> leased) {
+record Appends(FolderIndex index, Observation observation, ContentStore contents, Xattrs xattrs, Set<Owner> leased) {
     record Owner(long device, int user) {}
 
     /// The maximum number of bytes to append to an empty file. An empty file may be only a placeholder for a file
@@ -87,7 +87,7 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         return !record.revision().equals(Revision.NONE)
                 && item.stamp().links() == 1
                 && item.stamp().mode() == by.attributes().mode()
-                && at(item.attributes(), by.attributes().mtimeNanos()).equals(by.attributes());
+                && item.attributes().modifiedAt(by.attributes().mtimeNanos()).equals(by.attributes());
     }
 
     /// Returns whether it is safe to append to the file. It is unsafe if the kernel grants no file leases,
@@ -135,7 +135,7 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
         file.write(tail.bytes(), item.stamp().sizeBytes());
         FailPoint.PLACING_APPENDED.pass();
         file.setMtime(after.attributes().mtimeNanos());
-        Stamp now = file.stampWithLists();
+        Stamp now = xattrs.stamp(file);
         if (now.sizeBytes() != reached.sizeBytes()
                 || now.links() != 1
                 || !now.isAllowedAs(item.stamp())
@@ -189,7 +189,7 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
                 && found.sizeBytes() > record.stamp().sizeBytes()
                 && begins(longer, found)) {
             base = base.holding(found, base.revision())
-                    .with(at(base.attributes(), item.attributes().mtimeNanos()))
+                    .with(base.attributes().modifiedAt(item.attributes().mtimeNanos()))
                     .seen(item.stamp(), item.isSettled());
         }
         index.put(base.openBy(isOpen ? Writer.OVERTAKEN : Writer.NONE));
@@ -207,9 +207,5 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
 
     private static boolean isSmall(Content.File content) {
         return content.sizeBytes() <= Staging.PROMPT_BYTES_MAX;
-    }
-
-    private static Attributes at(Attributes attributes, long mtimeNanos) {
-        return new Attributes(attributes.mode(), mtimeNanos, attributes.owner(), attributes.group());
     }
 }

@@ -3,8 +3,10 @@ package dev.lockstep.replication.materialize;
 import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.ExtendedAttributes;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.Staging;
+import dev.lockstep.disk.folder.EntryPermissions;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.Renames;
@@ -87,7 +89,7 @@ public final class Materializer {
         this.staging = staging;
         this.takenOut = doubtful.takenOut();
 
-        this.appends = new Appends(index, observation, takenOut.contents(), new HashSet<>());
+        this.appends = new Appends(index, observation, takenOut.contents(), owners.xattrs(), new HashSet<>());
         this.removals = new Removals(index, observation, locations, staging, doubtful, ignored);
         this.created = new NewEntries(index, observation, owners, locations, staging, ignored);
         this.moves = new Moves(index, observation, locations, staging, created::place);
@@ -158,8 +160,11 @@ public final class Materializer {
                 && ReadLease.isOpen(at, item.content())) {
             return new StepResult.Busy(at.path());
         }
-        Staging.Staged staged =
-                staging.stage(by, at, item.content(), before.revision(), Owners.like(by.attributes(), now, at));
+        Staging.Staged staged = staging.stage(
+                by,
+                at,
+                before.holding(item.content(), before.revision()).with(item.attributes()),
+                Owners.like(by.attributes(), now, at));
         if (staged == null) {
             return created.missing(by, at);
         }
@@ -256,20 +261,28 @@ public final class Materializer {
 
     private StepResult setAttributes(Item item, Attributes to, Location at) throws IOException {
         IndexRecord record = index.record(item.inode());
-        Stamp now = at.root().statWithLists(at.path());
+        Stamp now = owners.xattrs().stat(at.root(), at.path());
         if (record == null || now == null || !isUnchanged(now, item)) {
             return changed(at);
         }
         IndexRecord base = record.resumed(item.diskName(), item.attributes());
         index.put(base.intending(base.diskName(), to));
         Attributes wanted = Owners.keepingOwnBits(to, item.attributes(), now);
+        EntryPermissions permissions = at.root().rights(at.path(), now);
+        ExtendedAttributes extended = item.attributes().extended();
         Stamp given = owners.hasNumbersOf(wanted, now)
+                        && extended.isEmpty()
+                        && to.extended().isEmpty()
                 ? now
-                : owners.give(wanted, now, Owners.like(to, now, at), at.root().rights(at.path(), now));
+                : owners.give(
+                        wanted,
+                        owners.xattrs().give(extended, to.extended(), now, permissions),
+                        Owners.like(to, now, at),
+                        permissions);
         if (!item.content().isDirectory()) {
             at.root().setMtime(at.path(), to.mtimeNanos());
         }
-        Stamp after = at.root().statWithLists(at.path());
+        Stamp after = owners.xattrs().stat(at.root(), at.path());
         if (after != null
                 && after.isSameInode(now)
                 && !after.isAllowedAs(given)
@@ -277,7 +290,7 @@ public final class Materializer {
             // Either a program has restored the old permissions, or the file system cannot store the new ones.
             // Try once more.
             owners.give(wanted, after, Owners.like(to, now, at), at.root().rights(at.path(), after));
-            after = at.root().statWithLists(at.path());
+            after = owners.xattrs().stat(at.root(), at.path());
         }
         if (after == null || isChangedMeanwhile(to, now, given, after)) {
             index.put(base);

@@ -5,6 +5,7 @@ import static dev.lockstep.replication.materialize.Materializer.changed;
 import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.naming.DiscardedNames;
 import dev.lockstep.disk.content.Staging;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.Location;
@@ -60,6 +61,11 @@ record Moves(
         }
         if (target.equals(at)) {
             return missDirectory(item.diskName(), to, at);
+        }
+        // An edit that has not been scanned yet must be proposed under its own path, not in a recycle bin.
+        if (DiscardedNames.isDiscarding(at.path(), target.path(), item.content())
+                && !Materializer.isUnchanged(at.root().stat(at.path()), item)) {
+            return changed(at);
         }
         IndexRecord base = record.resumed(item.diskName(), item.attributes());
         index.put(base.intending(to, base.attributes()));

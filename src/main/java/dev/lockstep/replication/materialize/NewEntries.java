@@ -6,8 +6,9 @@ import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
-import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.ExtendedAttributes;
 import dev.lockstep.disk.content.Staging;
+import dev.lockstep.disk.folder.EntryPermissions;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.Location;
@@ -111,7 +112,7 @@ public final class NewEntries {
             directory = parentStamp(at);
             directories.put(step.to().directory(), directory);
         }
-        Staging.Staged file = staging.stage(entry, at, null, Revision.NONE, directory);
+        Staging.Staged file = staging.stage(entry, at, null, directory);
         if (file == null) {
             // A file that has not been scanned yet may exist under this name and already have this content. Scan
             // that file before fetching the content.
@@ -184,7 +185,7 @@ public final class NewEntries {
             at.root().chmod(at.path(), permissions);
         }
         FailPoint.PLACING_DIRECTORY.pass();
-        Stamp made = at.root().statWithLists(at.path());
+        Stamp made = owners.xattrs().stat(at.root(), at.path());
         // A user may already have changed the new directory, or renamed another directory over it.
         if (made == null
                 || made.kind() != Kind.DIRECTORY
@@ -192,8 +193,10 @@ public final class NewEntries {
                 || observation.item(Inode.of(made, to)) != null) {
             return changed(at);
         }
-        Stamp given =
-                owners.give(entry.attributes(), made, parentStamp(at), at.root().rights(at.path(), made));
+        EntryPermissions rights = at.root().rights(at.path(), made);
+        Stamp extended =
+                owners.xattrs().give(ExtendedAttributes.NONE, entry.attributes().extended(), made, rights);
+        Stamp given = owners.give(entry.attributes(), extended, parentStamp(at), rights);
         IndexRecord record = record(entry, to, given);
         owners.compare(record.attributes(), given, to.name());
         index.put(record);
@@ -229,7 +232,7 @@ public final class NewEntries {
     StepResult placed(IndexRecord record, @Nullable Stamp now) {
         owners.compare(record.attributes(), record.stamp(), record.diskName().name());
         if (now != null && Materializer.isSame(now, record.stamp()) && now.isAllowedAs(record.stamp())) {
-            index.putLater(record.seen(now.having(record.stamp().lists()), false));
+            index.putLater(record.seen(now.completedBy(record.stamp()), false));
         }
         observation.settle(record.inode());
         return new StepResult.Done();

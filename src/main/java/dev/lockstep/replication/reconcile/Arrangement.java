@@ -70,6 +70,11 @@ final class Arrangement {
         }
     }
 
+    /// Prevents this plan from renaming the item, even to a temporary name.
+    void keep(Item item) {
+        used.add(item.inode());
+    }
+
     void move(Item item, DiskName target) {
         if (!trees.isRotated(item) || rotated.putIfAbsent(target, item) != null) {
             rename(item, target);

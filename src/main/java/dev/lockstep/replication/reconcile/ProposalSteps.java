@@ -7,6 +7,7 @@ import dev.lockstep.base.model.EntryPath;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.naming.DiscardedNames;
 import dev.lockstep.base.model.naming.Rotation;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.disk.index.DiskName;
@@ -375,12 +376,21 @@ final class ProposalSteps {
             List<IndexRecord> agreed = new ArrayList<>(part);
             agreed.removeIf(one -> isLeaving(resident(one.diskName())) && taken.add(one));
             taken.forEach(one -> moved.put(one.id(), one));
-            List<Change.Relocation> relocations = part.stream()
-                    .map(one -> new Change.Relocation(one.id(), trees.entryPath(one.diskName())))
-                    .toList();
+            List<Change.Relocation> relocations =
+                    part.stream().map(this::relocation).toList();
             changes.add(new Step.ProposedChange(new Change.Move(relocations), agreed));
         }
         return changes;
+    }
+
+    /// A move into a recycle bin or to a temporary name gets a base revision, like a deletion. The catalog then
+    /// does not discard an edit that this node has not received yet.
+    private Change.Relocation relocation(IndexRecord to) {
+        EntryPath path = trees.entryPath(to.diskName());
+        DiskName from = movedFrom.get(to.id());
+        boolean isDiscarded = from != null
+                && DiscardedNames.isDiscarding(trees.entryPath(from).path(), path.path(), to.content());
+        return new Change.Relocation(to.id(), path, isDiscarded ? Optional.of(to.revision()) : Optional.empty());
     }
 
     private boolean isLeaving(EntryId entry) {
@@ -407,12 +417,17 @@ final class ProposalSteps {
 
         boolean canHold(Item item) {
             return changes.size() < Proposal.GROUP_MAX
-                    && contentBytes + item.content().inlineBytes() <= Limits.PROPOSAL_CONTENT_BYTES_MAX;
+                    && contentBytes + bytesInLog(item) <= Limits.PROPOSAL_CONTENT_BYTES_MAX;
         }
 
         void add(Item item, Step.ProposedChange proposed) {
             changes.add(proposed);
-            contentBytes += item.content().inlineBytes();
+            contentBytes += bytesInLog(item);
+        }
+
+        private static int bytesInLog(Item item) {
+            return item.content().inlineBytes()
+                    + item.attributes().extended().encoded().size();
         }
     }
 

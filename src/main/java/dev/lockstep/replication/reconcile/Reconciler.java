@@ -5,6 +5,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.naming.DiscardedNames;
 import dev.lockstep.base.model.naming.LockFiles;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.ignore.GeneratedFiles;
@@ -541,9 +542,29 @@ public final class Reconciler {
                 && trees.disk().isComplete()
                 && trees.isUntouched(item)
                 && !isMoveAwaited(base, item, entry)) {
-            arrangement.move(item, target);
+            if (wouldDiscardChanges(item, target)) {
+                arrangement.keep(item);
+            } else {
+                arrangement.move(item, target);
+            }
         }
         return base;
+    }
+
+    /// Returns whether moving a directory would take uncommitted edits or new files into a recycle bin. Such
+    /// files are proposed under their present paths first, so that the catalog keeps them out of the bin.
+    private boolean wouldDiscardChanges(Item directory, DiskName target) {
+        return directory.content().isDirectory()
+                && DiscardedNames.isDiscarding(
+                        trees.entryPath(directory.diskName()).path(),
+                        trees.entryPath(target).path(),
+                        directory.content())
+                && dirty.files().stream().map(trees.disk()::item).anyMatch(item -> {
+                    IndexRecord record = item == null ? null : trees.index().record(item.inode());
+                    return item != null
+                            && (record == null || !item.hasContentOf(record))
+                            && trees.isWithin(item.diskName(), directory);
+                });
     }
 
     /// Returns whether a committed move has to wait before it is applied to the folder. There are three reasons:

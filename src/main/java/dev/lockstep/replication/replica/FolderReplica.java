@@ -183,7 +183,7 @@ public final class FolderReplica implements AutoCloseable {
         this.background = new Background(scheduling.workers(), loop);
 
         DirtySet dirty = new DirtySet();
-        Owners owners = new Owners(clock, stores.catalog()::hasOwnerNumbers);
+        Owners owners = new Owners(clock, stores.catalog()::hasOwnerNumbers, stores.catalog()::extendedAttributes);
         HeapBounds bounds = new HeapBounds(stores.index().workspace(), thresholds.windowMax(), thresholds.changesMax());
         ObservedFolder disk = ObservedFolder.of(stores.root(), stores.index(), owners, dirty, bounds);
         Detection detection = detection(disk);
@@ -623,6 +623,11 @@ public final class FolderReplica implements AutoCloseable {
     /// Returns the log index up to which the control loop has received every commit.
     public long handledIndex() {
         return trees.backlog().handledIndex();
+    }
+
+    /// Returns the log index up to which every commit is in the folder, or 0 while that is not known.
+    public CompletableFuture<Long> placedIndex() {
+        return ask(answer -> answer.complete(trees.backlog().placedIndex()));
     }
 
     public CompletableFuture<ReplicaStatus> status() {

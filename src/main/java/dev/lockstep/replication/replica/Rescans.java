@@ -1,5 +1,6 @@
 package dev.lockstep.replication.replica;
 
+import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.owners.Owners;
@@ -42,6 +43,8 @@ final class Rescans implements TurnTaker {
     private long begunNanos;
     private boolean isFirstDone;
     private boolean wasHalted;
+    /// The extended attributes that the cluster replicated when the last full scan began.
+    private AttributeSelection scanned = AttributeSelection.NONE;
 
     Rescans(FolderTrees trees, Scans scans, Recovery recovery, Background background, Duration every) {
         this.catalog = trees.catalog();
@@ -61,6 +64,7 @@ final class Rescans implements TurnTaker {
     /// Starts the first full scan and the first comparison with the catalog after the node has started.
     void begin(long nowNanos) {
         begunNanos = nowNanos;
+        scanned = owners.xattrs().selection();
         backlog.handled(catalog.appliedIndex());
         if (recovery.isDone()) {
             findDifferences();
@@ -117,8 +121,12 @@ final class Rescans implements TurnTaker {
         if (backlog.takeComparisonDue()) {
             findDifferences();
         }
-        if (nextNanos != 0 && nowNanos - nextNanos > 0) {
+        // When the cluster begins to replicate extended attributes, a scan finds those that the files already have.
+        // The scan skips new files that were read earlier, so it waits until they are committed.
+        boolean isWanted = scanned != owners.xattrs().selection() && backlog.toPropose() == 0;
+        if (nextNanos != 0 && (nowNanos - nextNanos > 0 || isWanted)) {
             nextNanos = 0;
+            scanned = owners.xattrs().selection();
             begunNanos = nowNanos;
             boolean _ = rules.read();
             scans.folder();

@@ -14,6 +14,7 @@ import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.Outcome;
 import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
@@ -38,6 +39,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -175,7 +177,12 @@ final class CatalogTest {
             }
             HistoryRecord current = own.getFirst();
             assertThat(current.isCurrent()).isTrue();
-            assertThat(current.state()).contains(HistoryRecord.State.of(entry, Provenance.NONE));
+            HistoryRecord.State state = current.state().orElseThrow();
+            Optional<Revision> base = state.provenance().conflictBase();
+            assertThat(state).isEqualTo(HistoryRecord.State.of(entry, Provenance.NONE.basedOn(base)));
+            if (current.what() == HistoryRecord.What.CREATED || current.what() == HistoryRecord.What.EDITED) {
+                assertThat(base).as("only a conflict copy has a base").isEmpty();
+            }
             assertThat(own.size() - 1)
                     .isEqualTo(byEntry.getOrDefault(entry.id(), List.of()).size());
             for (int i = 1; i < own.size(); i++) {

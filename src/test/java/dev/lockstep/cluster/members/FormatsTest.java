@@ -114,13 +114,14 @@ final class FormatsTest {
 
     @Test
     void numericFileOwnerIdsRequireAllMembersToBeUpgraded() {
-        assertThat(OwnerAgreement.obstacle(formats))
+        assertThat(OptionAgreement.obstacle(OptionAgreement.Option.OWNER_NUMBERS, formats))
                 .contains("the version of web2 is not known; start or remove that node first");
         formats.reported(WEB2.store(), CommandCodec.MANY_CHANGES);
-        assertThat(OwnerAgreement.obstacle(formats))
+        assertThat(OptionAgreement.obstacle(OptionAgreement.Option.OWNER_NUMBERS, formats))
                 .contains("the version of web2 is too old for numeric owners; upgrade that node first");
         formats.reported(WEB2.store(), CommandCodec.OWNER_NUMBERS);
-        assertThat(OwnerAgreement.obstacle(formats)).isEmpty();
+        assertThat(OptionAgreement.obstacle(OptionAgreement.Option.OWNER_NUMBERS, formats))
+                .isEmpty();
         assertThat(formats.required()).isEqualTo(CommandCodec.MANY_CHANGES);
 
         catalog.apply(1, CommandCodec.encode(new Command.UseOwnerNumbers()));

@@ -46,7 +46,8 @@ final class RewindCostTest {
     }
 
     private static List<EntryId> select(Catalog.View view, long moment) {
-        Rewinder.Wish wish = new Rewinder.Wish(RelativePath.ROOT, moment, OptionalLong.empty(), null, false, false);
+        Rewinder.Wish wish =
+                new Rewinder.Wish(RelativePath.ROOT, moment, OptionalLong.empty(), null, false, false, null);
         List<EntryId> selected = new ArrayList<>();
         try {
             new RewindSelection(wish, view.before(moment, null, MemoryIndexStore.scope()), view, (_, _) -> false)

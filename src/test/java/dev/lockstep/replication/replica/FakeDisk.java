@@ -104,7 +104,8 @@ final class FakeDisk {
                 one.links(),
                 one.owner(),
                 one.group(),
-                one.lists());
+                one.lists(),
+                null);
     }
 
     private static <T> T proxy(Class<T> type, Seen seen) {

@@ -9,17 +9,28 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.ExtendedAttributes;
+import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.disk.folder.NativeFolderRoot;
-import dev.lockstep.disk.folder.metadata.KeptAttributes;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.LocalAttributes;
+import dev.lockstep.disk.folder.metadata.SeenAttributes;
 import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.it.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// root can write SELinux labels without it.
 final class KeptAttributesTest {
     private static final String TAG = "user.tag";
+    private static final String NTACL = "security.NTACL";
     private static final String LABEL = "security.selinux";
     private static final String WEB = "system_u:object_r:httpd_sys_content_t:s0";
     /// A file content that is too large to be sent inside a Raft log entry.
@@ -94,6 +106,152 @@ final class KeptAttributesTest {
         assertThat(attributes("top")).isEqualTo(Map.of(LABEL, WEB));
     }
 
+    @Test
+    void remoteEditKeepsWindowsPermissionsButNotCapabilities() throws Exception {
+        Files.writeString(solo.folder.resolve("f"), "one");
+        set("f", NTACL, "deny");
+        set("f", "trusted.note", "kept");
+        // The capability CAP_CHOWN in version 2 of the kernel's format.
+        set("f", "security.capability", "\0\0\0\2\1" + "\0".repeat(15));
+        solo.start();
+        assumeTrue(attributes("f").containsKey(NTACL), "only root may set this attribute");
+        assertThat(Shell.in(solo.folder, "getfattr -m - f")).contains("security.capability");
+
+        peerEdits("f", "two", 0755);
+
+        assertThat(attributes("f")).isEqualTo(Map.of(NTACL, "deny", "trusted.note", "kept"));
+        assertThat(Shell.in(solo.folder, "getfattr -m - f")).doesNotContain("security.capability");
+    }
+
+    // --- replicated attributes ---
+
+    @Test
+    void existingAttributesAreProposedWhenTheirReplicationIsSwitchedOn() throws Exception {
+        Files.createDirectory(solo.folder.resolve("d"));
+        Files.writeString(solo.folder.resolve("d/f"), "one");
+        for (String path : List.of("d", "d/f")) {
+            set(path, TAG, "invoice");
+            set(path, NTACL, "deny");
+            set(path, "user.lockstep.age", "1");
+        }
+        solo.start();
+        assumeTrue(attributes("d").containsKey(NTACL), "only root may set this attribute");
+        assertThat(replicated("d/f")).isEmpty();
+
+        solo.peerAgreesOn(AttributeSelection.USER);
+        solo.until(() ->
+                List.of(replicated("d"), replicated("d/f")).equals(Collections.nCopies(2, Map.of(TAG, "invoice"))));
+        solo.peerAgreesOn(AttributeSelection.USER_AND_NTACL);
+        solo.until(() -> replicated("d").size() == 2 && replicated("d/f").size() == 2);
+
+        assertThat(replicated("d/f")).isEqualTo(Map.of(TAG, "invoice", NTACL, "deny"));
+        solo.awaitSettled();
+        assertNothingIsProposed();
+    }
+
+    @Test
+    void simultaneousChangesOfDifferentAttributesAreBothKept() throws Exception {
+        replicate("f", Map.of(TAG, "invoice", "user.old", "x"));
+        Entry seen = solo.entry("f");
+        CompletableFuture<Void> released = solo.holdProposals();
+        set("f", "user.here", "1");
+
+        Attributes theirs = seen.attributes().with(extended(Map.of(TAG, "paid")));
+        solo.peerCommits(Change.SetAttributes.between(seen.id(), seen.attributes(), theirs));
+        released.complete(null);
+
+        Map<String, String> both = Map.of(TAG, "paid", "user.here", "1");
+        solo.until(() -> attributes("f").equals(both) && replicated("f").equals(both));
+        assertThat(solo.conflictCopies()).isEmpty();
+    }
+
+    @Test
+    void removalAfterARestartIsReplicated() throws Exception {
+        replicate("f", Map.of(TAG, "invoice"));
+        solo.stopInOrder();
+        Shell.in(solo.folder, "setfattr -x " + TAG + " f");
+
+        solo.start();
+
+        solo.until(() -> replicated("f").isEmpty());
+    }
+
+    @Test
+    void attributeBeyondTheSizeLimitIsListedAndStaysLocal() throws Exception {
+        Map<Bytes, Bytes> all = Map.of(
+                Bytes.utf8(TAG),
+                Bytes.utf8("small"),
+                Bytes.utf8("user.stream"),
+                Bytes.utf8("s".repeat(2_000)),
+                AttributeSelection.NTACL,
+                Bytes.utf8("p".repeat(3_000)));
+        SeenAttributes seen = SeenAttributes.of(new LocalAttributes(all), AttributeSelection.USER_AND_NTACL);
+        Owners owners = new Owners(() -> 0, () -> false, seen::selection);
+        Stamp stamp =
+                new Stamp(Kind.FILE, 0, 1, 0, 0, 0, 0, 0644, 1, 0, 0).having("").with(seen);
+
+        Attributes agreed = owners.attributesOf(stamp, null, null);
+        owners.compare(agreed, stamp, Name.of("big.psd"));
+
+        assertThat(agreed.extended().toMap()).containsOnlyKeys(Bytes.utf8(TAG), AttributeSelection.NTACL);
+        assertThat(owners.unset()).contains("big.psd exceed 4096 bytes");
+    }
+
+    /// The kernel refuses the name `user.` on every file system.
+    @Test
+    void refusedAttributeIsListedAndNotMistakenForARemoval() throws Exception {
+        replicate("f", Map.of(TAG, "invoice"));
+        Entry seen = solo.entry("f");
+        Map<String, String> wanted = Map.of(TAG, "invoice", "user.", "refused");
+
+        solo.peerCommits(Change.SetAttributes.between(
+                seen.id(), seen.attributes(), seen.attributes().with(extended(wanted))));
+        solo.awaitSettled();
+        Files.writeString(solo.folder.resolve("f"), "two");
+        solo.awaitSettled();
+
+        assertThat(solo.entry("f").content()).isEqualTo(SoloFolder.file("two"));
+        assertThat(replicated("f")).isEqualTo(wanted);
+        assertThat(solo.status().ownersUnset()).contains("user. of f was refused here");
+    }
+
+    @Test
+    void forbiddenAttributesInTheLogAreNeverSet() throws Exception {
+        replicate("f", Map.of(TAG, "invoice"));
+        Entry seen = solo.entry("f");
+        Map<String, String> hostile = Map.of(TAG, "paid", "user.lockstep", "x", "trusted.x", "x", NTACL, "x");
+
+        solo.peerCommits(Change.SetAttributes.between(
+                seen.id(), seen.attributes(), seen.attributes().with(extended(hostile))));
+        solo.awaitSettled();
+
+        assertThat(attributes("f")).isEqualTo(Map.of(TAG, "paid"));
+    }
+
+    /// Starts a node that replicates the namespace `user`, with one file that has these attributes.
+    private void replicate(String path, Map<String, String> values) throws Exception {
+        solo.start();
+        solo.peerAgreesOn(AttributeSelection.USER);
+        Attributes attributes = new Attributes(0644, 1).with(extended(values));
+        solo.peerCommits(
+                new Change.Put(
+                        solo.entryPath(path), Optional.empty(), Revision.NONE, SoloFolder.file("one"), attributes),
+                "one");
+        solo.awaitSettled();
+        assertThat(attributes(path)).isEqualTo(values);
+    }
+
+    private static ExtendedAttributes extended(Map<String, String> values) {
+        return ExtendedAttributes.of(values.entrySet().stream()
+                .collect(Collectors.toMap(one -> Bytes.utf8(one.getKey()), one -> Bytes.utf8(one.getValue()))));
+    }
+
+    private Map<String, String> replicated(String path) {
+        return solo.entry(path).attributes().extended().toMap().entrySet().stream()
+                .collect(Collectors.toMap(
+                        one -> one.getKey().toUtf8(), one -> one.getValue().toUtf8()));
+    }
+
     private void assertNothingIsProposed() {
         long before = solo.logIndex();
         solo.awaitSettled();
@@ -135,8 +293,7 @@ final class KeptAttributesTest {
     private void set(String path, String name, String value) throws IOException {
         try (NativeFolderRoot root = NativeFolderRoot.open(solo.folder)) {
             RelativePath at = path.isEmpty() ? RelativePath.ROOT : RelativePath.of(path);
-            root.rights(at, requireNonNull(root.stat(at)))
-                    .setKept(new KeptAttributes(Map.of(Bytes.utf8(name), Bytes.utf8(value))));
+            root.rights(at, requireNonNull(root.stat(at))).setExtended(Bytes.utf8(name), Bytes.utf8(value));
         }
     }
 
@@ -148,7 +305,7 @@ final class KeptAttributesTest {
 
     private static Map<String, String> attributes(NativeFolderRoot root, String path) throws IOException {
         Map<String, String> texts = new TreeMap<>();
-        root.keptAttributes(RelativePath.of(path), false)
+        requireNonNull(root.localAttributes(RelativePath.of(path)))
                 .values()
                 .forEach((name, value) -> texts.put(name.toUtf8(), value.toUtf8()));
         return texts;

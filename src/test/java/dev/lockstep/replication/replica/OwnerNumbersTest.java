@@ -181,7 +181,7 @@ final class OwnerNumbersTest {
     @Test
     void ownerNameBecomesAUidOnlyIfLocalAndReplicatedAttributesMatch() {
         Owners owners = new Owners(() -> 0, () -> true);
-        Stamp web = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02750, 2, 33, 33, "");
+        Stamp web = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02750, 2, 33, 33, "", null);
         assertThat(owners.inNumbers(
                         new Attributes(01750, 0, "www-data", ",u::rwx,u:daemon:r,g::-,m::r,o::-"), web.ownedBy(33, 0)))
                 .contains(new Attributes(03750, 0, "+33", "+0,u::rwx,u:+1:r,g::-,m::r,o::-"));
@@ -195,7 +195,7 @@ final class OwnerNumbersTest {
     @Test
     void nonRootApiCallerBecomesTheOwnerOfANewDirectory() {
         LocalUsers users = new LocalUsers(() -> 0, () -> true);
-        Stamp team = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02775, 2, 1, 1, "");
+        Stamp team = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02775, 2, 1, 1, "", null);
         assertThat(users.ofNew(33, Kind.DIRECTORY, team)).isEqualTo(new Attributes(02755, 0, "+33", "+1"));
         assertThat(users.ofNew(0, Kind.FILE, team)).isEqualTo(new Attributes(0644, 0, "", "+1"));
         assertThat(users.isOwner(33, new Attributes(0600, 0, "+33", "+33"))).isTrue();

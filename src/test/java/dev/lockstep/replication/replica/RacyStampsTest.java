@@ -214,7 +214,8 @@ final class RacyStampsTest {
                     stamp.links(),
                     stamp.owner(),
                     stamp.group(),
-                    stamp.lists());
+                    stamp.lists(),
+                    null);
         }
     }
 }

@@ -19,6 +19,7 @@ import dev.lockstep.base.model.Precedence;
 import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.cluster.catalog.Applied;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.Command;
@@ -546,6 +547,10 @@ public final class SoloFolder {
         OperationId operation = new OperationId(PEER, 1, ++peerSequence);
         List<Bytes> bytes = Arrays.stream(contents).map(Bytes::utf8).toList();
         commit(CommandCodec.encode(new Command.Propose(new Proposal(operation, changes, bytes))));
+    }
+
+    void peerAgreesOn(AttributeSelection selection) {
+        commit(CommandCodec.encode(new Command.ReplicateAttributes(selection)));
     }
 
     void peerAgreesOnOwnerNumbers() {

@@ -4,6 +4,7 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.StoreId;
+import dev.lockstep.base.model.naming.AttributeSelection;
 
 /// A command in the log. [CommandCodec] encodes it.
 public sealed interface Command {
@@ -29,6 +30,9 @@ public sealed interface Command {
 
     /// Permanently switches the cluster to replicating owners by numeric id. See docs/owner.md.
     record UseOwnerNumbers() implements Command {}
+
+    /// Permanently adds these extended attributes to those that the cluster replicates. See docs/samba.md.
+    record ReplicateAttributes(AttributeSelection selection) implements Command {}
 
     /// Advances the removal of a voter by replacing the [VoterRemoval] record (compare-and-set). The command has
     /// no effect if another command has replaced the record first.

@@ -17,6 +17,7 @@ import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.model.StoreId;
+import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 import java.util.List;
@@ -61,6 +62,13 @@ public final class CommandCodec {
     /// The first log format that supports [HistoryCommand].
     public static final int HISTORY_COMMANDS = 6;
 
+    /// The first log format that supports [Command.ReplicateAttributes] and [ExtendedAttributes].
+    public static final int EXTENDED_ATTRIBUTES = 6;
+
+    /// The first log format that supports [Change.Relocation#base]. Once the log has a command in this format, an
+    /// edit no longer follows a file into a recycle bin.
+    public static final int DISCARDING_MOVES = 6;
+
     private static final int BY_NUMBER = 1;
 
     /// The flags that a change can have, in the order of their bits. The flag at index 0 is encoded as bit 0, and
@@ -95,6 +103,8 @@ public final class CommandCodec {
                         .setNode(node.value())
                         .setStore(store.value()));
             case Command.UseOwnerNumbers() -> message.setOwners(BY_NUMBER);
+            case Command.ReplicateAttributes(AttributeSelection selection) ->
+                message.setExtendedAttributes(selection.number());
             case Command.ChangeHistory(HistoryCommand history) ->
                 message.setHistory(HistoryCommandCodec.message(history).toByteString());
             case Command.StepRemoval(long after, VoterRemoval removal) ->
@@ -108,48 +118,57 @@ public final class CommandCodec {
     }
 
     private static int formatFor(Command command) {
-        List<Change> changes = command instanceof Command.Propose(Proposal proposal) ? proposal.changes() : List.of();
-        if (command instanceof Command.ChangeHistory) {
-            return HISTORY_COMMANDS;
-        }
-        if (command instanceof Command.StepRemoval) {
-            return REMOVALS;
-        }
-        if (command instanceof Command.UseOwnerNumbers || hasDirectoryBits(changes)) {
-            return OWNER_NUMBERS;
-        }
-        return changes.size() > changesMax(MARKS)
-                ? MANY_CHANGES
-                : changes.stream().mapToInt(CommandCodec::formatFor).max().orElse(1);
+        return switch (command) {
+            case Command.Propose(Proposal proposal) ->
+                Math.max(
+                        formatFor(proposal.changes()),
+                        proposal.changes().size() > changesMax(MARKS) ? MANY_CHANGES : 1);
+            case Command.PermitReplacement _, Command.Invite _, Command.Admit _ -> 1;
+            case Command.UseOwnerNumbers _ -> OWNER_NUMBERS;
+            case Command.ReplicateAttributes _ -> EXTENDED_ATTRIBUTES;
+            case Command.ChangeHistory _ -> HISTORY_COMMANDS;
+            case Command.StepRemoval _ -> REMOVALS;
+        };
     }
 
-    private static boolean hasDirectoryBits(List<Change> changes) {
-        return changes.stream().anyMatch(change -> switch (change) {
-            case Change.Put put -> put.attributes().directoryBits() != 0;
-            case Change.Undone undone -> undone.attributes().directoryBits() != 0;
-            case Change.SetAttributes set -> (set.mode().orElse(0) & Attributes.DIRECTORY_BITS) != 0;
-            case Change.Conditional conditional -> hasDirectoryBits(conditional.changes());
-            case Change.Move _, Change.Delete _, Change.Release _, Change.Finish _ -> false;
-        });
+    private static int formatFor(List<Change> changes) {
+        int format = 1;
+        for (Change change : changes) {
+            format = Math.max(format, formatFor(change));
+        }
+        return format;
+    }
+
+    private static int formatFor(Change change) {
+        return switch (change) {
+            case Change.Put put ->
+                Math.max(formatFor(put.attributes()), put.marks().isEmpty() ? 1 : MARKS);
+            case Change.Undone undone -> Math.max(formatFor(undone.attributes()), MARKS);
+            case Change.Finish _ -> MARKS;
+            case Change.Conditional(List<Change.Expected> expected, List<Change> changes) ->
+                Math.max(
+                        formatFor(changes),
+                        expected.stream().anyMatch(one -> one.changed().isPresent()) ? LAST_CHANGE : 1);
+            case Change.SetAttributes set ->
+                set.extended().isPresent()
+                        ? EXTENDED_ATTRIBUTES
+                        : formatFor(new Attributes(set.mode().orElse(0), 0));
+            case Change.Move(List<Change.Relocation> relocations) ->
+                relocations.stream().anyMatch(one -> one.base().isPresent()) ? DISCARDING_MOVES : 1;
+            case Change.Delete _, Change.Release _ -> 1;
+        };
+    }
+
+    private static int formatFor(Attributes attributes) {
+        if (!attributes.extended().isEmpty()) {
+            return EXTENDED_ATTRIBUTES;
+        }
+        return attributes.directoryBits() == 0 ? 1 : OWNER_NUMBERS;
     }
 
     /// Returns the maximum number of changes that a proposal may have in the given log format.
     public static int changesMax(int format) {
         return format >= MANY_CHANGES ? Proposal.CHANGES_MAX : Proposal.GROUP_MAX;
-    }
-
-    private static int formatFor(Change change) {
-        return switch (change) {
-            case Change.Put put -> put.marks().isEmpty() ? 1 : MARKS;
-            case Change.Finish _, Change.Undone _ -> MARKS;
-            case Change.Conditional(List<Change.Expected> expected, List<Change> changes) ->
-                changes.stream()
-                        .mapToInt(CommandCodec::formatFor)
-                        .reduce(
-                                expected.stream().anyMatch(one -> one.changed().isPresent()) ? LAST_CHANGE : 1,
-                                Math::max);
-            case Change.Move _, Change.Delete _, Change.Release _, Change.SetAttributes _ -> 1;
-        };
     }
 
     /// Returns the log format that an encoded command declares (1 to 127), or 0 if the bytes are not a command.
@@ -198,6 +217,9 @@ public final class CommandCodec {
             Wire.HistoryCommand history =
                     Messages.decode(Wire.HistoryCommand.parser(), Messages.copy(command.getHistory()));
             return Optional.of(new Command.ChangeHistory(HistoryCommandCodec.command(history)));
+        }
+        if (format >= EXTENDED_ATTRIBUTES && command.getExtendedAttributes() != 0) {
+            return Optional.of(new Command.ReplicateAttributes(AttributeSelection.of(command.getExtendedAttributes())));
         }
         return format >= OWNER_NUMBERS && command.getOwners() == BY_NUMBER
                 ? Optional.of(new Command.UseOwnerNumbers())
@@ -285,6 +307,10 @@ public final class CommandCodec {
                 set.mtimeNanos().ifPresent(attributes::setMtimeNanos);
                 set.owner().ifPresent(attributes::setOwner);
                 set.group().ifPresent(attributes::setGroup);
+                set.extended()
+                        .ifPresent(edit -> attributes
+                                .setExtendedBefore(Messages.share(edit.before().encoded()))
+                                .setExtendedNow(Messages.share(edit.now().encoded())));
                 message.setSetAttributes(attributes);
             }
             case Change.Conditional(List<Change.Expected> expected, List<Change> changes) -> {
@@ -300,7 +326,7 @@ public final class CommandCodec {
     private static Change change(Wire.Change change, CarriedContents carried, int format) {
         return switch (change.getKindCase()) {
             case PUT -> put(change.getPut(), carried, format);
-            case MOVE -> move(change.getMove());
+            case MOVE -> move(change.getMove(), format);
             case DELETE -> {
                 Wire.Delete delete = change.getDelete();
                 yield new Change.Delete(
@@ -361,16 +387,20 @@ public final class CommandCodec {
             throw new IllegalArgumentException("a change has content but no attributes");
         }
         requireMode(put.getAttributes().getMode(), format);
+        boolean isIgnored = format < EXTENDED_ATTRIBUTES
+                && !put.getAttributes().getExtended().isEmpty();
+        Attributes attributes =
+                read(isIgnored ? put.getAttributes().toBuilder().clearExtended().build() : put.getAttributes());
         int bits = format >= MARKS ? put.getMarks() : 0;
         if ((bits & IS_UNDONE) != 0) {
-            return new Change.Undone(read(put.getPlace()), read(put.getContent(), carried), read(put.getAttributes()));
+            return new Change.Undone(read(put.getPlace()), read(put.getContent(), carried), attributes);
         }
         return new Change.Put(
                 read(put.getPlace()),
                 put.hasEntry() ? Optional.of(new EntryId(put.getEntry())) : Optional.empty(),
                 read(put.getBase()),
                 read(put.getContent(), carried),
-                read(put.getAttributes()),
+                attributes,
                 bits == 0
                         ? Set.of()
                         : MARK_BITS.stream()
@@ -389,16 +419,25 @@ public final class CommandCodec {
     private static Wire.Move move(List<Change.Relocation> relocations) {
         requireAtMost(RELOCATIONS_MAX, relocations.size());
         Wire.Move.Builder message = Wire.Move.newBuilder();
-        relocations.forEach(relocation -> message.addRelocations(Wire.Relocation.newBuilder()
-                .setEntry(relocation.entry().value())
-                .setTo(write(relocation.to()))));
+        for (Change.Relocation relocation : relocations) {
+            Wire.Relocation.Builder one = Wire.Relocation.newBuilder()
+                    .setEntry(relocation.entry().value())
+                    .setTo(write(relocation.to()));
+            relocation.base().ifPresent(base -> one.setBase(write(base).toByteString()));
+            message.addRelocations(one);
+        }
         return message.build();
     }
 
-    private static Change move(Wire.Move move) {
+    private static Change move(Wire.Move move, int format) {
         requireAtMost(RELOCATIONS_MAX, move.getRelocationsCount());
         List<Change.Relocation> relocations = move.getRelocationsList().stream()
-                .map(relocation -> new Change.Relocation(new EntryId(relocation.getEntry()), read(relocation.getTo())))
+                .map(relocation -> new Change.Relocation(
+                        new EntryId(relocation.getEntry()),
+                        read(relocation.getTo()),
+                        format >= DISCARDING_MOVES && relocation.hasBase()
+                                ? Optional.of(revision(relocation.getBase()))
+                                : Optional.empty()))
                 .toList();
         if (relocations.stream().map(Change.Relocation::entry).distinct().count() < relocations.size()) {
             throw new IllegalArgumentException("a move lists the same entry twice");
@@ -428,6 +467,11 @@ public final class CommandCodec {
                 set.hasMode() ? OptionalInt.of(set.getMode()) : OptionalInt.empty(),
                 set.hasMtimeNanos() ? OptionalLong.of(set.getMtimeNanos()) : OptionalLong.empty(),
                 set.hasOwner() ? Optional.of(set.getOwner()) : Optional.empty(),
-                set.hasGroup() ? Optional.of(set.getGroup()) : Optional.empty());
+                set.hasGroup() ? Optional.of(set.getGroup()) : Optional.empty(),
+                format >= EXTENDED_ATTRIBUTES && !set.getExtendedBefore().equals(set.getExtendedNow())
+                        ? Optional.of(new Change.ExtendedEdit(
+                                ValueCodec.extended(set.getExtendedBefore()),
+                                ValueCodec.extended(set.getExtendedNow())))
+                        : Optional.empty());
     }
 }

@@ -109,6 +109,7 @@ public final class HistoryCodec {
             HistoryRecord.What what, HistoryRecord.Signature by, Optional<RelativePath> path, Provenance provenance) {
         Wire.History.Builder message = Wire.History.newBuilder();
         provenance.grownSince().ifPresent(since -> message.setGrownSince(write(since)));
+        provenance.conflictBase().ifPresent(base -> message.setConflictBase(write(base)));
         return message.setIsUnfinished(provenance.isUnfinished())
                 .setWhat(Wire.History.What.valueOf(what.name()))
                 .setNode(by.node().value())
@@ -119,7 +120,8 @@ public final class HistoryCodec {
     private static Provenance provenance(Wire.History history) {
         return new Provenance(
                 history.hasGrownSince() ? Optional.of(read(history.getGrownSince())) : Optional.empty(),
-                history.getIsUnfinished());
+                history.getIsUnfinished(),
+                history.hasConflictBase() ? Optional.of(read(history.getConflictBase())) : Optional.empty());
     }
 
     private static HistoryRecord.What what(Wire.History history) {

@@ -31,6 +31,8 @@ public final class Keys {
     static final Bytes REMOVAL = Bytes.utf8("m");
     /// This key exists if the cluster replicates owners by numeric id.
     public static final Bytes OWNER_NUMBERS = Bytes.utf8("s");
+    /// The key that stores which extended attributes the cluster replicates. It is absent if there are none.
+    public static final Bytes EXTENDED_ATTRIBUTES = Bytes.utf8("v");
 
     static final byte ANSWER = 'w';
     public static final byte CONFLICT_COPY = 'x';

@@ -1,11 +1,13 @@
 package dev.lockstep.cluster.catalog.records;
 
+import com.google.protobuf.ByteString;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.EntryPath;
+import dev.lockstep.base.model.ExtendedAttributes;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.wire.Messages;
@@ -35,12 +37,21 @@ final class ValueCodec {
                 .setMtimeNanos(attributes.mtimeNanos())
                 .setOwner(attributes.owner())
                 .setGroup(attributes.group())
+                .setExtended(Messages.share(attributes.extended().encoded()))
                 .build();
     }
 
     static Attributes read(Wire.Attributes attributes) {
         return new Attributes(
-                attributes.getMode(), attributes.getMtimeNanos(), attributes.getOwner(), attributes.getGroup());
+                attributes.getMode(),
+                attributes.getMtimeNanos(),
+                attributes.getOwner(),
+                attributes.getGroup(),
+                extended(attributes.getExtended()));
+    }
+
+    static ExtendedAttributes extended(ByteString encoded) {
+        return encoded.isEmpty() ? ExtendedAttributes.NONE : new ExtendedAttributes(Messages.copy(encoded));
     }
 
     /// @param carried the file contents that are embedded in the command. If a file's content is among them, only

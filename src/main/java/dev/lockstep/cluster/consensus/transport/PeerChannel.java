@@ -35,10 +35,12 @@ final class PeerChannel {
     private static final String SILENT = "no answer in time";
 
     private final ManagedChannel channel;
+    private final SentBytes sent;
     private volatile Connection connection = new Connection();
     private volatile @Nullable NetworkLink link;
 
-    PeerChannel(ManagedChannel channel) {
+    PeerChannel(ManagedChannel channel, SentBytes sent) {
+        this.sent = sent;
         this.channel = channel;
     }
 
@@ -159,6 +161,11 @@ final class PeerChannel {
                 @Override
                 public void inboundWireSize(long bytes) {
                     received();
+                }
+
+                @Override
+                public void outboundWireSize(long bytes) {
+                    sent.add(bytes);
                 }
             };
         }

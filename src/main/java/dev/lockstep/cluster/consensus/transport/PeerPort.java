@@ -78,6 +78,7 @@ public final class PeerPort implements PeerCalls {
     private final ExecutorService answering = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("peer-call-", 0).factory());
     private final NetworkLinks links;
+    private final SentBytes sent = new SentBytes();
     private final Map<String, PeerChannel> channels = new ConcurrentHashMap<>();
     private final Map<String, Service> services = new ConcurrentSkipListMap<>(Comparator.reverseOrder());
     private @Nullable Server server;
@@ -102,7 +103,7 @@ public final class PeerPort implements PeerCalls {
         this.book = book;
         this.gate = new Gate(self, build, key != null);
         this.tls = key == null ? null : PeerTls.of(key, gate);
-        this.streams = new PeerStreams(gate, book, key == null ? null : new StreamEngines(key, gate));
+        this.streams = new PeerStreams(gate, book, key == null ? null : new StreamEngines(key, gate), sent::add);
         if (key != null) {
             MemberUri.resolveBy(book);
         }
@@ -120,6 +121,10 @@ public final class PeerPort implements PeerCalls {
     /// Returns the address on which this port listens.
     public Address address() {
         return address;
+    }
+
+    public long sentBytes() {
+        return sent.total();
     }
 
     public NetworkLinks lines() {
@@ -198,6 +203,7 @@ public final class PeerPort implements PeerCalls {
                 .callExecutor(new HandedOn())
                 .flowControlWindow(MESSAGE_BYTES_MAX)
                 .intercept(gate)
+                .addStreamTracerFactory(sent)
                 .addService(ServerServiceDefinition.builder(SERVICE)
                         .addMethod(
                                 CALL, ServerCalls.asyncUnaryCall((frame, observer) -> answer(frame, false, observer)))
@@ -346,10 +352,10 @@ public final class PeerPort implements PeerCalls {
                     .flowControlWindow(MESSAGE_BYTES_MAX)
                     .intercept(gate.meantFor(peer));
             if (tls == null) {
-                return new PeerChannel(builder.usePlaintext().build());
+                return new PeerChannel(builder.usePlaintext().build(), sent);
             }
             return new PeerChannel(
-                    builder.sslContext(GrpcUtil.buildSslContextForClient(tls)).build());
+                    builder.sslContext(GrpcUtil.buildSslContextForClient(tls)).build(), sent);
         });
     }
 

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
@@ -40,6 +41,7 @@ public final class PeerStreams implements AutoCloseable {
 
     private final Gate gate;
     private final AddressBook book;
+    private final LongConsumer sent;
     private final @Nullable StreamEngines tls;
     private final NioEventLoopGroup accepting = group("peer-accept", 1);
     private final NioEventLoopGroup calls = group("peer-call", 0);
@@ -56,7 +58,9 @@ public final class PeerStreams implements AutoCloseable {
     }
 
     /// @param tls creates the TLS engines, or is null in a cluster without keys
-    PeerStreams(Gate gate, AddressBook book, @Nullable StreamEngines tls) {
+    /// @param sent receives the size of each write to a stream
+    PeerStreams(Gate gate, AddressBook book, @Nullable StreamEngines tls, LongConsumer sent) {
+        this.sent = sent;
         this.gate = gate;
         this.book = book;
         this.tls = tls;
@@ -80,7 +84,7 @@ public final class PeerStreams implements AutoCloseable {
     }
 
     private void accept(SocketChannel socket) {
-        PlainStream plain = new PlainStream(socket, SILENCE_MAX);
+        PlainStream plain = new PlainStream(socket, SILENCE_MAX, sent);
         if (!permits.tryAcquire()) {
             plain.close();
             return;
@@ -123,7 +127,7 @@ public final class PeerStreams implements AutoCloseable {
     public Stream open(Target peer) throws IOException {
         Address address = peer.store().flatMap(book::address).orElse(peer.address());
         SocketChannel socket = SocketChannel.open();
-        PlainStream plain = new PlainStream(socket, SILENCE_MAX);
+        PlainStream plain = new PlainStream(socket, SILENCE_MAX, sent);
         boolean isOpen = false;
         try {
             socket.socket()

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param group the group id
 /// @param lists the access control lists as text, such as `u::rw,u:5:r,g::-,m::r,o::-`; empty if there are none,
 ///     and null if they were not read. With an access control list, the group bits of `mode` are its mask
+/// @param extended the replicated extended attributes; null if they were not read
 public record Stamp(
         Kind kind,
         long device,
@@ -33,7 +34,8 @@ public record Stamp(
         int links,
         int owner,
         int group,
-        @Nullable String lists) {
+        @Nullable String lists,
+        @Nullable SeenAttributes extended) {
 
     /// Whether both sets of stat data describe the same file. The creation time distinguishes two files that had
     /// the same inode number.
@@ -41,7 +43,7 @@ public record Stamp(
         return device == other.device && inode == other.inode && birthNanos == other.birthNanos;
     }
 
-    /// Creates a stamp whose access control lists have not been read.
+    /// Creates a stamp whose access control lists and extended attributes have not been read.
     public Stamp(
             Kind kind,
             long device,
@@ -54,7 +56,7 @@ public record Stamp(
             int links,
             int owner,
             int group) {
-        this(kind, device, inode, birthNanos, sizeBytes, mtimeNanos, ctimeNanos, mode, links, owner, group, null);
+        this(kind, device, inode, birthNanos, sizeBytes, mtimeNanos, ctimeNanos, mode, links, owner, group, null, null);
     }
 
     /// Whether the stat data shows no change since `other`. A change within one tick of the file system's clock
@@ -73,13 +75,14 @@ public record Stamp(
         return isSameInode(before) && sizeBytes > before.sizeBytes;
     }
 
-    /// Whether the owner, group and mode are the same as in `other`. The access control lists are compared too,
-    /// if both objects include them.
+    /// Whether the owner, group and mode are the same as in `other`. The access control lists and the extended
+    /// attributes are compared too, if both objects include them.
     public boolean isAllowedAs(Stamp other) {
         return owner == other.owner
                 && group == other.group
                 && mode == other.mode
-                && (lists == null || other.lists == null || lists.equals(other.lists));
+                && (lists == null || other.lists == null || lists.equals(other.lists))
+                && (extended == null || other.extended == null || extended.equals(other.extended));
     }
 
     /// Returns the replicated attributes without the owner and the group. To include the owner and the group, use
@@ -109,14 +112,39 @@ public record Stamp(
         return with(kept | permissions, owner, group, newLists);
     }
 
-    /// Returns a copy with the mode and the access control lists of `other`.
+    /// Returns a copy with the mode, the access control lists and the extended attributes of `other`.
     public Stamp allowing(Stamp other) {
-        return with(other.mode, owner, group, other.lists);
+        return with(other.mode, owner, group, other.lists).with(other.extended);
     }
 
     /// Returns a copy with the given access control lists, which were read separately.
     public Stamp having(@Nullable String readLists) {
         return with(mode, owner, group, readLists);
+    }
+
+    /// Returns a copy with the access control lists and the extended attributes of `other`.
+    public Stamp completedBy(Stamp other) {
+        return having(other.lists).with(other.extended);
+    }
+
+    /// Returns a copy with the given extended attributes, which were read separately.
+    public Stamp with(@Nullable SeenAttributes seen) {
+        return seen == null && extended == null
+                ? this
+                : new Stamp(
+                        kind,
+                        device,
+                        inode,
+                        birthNanos,
+                        sizeBytes,
+                        mtimeNanos,
+                        ctimeNanos,
+                        mode,
+                        links,
+                        owner,
+                        group,
+                        lists,
+                        seen);
     }
 
     private Stamp with(int newMode, int newOwner, int newGroup, @Nullable String newLists) {
@@ -132,7 +160,8 @@ public record Stamp(
                 links,
                 newOwner,
                 newGroup,
-                newLists);
+                newLists,
+                extended);
     }
 
     /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1 compiler.
@@ -150,7 +179,8 @@ public record Stamp(
                 && links == that.links
                 && owner == that.owner
                 && group == that.group
-                && Objects.equals(lists, that.lists);
+                && Objects.equals(lists, that.lists)
+                && Objects.equals(extended, that.extended);
     }
 
     @Override

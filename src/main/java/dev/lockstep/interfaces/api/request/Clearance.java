@@ -133,7 +133,7 @@ public final class Clearance {
                                 entry.content() instanceof Content.File && old.content() instanceof Content.File)
                         .map(Entry::attributes)
                         .orElse(fresh.file());
-                return new Attributes(kept.mode(), old.attributes().mtimeNanos(), kept.owner(), kept.group());
+                return kept.modifiedAt(old.attributes().mtimeNanos());
             }
 
             @Override

@@ -82,13 +82,15 @@ public final class NodeOptions {
         boolean isLocal = peers != null;
         if (!isLocal || config != null) {
             addKept();
+        } else {
+            settings.addSharedEnvironment();
         }
         addOptions();
         NodeHome home = home();
         if (isLocal) {
             Peers all = Peers.parse(peers);
             Address api = options.has(SettingsTable.HTTP) ? http() : new Address("127.0.0.1", 0);
-            return withOwners(new NodeConfig(home.node(), home.folder(), home.state(), all, api))
+            return withClusterOptions(new NodeConfig(home.node(), home.folder(), home.state(), all, api))
                     .tunedBy(new Tuning.Fixed(ReloadableSettings.values(settings)));
         }
         if (!settings.has(SettingsTable.LISTEN)) {
@@ -100,7 +102,7 @@ public final class NodeOptions {
     }
 
     private NodeConfig member(NodeHome home, Address own, Address api, Tuning tuning) throws InvalidConfiguration {
-        return withOwners(new NodeConfig(home, own, api, tuning))
+        return withClusterOptions(new NodeConfig(home, own, api, tuning))
                 .advertising(settings.get(SettingsTable.ADVERTISE, own.toString()))
                 .admittingBy(settings.get(SettingsTable.SECRET_FILE).map(Secret::new));
     }
@@ -139,8 +141,9 @@ public final class NodeOptions {
         LogFormat.choose(settings.get(SettingsTable.LOG_FORMAT));
     }
 
-    private NodeConfig withOwners(NodeConfig node) throws InvalidConfiguration {
-        return node.askingForOwnerNumbers(settings.get(SettingsTable.OWNERS));
+    private NodeConfig withClusterOptions(NodeConfig node) throws InvalidConfiguration {
+        return node.askingForOwnerNumbers(settings.get(SettingsTable.OWNERS))
+                .askingFor(settings.get(SettingsTable.EXTENDED_ATTRIBUTES));
     }
 
     /// Returns the HTTPS settings, or null if the API is not exposed to other machines.

@@ -21,6 +21,15 @@ final class Settings {
         add(setting -> System.getenv(setting.variable()), Setting::variable, true);
     }
 
+    /// Adds only the variables that are valid for several nodes on one machine, which all inherit the same
+    /// environment.
+    void addSharedEnvironment() {
+        add(
+                setting -> SettingsTable.OF_ONE_NODE.contains(setting) ? null : System.getenv(setting.variable()),
+                Setting::variable,
+                true);
+    }
+
     void addOptions(Map<Setting<?>, String> options) {
         add(options::get, Setting::option, false);
     }

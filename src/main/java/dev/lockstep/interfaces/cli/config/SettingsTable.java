@@ -3,6 +3,7 @@ package dev.lockstep.interfaces.cli.config;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Retention;
+import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.cluster.members.OwnAddress;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import dev.lockstep.interfaces.cli.config.Setting.TakesEffect;
@@ -148,6 +149,15 @@ public final class SettingsTable {
                     + " whole cluster to numeric user and group IDs, also for files that root owns. See"
                     + " docs/owner.md.");
 
+    static final Setting<AttributeSelection> EXTENDED_ATTRIBUTES = Setting.withDefault(
+            "extended-attributes",
+            TakesEffect.ON_RESTART,
+            AttributeSelection.NONE.text(),
+            value -> value.parse(SettingsTable::attributeSelection),
+            "Which extended attributes are replicated: \"none\", \"user\" (the namespace user, in which Samba stores"
+                    + " streams and DOS attributes) or \"user,security.NTACL\" (also Windows permissions). The value"
+                    + " applies to the whole cluster, and cannot be reverted. See docs/samba.md.");
+
     static final Setting<Long> SEND_RATE = Setting.withDefault(
             "send-rate",
             TakesEffect.ON_SAVE,
@@ -208,12 +218,16 @@ public final class SettingsTable {
             CHECK_EVERY,
             UNDONE_AGE,
             OWNERS,
+            EXTENDED_ATTRIBUTES,
             SEND_RATE,
             RECEIVE_RATE,
             HTTPS,
             HTTPS_CERTIFICATE,
             HTTPS_KEY,
             LOG_FORMAT);
+
+    /// The settings that identify a node or its addresses. No two nodes on one machine can share their values.
+    static final List<Setting<?>> OF_ONE_NODE = List.of(ID, FOLDER, STATE, LISTEN, ADVERTISE, HTTP, HTTPS);
 
     static final List<String> KEYS = ALL.stream().map(Setting::key).toList();
 
@@ -229,6 +243,12 @@ public final class SettingsTable {
         return text.strip().equalsIgnoreCase(AS_LARGE_AS_FOLDER)
                 ? OptionalLong.empty()
                 : OptionalLong.of(Amount.bytes(text, 1));
+    }
+
+    private static AttributeSelection attributeSelection(String text) {
+        return AttributeSelection.parse(text)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "extended-attributes must be \"none\", \"user\" or \"user,security.NTACL\", not " + text));
     }
 
     private static long rate(String text) {

@@ -12,6 +12,7 @@ public final class SettingsTexts {
             Each setting is a key in the configuration file, an environment variable and a command-line option.
             For example, the key `history-age` is also the variable `LOCKSTEP_HISTORY_AGE` and the option `--history-age`.
             An option overrides the environment variable, and the variable overrides the file.
+            Nodes that are started with `--peers` share one machine, so they ignore the variables for names, directories and addresses.
             [install.md](install.md#settings) explains where the file is and how to apply changes.
 
             The column *takes effect* says when a running node applies a change to the file:

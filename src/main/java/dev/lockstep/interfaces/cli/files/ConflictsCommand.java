@@ -73,10 +73,15 @@ public final class ConflictsCommand implements Callable<Integer> {
 
         @Option(
                 names = "--keep",
-                required = true,
                 description = "Which version to keep. `file` deletes the conflict copy. `copy` replaces the file with"
                         + " the conflict copy. `both` gives the conflict copy an ordinary name.")
         private String keep = "";
+
+        @Option(
+                names = "--merge",
+                description = "Instead of keeping one version, merge the changes of both into the file. This works for"
+                        + " text files whose changes do not overlap. Other conflicts are listed and left unchanged.")
+        private boolean isMerge;
 
         @Option(
                 names = "--node",
@@ -88,7 +93,11 @@ public final class ConflictsCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws InterruptedException {
-            if (!CHOICES.contains(keep)) {
+            if (isMerge != keep.isEmpty()) {
+                LogFormat.tell("specify either --keep or --merge");
+                return ExitCode.WRONG_USAGE;
+            }
+            if (!isMerge && !CHOICES.contains(keep)) {
                 LogFormat.tell("--keep must be one of " + String.join(", ", CHOICES));
                 return ExitCode.WRONG_USAGE;
             }
@@ -149,8 +158,8 @@ public final class ConflictsCommand implements Callable<Integer> {
         }
 
         private Optional<String> refusal(Conflict conflict, ApiClient client) throws IOException {
-            RequestBodies.Decide asked =
-                    new RequestBodies.Decide(conflict.copy(), conflict.copyRevision(), conflict.fileRevision(), keep);
+            RequestBodies.Decide asked = new RequestBodies.Decide(
+                    conflict.copy(), conflict.copyRevision(), conflict.fileRevision(), isMerge ? "merged" : keep);
             ApiClient.Answer answer = client.post("/v1/conflicts/settle", asked, TIMEOUT);
             return answer.statusCode() == HttpURLConnection.HTTP_OK
                     ? Optional.empty()

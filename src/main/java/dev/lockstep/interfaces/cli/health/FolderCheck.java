@@ -47,6 +47,7 @@ final class FolderCheck {
             freeSpace(folder, findings);
             openVolumes(folder.resolve("volumes"), findings);
             unsuitable(folder, findings);
+            CaseClashes.run(folder, findings);
         } catch (IOException failed) {
             findings.problem(
                     folder + " cannot be read: " + failed.getMessage(), "check the kernel log for disk errors: dmesg");
@@ -92,8 +93,9 @@ final class FolderCheck {
         }
     }
 
-    /// Warns if other users can reach the container volumes. Older versions created their directory with mode 755.
-    /// Lockstep does not change that mode for Docker, because programs on the host may be reading the volumes.
+    /// Warns if other users can reach the container volumes. Older versions created their directory with mode
+    /// 755. Lockstep does not change that mode for Docker, because programs on the host may be reading the
+    /// volumes.
     private static void openVolumes(Path volumes, Findings findings) throws IOException {
         if (Files.isDirectory(volumes.resolve(".records"))
                 && Files.getPosixFilePermissions(volumes).contains(PosixFilePermission.OTHERS_EXECUTE)) {

@@ -3,6 +3,7 @@ package dev.lockstep.interfaces.node.config;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Retention;
+import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.cluster.members.FolderMarker;
 import dev.lockstep.cluster.members.OwnAddress;
 import dev.lockstep.cluster.members.Peers;
@@ -58,8 +59,10 @@ public record NodeConfig(
     ///
     /// @param secret the shared secret with which machines can join without an invitation token
     /// @param asksForOwnerNumbers whether the node asks the cluster to replicate owners by numeric ID
-    public record ClusterPolicy(Optional<Secret> secret, boolean asksForOwnerNumbers) {
-        static final ClusterPolicy USUAL = new ClusterPolicy(Optional.empty(), false);
+    /// @param extendedAttributes the extended attributes that the node asks the cluster to replicate
+    public record ClusterPolicy(
+            Optional<Secret> secret, boolean asksForOwnerNumbers, AttributeSelection extendedAttributes) {
+        static final ClusterPolicy USUAL = new ClusterPolicy(Optional.empty(), false, AttributeSelection.NONE);
     }
 
     /// Creates the configuration for a member of a cluster whose nodes all run on one machine.
@@ -112,11 +115,15 @@ public record NodeConfig(
     }
 
     public NodeConfig admittingBy(Optional<Secret> secret) {
-        return following(new ClusterPolicy(secret, asksForOwnerNumbers()));
+        return following(new ClusterPolicy(secret, asksForOwnerNumbers(), policy.extendedAttributes()));
     }
 
     public NodeConfig askingForOwnerNumbers(boolean asks) {
-        return following(new ClusterPolicy(secret(), asks));
+        return following(new ClusterPolicy(secret(), asks, policy.extendedAttributes()));
+    }
+
+    public NodeConfig askingFor(AttributeSelection extendedAttributes) {
+        return following(new ClusterPolicy(secret(), asksForOwnerNumbers(), extendedAttributes));
     }
 
     private NodeConfig following(ClusterPolicy other) {

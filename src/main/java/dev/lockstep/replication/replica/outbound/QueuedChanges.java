@@ -86,6 +86,7 @@ final class QueuedChanges {
     static int contentBytes(Step.ProposedChange proposed) {
         return proposed.change().first() instanceof Change.Put put
                 ? put.content().inlineBytes()
+                        + put.attributes().extended().encoded().size()
                 : 0;
     }
 }

@@ -218,7 +218,7 @@ public final class Leftovers {
     private void recordDirectory(StagedName name, Location note) throws IOException {
         RelativePath path = RelativePath.of(note.root().readlink(note.path()));
         Inode parent = observation.recordedAt(path.parent());
-        Stamp made = root.statWithLists(path);
+        Stamp made = owners.xattrs().stat(root, path);
         if (parent != null && made != null && made.kind() == Kind.DIRECTORY && index.main(name.entry()) == null) {
             DiskName diskName = new DiskName(parent, path.name());
             Inode inode = Inode.of(made, diskName);

@@ -146,11 +146,15 @@ public final class WaitingChanges {
 
     private static long attributes(Item item) {
         Attributes attributes = item.attributes();
-        return of(Part.ATTRIBUTES, item.inode())
+        Checksum checksum = of(Part.ATTRIBUTES, item.inode())
                 .add(attributes.mode())
                 .add(attributes.mtimeNanos())
                 .add(Bytes.utf8(attributes.owner()))
-                .add(Bytes.utf8(attributes.group()))
+                .add(Bytes.utf8(attributes.group()));
+        // Release 1.0.0 may have stored the checksum, so it must stay the same for a file without such attributes.
+        return (attributes.extended().isEmpty()
+                        ? checksum
+                        : checksum.add(attributes.extended().encoded()))
                 .value();
     }
 

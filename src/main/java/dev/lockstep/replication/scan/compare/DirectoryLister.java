@@ -198,6 +198,7 @@ public record DirectoryLister(
                 : stamp == null
                         || observation.isMissing(record.inode())
                         || !isSame(record, stamp)
+                        || owners.xattrs().isIncomplete(record.stamp())
                         || owners.mayMissLists(root, path, record.stamp());
     }
 

@@ -7,6 +7,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.owners.Xattrs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// file. Thread-safe.
 ///
 /// @param inlineBytesMax the maximum size of a file whose bytes are included in the result
-record FileReader(FolderRoot root, int inlineBytesMax) {
+record FileReader(FolderRoot root, Xattrs xattrs, int inlineBytesMax) {
     /// The size of the read buffer. The buffer is on the Java heap, because many simultaneous reads would exceed
     /// the separate limit for direct buffers.
     private static final int BUFFER_BYTES = 1 << 16;
@@ -63,9 +64,9 @@ record FileReader(FolderRoot root, int inlineBytesMax) {
             StableRead read = before.sizeBytes() <= inlineBytesMax
                     ? readSmall(file, before, isUnhinted, shorter(earlier, before))
                     : readLarge(file, found, isUnhinted, shorter(earlier, before));
-            Stamp after = file.stampWithLists();
+            Stamp after = xattrs.stamp(file);
             return read != null && read.isValidAt(after)
-                    ? new StableRead(read.content(), read.bytes(), before.having(after.lists()), read.prefixes())
+                    ? new StableRead(read.content(), read.bytes(), before.completedBy(after), read.prefixes())
                     : null;
         }
     }

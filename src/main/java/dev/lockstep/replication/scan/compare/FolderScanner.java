@@ -52,8 +52,8 @@ public final class FolderScanner {
     private static final int LEFT_BEHIND_MAX = 1_000;
     private static final Content UNREAD = new Content.File(Digest.of(Bytes.EMPTY), 0);
 
-    /// The deleted directories that [#leaveBehind] has kept. A directory that is missing here, for example after a
-    /// restart, is replicated again as an empty directory.
+    /// The deleted directories that [#leaveBehind] has kept. A directory that is missing here, for example after
+    /// a restart, is replicated again as an empty directory.
     private final SequencedSet<RelativePath> leftBehind = new LinkedHashSet<>();
 
     private final Semaphore largeReads = new Semaphore(LARGE_AT_ONCE_MAX);
@@ -85,7 +85,7 @@ public final class FolderScanner {
         this.owners = folder.owners();
         this.contents = contents;
         this.rules = folder.rules();
-        this.reader = new FileReader(root, SmallContents.EACH_BYTES_MAX);
+        this.reader = new FileReader(root, owners.xattrs(), SmallContents.EACH_BYTES_MAX);
         this.proof = proof;
         this.open = new OpenFiles(root);
         this.undecided = folder.undecided();
@@ -344,15 +344,18 @@ public final class FolderScanner {
         Stamp stamp = withLists(path, found);
         boolean isSame = record != null
                 && record.stamp().lists() != null
+                && !owners.xattrs().isIncomplete(record.stamp())
                 && stamp.isSameInode(record.stamp())
                 && stamp.isAllowedAs(record.stamp());
         see(inode, diskName, new Content.Directory(), record != null && isSame ? record.stamp() : stamp);
         return new ScanResult.Compared();
     }
 
+    /// Adds the access control lists and the extended attributes to stat data that lacks them.
     private Stamp withLists(RelativePath path, Stamp stamp) throws IOException {
-        Stamp now = stamp.lists() == null ? root.statWithLists(path) : null;
-        return now == null ? stamp : stamp.having(now.lists());
+        boolean isIncomplete = stamp.lists() == null || owners.xattrs().isIncomplete(stamp);
+        Stamp now = isIncomplete ? owners.xattrs().stat(root, path) : null;
+        return now == null ? stamp : stamp.completedBy(now);
     }
 
     private ScanResult compareFile(RelativePath path, Inode inode, DiskName diskName, Stamp stamp, Cause cause)

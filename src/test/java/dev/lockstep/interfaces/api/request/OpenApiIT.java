@@ -60,12 +60,15 @@ final class OpenApiIT {
             200 GET /v1/history/d/moved
             200 GET /v1/deleted/
             200 GET /v1/conflicts
+            409 GET /v1/conflicts/merge?copy=d/new
+            200 GET /v1/trends
             200 GET /v1/changes/
             200 GET /v1/changes/?last=50
             200 GET /v1/entries/
             200 GET /v1/journal/
             200 GET /v1/timeline/
             200 POST /v1/rewind/d {"to":BEGINNING}
+            200 POST /v1/rewind/d?list=gone {"to":BEGINNING}
             200 POST /v1/rewind/d {"to":BEGINNING,"plan":false}
             200 GET /v1/usage/d
             404 GET /v1/usage/none

@@ -1,0 +1,176 @@
+package dev.lockstep.history.edit;
+
+import dev.lockstep.base.model.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.eclipse.jgit.diff.Edit;
+import org.eclipse.jgit.diff.HistogramDiff;
+import org.eclipse.jgit.diff.RawText;
+import org.eclipse.jgit.diff.RawTextComparator;
+
+/// The result of a line-based three-way merge of a file and its conflict copy.
+///
+/// JGit finds the changes of each side. Unlike Git, this merge accepts changes of neighboring lines, because the rows
+/// of a table are independent of each other. Changes overlap if they affect the same line, or if both sides insert
+/// different lines at the same position.
+///
+/// @param bytes the merged text, in which each overlap is enclosed in the conflict markers that Git uses
+/// @param overlaps the number of places at which the two sides made different changes
+/// @param fileLines the numbers of the first lines of the common version that the file has changed, counted from 1
+/// @param copyLines the same for the conflict copy
+public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, List<Integer> copyLines) {
+    /// The maximum size of each of the three versions.
+    public static final int BYTES_MAX = 1 << 20;
+
+    /// The maximum number of new lines on one side. The time of a diff grows with this number.
+    private static final int NEW_LINES_MAX = 5_000;
+
+    private static final int LINES_SHOWN = 20;
+
+    /// Thrown if the versions cannot be merged. The message says why.
+    public static final class Impossible extends Exception {
+        private static final long serialVersionUID = 1;
+
+        Impossible(String reason) {
+            super(reason);
+        }
+    }
+
+    /// One side of the conflict.
+    ///
+    /// @param label the name of the side in conflict markers
+    record Side(Bytes bytes, String label) {}
+
+    /// A change of one side, which replaces the lines from `begin` (inclusive) to `end` (exclusive) of the base.
+    private record Hunk(boolean isOfFile, int begin, int end, List<String> lines) {
+        boolean isInsertion() {
+            return begin == end;
+        }
+
+        /// Returns whether the position of this change relative to a later change is ambiguous. An insertion
+        /// next to a change that adds lines is ambiguous too, because both sides may have added the same
+        /// lines.
+        boolean overlaps(Hunk later) {
+            boolean bothAdd = lines.size() > end - begin && later.lines.size() > later.end - later.begin;
+            return later.begin < end || (later.begin == end && bothAdd && (isInsertion() || later.isInsertion()));
+        }
+    }
+
+    static MergedText of(Bytes common, Side file, Side copy) throws Impossible {
+        TextLines base = TextLines.of(common);
+        TextLines ours = TextLines.of(file.bytes());
+        TextLines theirs = TextLines.of(copy.bytes());
+        TextLines.Style style = TextLines.Style.merged(base.style(), ours.style(), theirs.style());
+        List<Hunk> hunks = Stream.concat(hunks(base, ours, true), hunks(base, theirs, false))
+                .sorted(Comparator.comparingInt(Hunk::begin).thenComparingInt(Hunk::end))
+                .toList();
+        List<String> merged = new ArrayList<>();
+        int overlaps = 0;
+        int done = 0;
+        for (List<Hunk> group : groups(hunks)) {
+            int begin = group.getFirst().begin();
+            merged.addAll(base.lines().subList(done, begin));
+            done = group.stream().mapToInt(Hunk::end).max().orElseThrow();
+            List<String> original = base.lines().subList(begin, done);
+            List<String> first = applied(original, group, true);
+            List<String> second = applied(original, group, false);
+            if (first.equals(second) || second.equals(original) || first.equals(original)) {
+                merged.addAll(first.equals(original) ? second : first);
+            } else {
+                overlaps++;
+                merged.add("<<<<<<< " + file.label());
+                merged.addAll(first);
+                merged.add("=======");
+                merged.addAll(second);
+                merged.add(">>>>>>> " + copy.label());
+            }
+        }
+        merged.addAll(base.lines().subList(done, base.lines().size()));
+        return new MergedText(
+                new TextLines(merged, style).bytes(), overlaps, numbers(hunks, true), numbers(hunks, false));
+    }
+
+    private static Stream<Hunk> hunks(TextLines base, TextLines side, boolean isOfFile) throws Impossible {
+        Set<String> known = new HashSet<>(base.lines());
+        if (side.lines().stream().filter(line -> !known.contains(line)).count() > NEW_LINES_MAX) {
+            throw new Impossible("one version has more than " + NEW_LINES_MAX + " changed lines");
+        }
+        HistogramDiff diff = new HistogramDiff();
+        // The fallback for very repetitive texts can take minutes. Without it, such a region is one large change.
+        diff.setFallbackAlgorithm(null);
+        return diff.diff(RawTextComparator.DEFAULT, raw(base), raw(side)).stream()
+                .flatMap(MergedText::byLine)
+                .map(edit -> new Hunk(
+                        isOfFile,
+                        edit.getBeginA(),
+                        edit.getEndA(),
+                        side.lines().subList(edit.getBeginB(), edit.getEndB())));
+    }
+
+    private static RawText raw(TextLines text) {
+        return new RawText(text.lines().stream()
+                .map(line -> line + "\n")
+                .collect(Collectors.joining())
+                .getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /// Splits a change that replaces lines one for one, so that each line is compared with the other side
+    /// separately.
+    private static Stream<Edit> byLine(Edit edit) {
+        return edit.getLengthA() != edit.getLengthB()
+                ? Stream.of(edit)
+                : IntStream.range(0, edit.getLengthA())
+                        .mapToObj(i -> new Edit(
+                                edit.getBeginA() + i,
+                                edit.getBeginA() + i + 1,
+                                edit.getBeginB() + i,
+                                edit.getBeginB() + i + 1));
+    }
+
+    /// Groups the sorted changes, so that overlapping changes are in the same group.
+    private static List<List<Hunk>> groups(List<Hunk> hunks) {
+        List<List<Hunk>> groups = new ArrayList<>();
+        Hunk furthest = null;
+        for (Hunk hunk : hunks) {
+            if (furthest == null || !furthest.overlaps(hunk)) {
+                groups.add(new ArrayList<>());
+            }
+            groups.getLast().add(hunk);
+            furthest = furthest == null || hunk.end() >= furthest.end() ? hunk : furthest;
+        }
+        return groups;
+    }
+
+    /// Returns the lines that one side has in place of `original`, which are the lines that a group affects.
+    private static List<String> applied(List<String> original, List<Hunk> group, boolean isOfFile) {
+        int offset = group.getFirst().begin();
+        List<String> lines = new ArrayList<>();
+        int done = 0;
+        for (Hunk hunk : group) {
+            if (hunk.isOfFile() == isOfFile) {
+                lines.addAll(original.subList(done, hunk.begin() - offset));
+                lines.addAll(hunk.lines());
+                done = hunk.end() - offset;
+            }
+        }
+        lines.addAll(original.subList(done, original.size()));
+        return lines;
+    }
+
+    private static List<Integer> numbers(List<Hunk> hunks, boolean isOfFile) {
+        return hunks.stream()
+                .filter(hunk -> hunk.isOfFile() == isOfFile)
+                .flatMap(hunk -> IntStream.rangeClosed(hunk.begin() + 1, Math.max(hunk.begin() + 1, hunk.end()))
+                        .boxed())
+                .distinct()
+                .limit(LINES_SHOWN)
+                .toList();
+    }
+}

@@ -1,0 +1,104 @@
+package dev.lockstep.history.edit;
+
+import dev.lockstep.base.model.Bytes;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// A text file, split into its lines and the style in which an editor saved it. Two files that differ only in their
+/// line endings or byte order marks have equal lines.
+///
+/// @param lines the lines without their endings. Each character stands for one byte, so that any encoding that is
+///     based on ASCII is preserved. UTF-16 is converted to UTF-8 first
+record TextLines(List<String> lines, Style style) {
+    private static final String MARK = "\u00ef\u00bb\u00bf";
+    private static final Pattern LONE_LINE_FEED = Pattern.compile("(?<!\r)\n");
+
+    enum Encoding {
+        ASCII,
+        UTF_8,
+        /// Any other encoding that is based on ASCII, such as Windows-1252.
+        LEGACY,
+        UTF_16LE,
+        UTF_16BE;
+
+        private Optional<Charset> wide() {
+            return switch (this) {
+                case UTF_16LE -> Optional.of(StandardCharsets.UTF_16LE);
+                case UTF_16BE -> Optional.of(StandardCharsets.UTF_16BE);
+                case ASCII, UTF_8, LEGACY -> Optional.empty();
+            };
+        }
+    }
+
+    /// @param isMarked whether the file begins with a byte order mark
+    /// @param isEnded whether the last line has a line ending
+    record Style(Encoding encoding, boolean isMarked, String lineEnding, boolean isEnded) {
+        /// Merges each property separately: a side that has changed a property wins.
+        static Style merged(Style base, Style ours, Style theirs) throws MergedText.Impossible {
+            Set<Encoding> used = EnumSet.of(ours.encoding, theirs.encoding);
+            used.remove(Encoding.ASCII);
+            if (used.contains(Encoding.LEGACY) && (used.size() > 1 || ours.isMarked || theirs.isMarked)) {
+                throw new MergedText.Impossible("the two versions have different character encodings");
+            }
+            Encoding encoding = changed(base.encoding, ours.encoding, theirs.encoding);
+            return new Style(
+                    encoding,
+                    encoding.wide().isPresent() || changed(base.isMarked, ours.isMarked, theirs.isMarked),
+                    changed(base.lineEnding, ours.lineEnding, theirs.lineEnding),
+                    changed(base.isEnded, ours.isEnded, theirs.isEnded));
+        }
+
+        private static <T> T changed(T base, T ours, T theirs) {
+            return ours.equals(base) ? theirs : ours;
+        }
+    }
+
+    static TextLines of(Bytes file) throws MergedText.Impossible {
+        Encoding encoding = encoding(file);
+        Bytes narrow = encoding.wide()
+                .map(wide -> Bytes.utf8(new String(file.unsafeArray(), wide)))
+                .orElse(file);
+        String text = new String(narrow.unsafeArray(), StandardCharsets.ISO_8859_1);
+        if (text.contains("\0") || !encoded(text, encoding).equals(file)) {
+            throw new MergedText.Impossible("it is not a text file");
+        }
+        boolean isMarked = text.startsWith(MARK);
+        String body = isMarked ? text.substring(MARK.length()) : text;
+        // With mixed line endings, each carriage return remains a part of its line.
+        String ending = body.contains("\r\n") && !LONE_LINE_FEED.matcher(body).find() ? "\r\n" : "\n";
+        List<String> lines = List.of(body.split(ending, -1));
+        boolean isEnded = lines.getLast().isEmpty();
+        return new TextLines(
+                isEnded ? lines.subList(0, lines.size() - 1) : lines, new Style(encoding, isMarked, ending, isEnded));
+    }
+
+    private static Encoding encoding(Bytes file) {
+        int mark = file.size() < 2 ? 0 : Short.toUnsignedInt(file.buffer().getShort());
+        if (mark == 0xfffe || mark == 0xfeff) {
+            return mark == 0xfffe ? Encoding.UTF_16LE : Encoding.UTF_16BE;
+        }
+        String text = file.toUtf8();
+        if (!Bytes.utf8(text).equals(file)) {
+            return Encoding.LEGACY;
+        }
+        return text.length() == file.size() ? Encoding.ASCII : Encoding.UTF_8;
+    }
+
+    Bytes bytes() {
+        String last = style.isEnded() && !lines.isEmpty() ? style.lineEnding() : "";
+        return encoded(
+                (style.isMarked() ? MARK : "") + String.join(style.lineEnding(), lines) + last, style.encoding());
+    }
+
+    private static Bytes encoded(String text, Encoding encoding) {
+        Bytes narrow = Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
+        return encoding.wide()
+                .map(wide -> Bytes.wrap(narrow.toUtf8().getBytes(wide)))
+                .orElse(narrow);
+    }
+}
