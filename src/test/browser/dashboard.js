@@ -240,7 +240,7 @@ if (!process.env.BASE) {
         const page = await open('files/team/');
         const file = name => ({ name, mimeType: 'text/plain', buffer: Buffer.from('new') });
         await page.getByRole('link', { name: 'price-list.csv' }).waitFor();
-        await page.getByLabel('Upload').setInputFiles([file('price-list.csv'), file('a\\b.txt')]);
+        await page.getByLabel('Upload', { exact: true }).setInputFiles([file('price-list.csv'), file('a\\b.txt')]);
         await said(page).getByText('2 files were uploaded.').waitFor();
         assert.deepEqual(node.orders.splice(0).sort(), [
             'PUT /v1/files/team/a%5cb.txt if nothing is there',
@@ -254,7 +254,7 @@ if (!process.env.BASE) {
         ]);
 
         node.taken.add('/v1/files/team/roadmap.pdf');
-        await page.getByLabel('Upload').setInputFiles(file('roadmap.pdf'));
+        await page.getByLabel('Upload', { exact: true }).setInputFiles(file('roadmap.pdf'));
         await page.getByRole('heading', { name: 'A file with this name already exists' }).waitFor();
         await accessible(page, 'the question');
         await page.getByRole('button', { name: 'Keep both' }).click();
