@@ -3,6 +3,7 @@ package dev.lockstep.base.model;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +57,7 @@ public record ExtendedAttributes(Bytes encoded) {
         SortedMap<Bytes, Bytes> merged = toMap();
         Map<Bytes, Bytes> removed = before.toMap();
         now.toMap().forEach((name, value) -> {
-            if (!value.equals(removed.remove(name))) {
+            if (!Objects.equals(value, removed.remove(name))) {
                 merged.put(name, value);
             }
         });

@@ -169,7 +169,7 @@ public final class Xattrs {
         }
         Map<Bytes, Bytes> present = seen.values().toMap();
         return agreed.toMap().entrySet().stream()
-                .filter(one -> !one.getValue().equals(present.get(one.getKey())))
+                .filter(one -> !Objects.equals(one.getValue(), present.get(one.getKey())))
                 .findFirst()
                 .map(one -> "the extended attribute " + shown(one.getKey()) + " of " + file + " was refused here");
     }

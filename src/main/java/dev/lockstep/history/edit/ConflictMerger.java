@@ -1,6 +1,7 @@
 package dev.lockstep.history.edit;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
@@ -13,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// Merges a text file and its conflict copy against the version from which both started. It runs only when a user
 /// asks for it. Thread-safe; the methods block.
@@ -28,10 +30,12 @@ public record ConflictMerger(Edits edits, FolderHistory history, Uploads uploads
         Versions found = edits.read(view -> versions(view, copy))
                 .orElseThrow(() -> new MergedText.Impossible("the file or its conflict copy does not exist any more"));
         Revision base = found.base().orElseThrow(() -> new MergedText.Impossible("no common version is known"));
+        Bytes file = read(found.path(), found.file().revision(), "the file", _ -> Optional.empty());
+        Bytes other = read(copy, found.copy().revision(), "the conflict copy", _ -> Optional.empty());
         MergedText text = MergedText.of(
-                read(found.path(), base, "the common version"),
-                new MergedText.Side(read(found.path(), found.file().revision(), "the file"), found.fileNode()),
-                new MergedText.Side(read(copy, found.copy().revision(), "the conflict copy"), found.copyNode()));
+                read(found.path(), base, "the common version", lost -> CommonVersion.find(file, other, lost)),
+                new MergedText.Side(file, found.fileNode()),
+                new MergedText.Side(other, found.copyNode()));
         return new Preview(found.path(), found.file().revision(), found.copy().revision(), text);
     }
 
@@ -52,7 +56,9 @@ public record ConflictMerger(Edits edits, FolderHistory history, Uploads uploads
         return view.latest(entry).map(record -> record.by().node().value()).orElse("unknown");
     }
 
-    private Bytes read(RelativePath path, Revision revision, String what)
+    /// @param reconstruct is tried if no reachable node has the content
+    private Bytes read(
+            RelativePath path, Revision revision, String what, Function<Content.File, Optional<Bytes>> reconstruct)
             throws MergedText.Impossible, IOException, InterruptedException {
         if (!(history.find(path, Optional.of(revision), true) instanceof ReadResult.Found<FileRevision> found)) {
             throw new MergedText.Impossible(what + " is not in the history");
@@ -62,7 +68,9 @@ public record ConflictMerger(Edits edits, FolderHistory history, Uploads uploads
                 throw new MergedText.Impossible(what + (file.isSymlink() ? " is a symlink" : " is larger than 1 MiB"));
             }
             if (file.open(FileRevision.Extent.WHOLE).isPresent()) {
-                throw new MergedText.Impossible("no reachable node has the content of " + what);
+                return reconstruct
+                        .apply((Content.File) file.content())
+                        .orElseThrow(() -> new MergedText.Impossible("no reachable node has the content of " + what));
             }
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             file.writeTo(bytes, 0, file.sizeBytes());

@@ -102,16 +102,20 @@ public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, Lis
         if (side.lines().stream().filter(line -> !known.contains(line)).count() > NEW_LINES_MAX) {
             throw new Impossible("one version has more than " + NEW_LINES_MAX + " changed lines");
         }
-        HistogramDiff diff = new HistogramDiff();
-        // The fallback for very repetitive texts can take minutes. Without it, such a region is one large change.
-        diff.setFallbackAlgorithm(null);
-        return diff.diff(RawTextComparator.DEFAULT, raw(base), raw(side)).stream()
+        return diff(raw(base), raw(side)).stream()
                 .flatMap(MergedText::byLine)
                 .map(edit -> new Hunk(
                         isOfFile,
                         edit.getBeginA(),
                         edit.getEndA(),
                         side.lines().subList(edit.getBeginB(), edit.getEndB())));
+    }
+
+    static List<Edit> diff(RawText from, RawText to) {
+        HistogramDiff diff = new HistogramDiff();
+        // The fallback for very repetitive texts can take minutes. Without it, such a region is one large change.
+        diff.setFallbackAlgorithm(null);
+        return diff.diff(RawTextComparator.DEFAULT, from, to);
     }
 
     private static RawText raw(TextLines text) {

@@ -44,6 +44,10 @@ public final class FileRevision implements AutoCloseable {
         return revision;
     }
 
+    public Content content() {
+        return content;
+    }
+
     public boolean isSymlink() {
         return content instanceof Content.Symlink;
     }

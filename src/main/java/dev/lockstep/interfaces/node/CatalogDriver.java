@@ -51,7 +51,7 @@ public final class CatalogDriver implements ReplicatedState {
         replica.complete(theReplica);
     }
 
-    /// @param theListener receives each applied commit on the thread that applies commits, and must not block
+    /// @param listener receives each applied commit on the thread that applies commits, and must not block
     public void listens(Consumer<Applied> listener) {
         listeners.add(listener);
     }

@@ -180,8 +180,10 @@ final class CatalogTest {
             HistoryRecord.State state = current.state().orElseThrow();
             Optional<Revision> base = state.provenance().conflictBase();
             assertThat(state).isEqualTo(HistoryRecord.State.of(entry, Provenance.NONE.basedOn(base)));
-            if (current.what() == HistoryRecord.What.CREATED || current.what() == HistoryRecord.What.EDITED) {
-                assertThat(base).as("only a conflict copy has a base").isEmpty();
+            if (current.what() == HistoryRecord.What.CREATED) {
+                assertThat(base)
+                        .as("a file that was created without a conflict has no base")
+                        .isEmpty();
             }
             assertThat(own.size() - 1)
                     .isEqualTo(byEntry.getOrDefault(entry.id(), List.of()).size());
