@@ -539,6 +539,63 @@ paths:
         '503': {$ref: '#/components/responses/Error', description: 'The cluster has no quorum, or the request timed out. The error message says whether the change may still take effect'}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/locks:
+    get:
+      operationId: locks
+      tags: [Changes]
+      summary: List the cluster locks that are held
+      description: The list comes from this node's catalog, so it needs no quorum and may be out of date.
+      x-role: read
+      x-guests: allowed
+      responses:
+        '200':
+          description: 'The holders, sorted by path'
+          content: {application/json: {schema: {$ref: '#/components/schemas/LockHolders'}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/locks/{path}:
+    get:
+      operationId: lock
+      tags: [Changes]
+      summary: 'Get the state of a lock, or wait until it changes'
+      x-role: read
+      x-guests: as-on-disk
+      parameters:
+        - $ref: '#/components/parameters/path'
+        - {name: version, in: query, schema: {type: integer, default: 0}, description: The version that the client has seen}
+        - {name: wait, in: query, schema: {type: integer, default: 0, maximum: 50}, description: How many seconds to wait for another version}
+      responses:
+        '200':
+          description: The state from a linearizable read
+          content: {application/json: {schema: {$ref: '#/components/schemas/LockState'}}}
+        '503': {$ref: '#/components/responses/Error', description: The cluster has no quorum}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      operationId: changeLock
+      tags: [Changes]
+      summary: 'Acquire, renew or release a lock'
+      description: >-
+        Choose a random `id`, and send all requests to the same node. Every request may be repeated. `acquire` does not
+        wait; once it is granted, call `/v1/gather` for the path. Then send `renew` every 2 seconds. Your lease ends 10
+        seconds after you sent the last request that was granted, and your work must have stopped 5 seconds later.
+        `release` waits until this node has committed the files at and below the path, and `abandon` does not wait.
+        `record` stores the time of a run, which `perMillis` refers to. A guest needs write permission for the path.
+      x-role: write
+      x-guests: allowed
+      x-needs: writer
+      parameters:
+        - $ref: '#/components/parameters/path'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/LockRequest'}}}
+      responses:
+        '200':
+          description: 'The state of the lock for `acquire` and `renew`, and otherwise the result'
+          content: {application/json: {schema: {anyOf: [{$ref: '#/components/schemas/LockState'}, {$ref: '#/components/schemas/LockResult'}]}}}
+        '409': {$ref: '#/components/responses/Error', description: 'A member is too old for locks, too many locks are held, or `record` was sent without the lock'}
+        '503': {$ref: '#/components/responses/Error', description: 'The cluster has no quorum. The request may still take effect'}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/changes/{path}:
     get:
       operationId: changes
@@ -1638,6 +1695,42 @@ components:
         fileLines: {type: array, items: {type: integer}, description: The first 20 lines of the common version that the file has changed}
         copyLines: {type: array, items: {type: integer}, description: The same for the conflict copy}
         text: {type: string, description: 'The merged text, with conflict markers around each overlap'}
+    LockRequest:
+      type: object
+      required: [action, id]
+      properties:
+        action: {type: string, enum: [acquire, renew, record, release, abandon]}
+        id: {type: string, description: 'A secret of 16 to 64 letters, digits and hyphens, such as a UUID'}
+        takeover: {type: boolean, description: Takes the lock from a holder whose server stays silent while `acquire` is repeated}
+        perMillis: {type: integer, description: The lock is not acquired if the last recorded run counts for this period}
+        coveredIndex: {type: integer, description: 'For `record`, the log index up to which the run has handled all changes'}
+        timeoutMillis: {type: integer, default: 30000, description: How long `release` waits for the files}
+    LockHolder:
+      type: [object, 'null']
+      properties:
+        path: {type: string}
+        user: {type: string}
+        node: {type: string}
+        since: {type: integer, description: 'The time of the acquisition, in milliseconds since 1970'}
+        token: {type: integer, description: 'The fencing token, which is the log index of the acquisition'}
+        isSilent: {type: boolean, description: Whether the holder has been challenged and has not answered yet}
+    LockHolders:
+      type: object
+      properties:
+        locks: {type: array, items: {$ref: '#/components/schemas/LockHolder'}}
+    LockState:
+      type: object
+      properties:
+        version: {type: integer, description: 0 if the lock is free}
+        holder: {$ref: '#/components/schemas/LockHolder'}
+        isGranted: {type: boolean, description: Whether the sender holds the lock and has a new lease}
+        isRecent: {type: boolean, description: Whether the last recorded run counts for `perMillis`}
+        coveredIndex: {type: integer, description: The value that the last run has recorded}
+    LockResult:
+      type: object
+      properties:
+        done: {type: boolean}
+        unsettled: {type: array, items: {type: string}, description: 'The files that are not committed yet, in which case the lock is still held'}
     Trends:
       description: Each array has one value per minute, up to the current minute.
       type: object
@@ -1961,6 +2054,7 @@ components:
         peers: {type: array, items: {$ref: '#/components/schemas/Peer'}}
         selfCheck: {$ref: '#/components/schemas/SelfCheck'}
         builds: {type: array, items: {$ref: '#/components/schemas/Build'}, description: 'The Lockstep version of each member, according to its last report. A request to `/v1/cluster` refreshes the reports'}
+        locks: {type: array, items: {$ref: '#/components/schemas/LockHolder'}, description: The locks that are held, x-hidden-from-guests: true}
     Place:
       type: object
       properties:

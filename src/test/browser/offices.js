@@ -91,6 +91,10 @@ async function conflicts() {
     });
 
     await task('overlapping changes are marked, and the other changes are taken over', async () => {
+        // Both nodes overwrite the common version, so it has to get into a history in another way.
+        write(0, 'original.csv', PRICES);
+        await sync();
+        rmSync(at(0, 'original.csv'));
         await conflict('same/prices.csv', PRICES, PRICES.replace('40', '45'), PRICES.replace('40', '50').replace('25', '30'));
         const page = await visit('conflicts');
         await page.getByText('The changes overlap in 1 place.').waitFor();
@@ -149,6 +153,21 @@ async function everyday() {
         await everywhere(page, 'offices-rewind');
         await page.evaluate(() => location.assign('#nodes'));
         await page.getByRole('dialog').waitFor({ state: 'hidden' });
+        await close(page);
+    });
+
+    await task('the overview lists a lock while it is held', async () => {
+        const change = action =>
+            fetch(`${nodes[1].address}/v1/locks/%3Cb%3Ereports`, {
+                method: 'POST',
+                headers: { 'Content-Type': 'application/json' },
+                body: JSON.stringify({ action, id: '0123456789abcdef' }),
+            });
+        const page = await visit('overview');
+        assert.ok((await change('acquire')).ok);
+        await page.locator('.facts div', { hasText: '<b>reports' }).getByText('on lisbon').waitFor();
+        assert.ok((await change('abandon')).ok);
+        await page.getByRole('heading', { name: 'Locks' }).waitFor({ state: 'hidden' });
         await close(page);
     });
 

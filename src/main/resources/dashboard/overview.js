@@ -272,14 +272,16 @@ function figures() {
             )}
         </dl>
         ${cluster.history.warnings.map(text => html`<p class="why-not">${text}</p>`)}
+        ${locks?.view()}
     </section>`;
 }
 
-/** The module trends.js, which is loaded on demand. */
+/** The modules that are loaded on demand. */
 let trends = null;
+let locks = null;
 
 export async function open() {
-    trends ??= await import('./trends.js').catch(() => null);
+    [trends, locks] = await Promise.all(['./trends.js', './locks.js'].map(file => import(file).catch(() => null)));
     draw();
 }
 

@@ -1,5 +1,5 @@
-/// The parent of the packages that query, edit, rewind, prune, erase and verify current and old versions of
-/// files.
+/// The parent of the packages that query, edit, rewind, prune, erase, lock and verify current and old
+/// versions of files.
 @NullMarked
 package dev.lockstep.history;
 

@@ -141,6 +141,12 @@ final class ClusterSimulationTest {
     }
 
     @Test
+    void holdersOfALockNeverOverlapAndFindTheFilesOfTheirPredecessors() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, Long.getLong("lockstep.lockSeeds", FIXED), SimulatedLocks::write))
+                .isEmpty();
+    }
+
+    @Test
     void remoteChownIsNotMistakenForALocalEdit() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 5, seed -> SimulatedOwners.addedTo(ScriptWriter.ofOneWriter(seed))))
                 .isEmpty();

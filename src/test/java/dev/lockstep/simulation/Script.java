@@ -37,7 +37,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         return lines.stream().map(Line::happening).allMatch(one -> switch (one) {
             case Happening.Acts acts ->
                 acts.machine() == LoneWriter.MACHINE && !(acts.step() instanceof UserStep.SaveRules);
-            case Happening.PowerLost _,
+            case Happening.Locks _,
+                    Happening.PowerLost _,
                     Happening.DiskFails _,
                     Happening.PowerLostEverywhere _,
                     Happening.RestoresImage _,
@@ -158,6 +159,11 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
 
         /// The nodes ask the cluster to replicate extended attributes, until that is committed.
         record ReplicatesAttributes() implements Happening {}
+
+        /// Runs `lockstep lock` with a command that takes this long, and then saves a file.
+        ///
+        /// @param isKilled whether the wrapper is killed instead of releasing the lock
+        record Locks(int machine, long runNanos, boolean isTakeover, boolean isKilled) implements Happening {}
 
         /// An administrator's command. If a script contains a command, the nodes also run their
         /// [SimulatedUpkeep].

@@ -68,6 +68,7 @@ final class Simulation {
     private @Nullable Operators operators;
     private @Nullable ErasureOracle erasures;
     private @Nullable RewindOracle rewinds;
+    private @Nullable SimulatedLocks locks;
     private @Nullable NoConflicts noConflicts;
     private @Nullable RoutineOracle routine;
     private final Set<RelativePath> namedPaths = new HashSet<>();
@@ -242,6 +243,7 @@ final class Simulation {
         routine = script.routine()
                 .map(one -> new RoutineOracle(this, one, script))
                 .orElse(null);
+        locks = script.has(Script.Happening.Locks.class) ? new SimulatedLocks(this, script) : null;
         machines.forEach(SimulatedMachine::start);
         soundnessChanged();
         follower.follow(script.lines().isEmpty() ? 0 : script.lines().getLast().atNanos());
@@ -257,6 +259,7 @@ final class Simulation {
             follower.judge();
             erasures().ifPresent(ErasureOracle::judge);
             rewinds().ifPresent(RewindOracle::judge);
+            Optional.ofNullable(locks).ifPresent(SimulatedLocks::judge);
             owners.judge(script);
             SimulatedOffices.judge(this, script);
             if (routine != null) {
@@ -367,6 +370,7 @@ final class Simulation {
             case Script.Happening.IsFinal(int machine) -> finalTree = new Oracle(this).tree(machine(machine));
             case Script.Happening.OwnersByNumber() -> owners.agree(new Command.UseOwnerNumbers());
             case Script.Happening.ReplicatesAttributes() -> owners.agree(SimulatedOffices.AGREEMENT);
+            case Script.Happening.Locks run -> Objects.requireNonNull(locks).start(run);
             case Script.Happening.Order order ->
                 Objects.requireNonNull(operators).give(order);
         }

@@ -301,6 +301,8 @@ public final class Catalog implements AutoCloseable {
 
         PeakSizes peaks();
 
+        LockTable locks();
+
         /// Returns the largest size that the folder has had recently, according to [#peaks].
         default FolderSize largestSize() {
             return peaks().largest(new FolderSize(entries(), fileBytes()));
@@ -417,6 +419,10 @@ public final class Catalog implements AutoCloseable {
                 extendedAttributes = wider;
                 Bytes number = Bytes.wrap(new byte[] {(byte) wider.number()});
                 commit(new OrderedStore.Batch().put(Keys.EXTENDED_ATTRIBUTES, number), summary.at(logIndex));
+                yield Decided.nothing(Result.APPLIED);
+            }
+            case Command.SwapLock swap -> {
+                commit(new LockTable(store.records()).apply(swap, logIndex), summary.at(logIndex));
                 yield Decided.nothing(Result.APPLIED);
             }
             case Command.StepRemoval step -> {

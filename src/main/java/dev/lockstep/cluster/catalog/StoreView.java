@@ -48,6 +48,11 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     }
 
     @Override
+    public LockTable locks() {
+        return new LockTable(records);
+    }
+
+    @Override
     public int format() {
         Bytes highest = records.get(Keys.FORMAT);
         return highest == null ? 1 : highest.at(0);

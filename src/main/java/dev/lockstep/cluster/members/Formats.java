@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// Tracks which formats of log commands all members can read. A member exits if it receives a command in a format
 /// that it cannot read. Therefore, call [#mayPropose] before each proposal that needs more than format 1.
@@ -49,7 +51,7 @@ public final class Formats {
 
     /// Asks members which command format they can read, so that the caller does not have to wait for their next
     /// periodic report. Members that are known to support the newest format are skipped. This method blocks.
-    void ask(PeerQuestions questions) throws InterruptedException {
+    public void ask(PeerQuestions questions) throws InterruptedException {
         Map<Member, CompletableFuture<Bytes>> asked = new LinkedHashMap<>();
         behind().forEach(member ->
                 asked.put(member, questions.call(member.node(), PeerQuestions.REPORT, Bytes.EMPTY, ASK_TIMEOUT)));
@@ -72,6 +74,24 @@ public final class Formats {
     /// formats that are already in the log.
     public boolean mayPropose(int format) {
         return format == 1 || readByAll(inLog()) >= format;
+    }
+
+    /// Returns why a feature cannot be used now, and what the administrator should do. The result is empty if all
+    /// members can read the format that the feature needs.
+    public Optional<String> obstacle(int format, String feature) {
+        if (mayPropose(format)) {
+            return Optional.empty();
+        }
+        List<Member> older = olderThan(format);
+        return Optional.of(
+                older.isEmpty()
+                        ? "the version of " + names(behind()) + " is not known; start or remove that node first"
+                        : "the version of " + names(older) + " is too old for " + feature
+                                + "; upgrade that node first");
+    }
+
+    private static String names(List<Member> some) {
+        return some.stream().map(member -> member.node().value()).collect(Collectors.joining(", "));
     }
 
     /// Encodes a proposal so that every member can read it. Changes can carry flags (*marks*) that describe how a

@@ -1,6 +1,5 @@
 package dev.lockstep.cluster.members;
 
-import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.base.periodic.Periodic;
 import dev.lockstep.base.periodic.Polling;
@@ -9,11 +8,9 @@ import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /// Permanently switches on an option for the whole cluster, such as numeric owners. An administrator triggers the
 /// switch, either with a command or with a setting in a node's configuration. Thread-safe.
@@ -80,30 +77,12 @@ public final class OptionAgreement {
         if (isOn()) {
             return false;
         }
-        Optional<String> obstacle = obstacle(option, members.formats());
+        Optional<String> obstacle = members.formats().obstacle(option.format(), option.name());
         if (obstacle.isPresent()) {
             throw new IOException(option.whileOff() + ": " + obstacle.get());
         }
         members.decide(option.command());
         return true;
-    }
-
-    /// Returns why the cluster cannot switch the option on now, and what the administrator should do. The
-    /// result is empty if the switch is possible.
-    static Optional<String> obstacle(Option option, Formats formats) {
-        if (formats.mayPropose(option.format())) {
-            return Optional.empty();
-        }
-        List<Member> older = formats.olderThan(option.format());
-        return Optional.of(
-                older.isEmpty()
-                        ? "the version of " + names(formats.behind()) + " is not known; start or remove that node first"
-                        : "the version of " + names(older) + " is too old for " + option.name()
-                                + "; upgrade that node first");
-    }
-
-    private static String names(List<Member> some) {
-        return some.stream().map(member -> member.node().value()).collect(Collectors.joining(", "));
     }
 
     /// Returns a loop that proposes the switch. The loop runs on nodes whose configuration asks for the option.
@@ -134,7 +113,8 @@ public final class OptionAgreement {
     }
 
     private Optional<Duration> ask(Consumer<String> tell) throws InterruptedException {
-        Optional<String> obstacle = isOn() ? Optional.empty() : obstacle(option, members.formats());
+        Optional<String> obstacle =
+                isOn() ? Optional.empty() : members.formats().obstacle(option.format(), option.name());
         try {
             if (obstacle.isEmpty() && agree()) {
                 tell.accept("from now on, " + option.whenOn());

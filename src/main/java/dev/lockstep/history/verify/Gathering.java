@@ -121,6 +121,13 @@ public final class Gathering {
                 older);
     }
 
+    /// Waits until this node has committed its own changes at and below a path.
+    ///
+    /// @return an empty list on success, and otherwise one message for each cause
+    public List<String> commitHere(RelativePath top, Duration timeout) throws InterruptedException {
+        return folder.awaitCommitted(top, false, System.nanoTime() + timeout.toNanos());
+    }
+
     /// Answers a [#COMMITTED] request from a peer.
     public Bytes committed(Bytes request) throws InterruptedException {
         Order order = Order.decode(request);

@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.api;
 
 import dev.lockstep.cluster.members.Members;
+import dev.lockstep.history.lock.LockState;
 import dev.lockstep.interfaces.node.status.HistoryStatus;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import dev.lockstep.interfaces.node.status.StageTime;
@@ -46,6 +47,7 @@ final class MetricsText {
             List<StageTime> times,
             Duration longestTask,
             Totals totals,
+            List<LockState.Holder> locks,
             List<FolderRegistry.Row> folders)
             throws IOException {
         List<Figure> figures = figures(status);
@@ -74,6 +76,7 @@ final class MetricsText {
                 "lockstep_lag_commits",
                 "Number of commits that are not completely written to the folder yet",
                 totals.lag()));
+        figures.addAll(locks(locks));
         for (FolderRegistry.Row row : folders) {
             List<Figure> own = row.status() == null ? new ArrayList<>() : figures(row.status());
             own.add(flag(
@@ -212,6 +215,17 @@ final class MetricsText {
                         "lockstep_erasing_members",
                         "Number of members that have not finished erasing the versions selected with lockstep erase",
                         history.erasing().size()));
+    }
+
+    private static List<Figure> locks(List<LockState.Holder> locks) {
+        long nowMillis = System.currentTimeMillis();
+        long oldestMillis = locks.stream().mapToLong(LockState.Holder::since).reduce(nowMillis, Math::min);
+        return List.of(
+                gauge("lockstep_locks_held", "Number of cluster locks that are held", locks.size()),
+                gauge(
+                        "lockstep_locks_oldest_seconds",
+                        "How long the oldest of the held locks has been held",
+                        Duration.ofMillis(nowMillis - oldestMillis)));
     }
 
     private static List<Figure> undone(UndoneStatus undone) {

@@ -54,6 +54,8 @@ final class Routes {
     private static final String TRACE = "stages{node stage ended tookMillis}";
     private static final String SYNCED = "done index absent joining unsettled{} unplaced{node} changing{reason}";
     private static final String GATHERED = "done index absent older unsettled{}";
+    private static final String HOLDER = "path user node since token isSilent";
+    private static final String LOCK = "version holder{" + HOLDER + "} isGranted isRecent coveredIndex";
     private static final String MEMBERS = "hasJoined members{node store address votes witness reader version commit}";
     private static final String STATUS = """
             undone{changes files bytes unsent isLarge directory} holders{tooFew isLasting isCounting none goneVersions goneUntil}
@@ -86,6 +88,7 @@ final class Routes {
             FolderRegistry board) {
         files(new HistoryResources(node), new WriteResources(node.editing()), new PathResources(node));
         conflicts(new ConflictResources(node.editing(), node.queries().history()));
+        locks(new LockResources(node.verification().locks()));
         changes(node, overview);
         state(new StateResources(node, overview, events, trends, board));
         administration(
@@ -114,6 +117,12 @@ final class Routes {
         add("GET", "/v1/conflicts", READ, NOTHING, allowed(CONFLICTS), conflicts::list);
         add("GET", "/v1/conflicts/merge", READ, NOTHING, REFUSED, conflicts::preview);
         add("POST", "/v1/conflicts/settle", WRITE, WRITER, REFUSED, conflicts::settle);
+    }
+
+    private void locks(LockResources locks) {
+        add("GET", "/v1/locks", READ, NOTHING, allowed("locks{" + HOLDER + "}"), locks::list);
+        add("GET", "/v1/locks/", READ, NOTHING, asOnDisk(Wish.WRITE, LOCK), locks::show);
+        add("POST", "/v1/locks/", WRITE, WRITER, allowed(LOCK + " done unsettled{}"), locks::change);
     }
 
     private void changes(Node node, ClusterOverview overview) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.history.lock.LockState;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.ApiCall;
 import dev.lockstep.interfaces.api.request.Person;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// Handles the requests for the state of this node and of the cluster.
 final class StateResources {
     private static final RelativePath IGNORE_FILE = RelativePath.ROOT.child(Change.Release.RULES_FILE);
+
+    private static final int LOCKS_SHOWN = 100;
 
     private final Node node;
     private final ClusterOverview overview;
@@ -68,16 +71,20 @@ final class StateResources {
                         node.stageTimes(),
                         node.longestTask(),
                         new MetricsText.Totals(trends.changes(), node.sentBytes(), node.streamFallbacks(), node.lag()),
+                        node.verification().locks().holders(),
                         board.rows(status)));
     }
 
-    private record Status(@JsonUnwrapped NodeStatus own, List<MemberBuild> builds) {}
+    private record Status(@JsonUnwrapped NodeStatus own, List<MemberBuild> builds, List<LockState.Holder> locks) {}
 
     void status(ApiCall call) throws IOException {
         call.json(new Status(
                 node.status(),
                 node.members().all().stream()
                         .map(member -> overview.build(member.node()))
+                        .toList(),
+                node.verification().locks().holders().stream()
+                        .limit(LOCKS_SHOWN)
                         .toList()));
     }
 

@@ -33,6 +33,9 @@ import dev.lockstep.interfaces.cli.files.WatchCommand;
 import dev.lockstep.interfaces.cli.health.DoctorCommand;
 import dev.lockstep.interfaces.cli.health.StatusCommand;
 import dev.lockstep.interfaces.cli.hooks.HooksCommand;
+import dev.lockstep.interfaces.cli.locks.LockCommand;
+import dev.lockstep.interfaces.cli.locks.LocksCommand;
+import dev.lockstep.interfaces.cli.locks.OnceCommand;
 import dev.lockstep.interfaces.cli.places.PlaceCommand;
 import dev.lockstep.interfaces.cli.server.ConfigCommand;
 import dev.lockstep.interfaces.cli.server.FoldersCommand;
@@ -88,6 +91,9 @@ public final class LockstepCommand {
             WaitCommand.class,
             WatchCommand.class,
             HooksCommand.class,
+            LockCommand.class,
+            OnceCommand.class,
+            LocksCommand.class,
             VerifyCommand.class,
             DoctorCommand.class,
             DashboardCommand.class,

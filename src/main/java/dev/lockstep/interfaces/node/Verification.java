@@ -5,6 +5,7 @@ import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.members.Members;
 import dev.lockstep.cluster.members.PeerQuestions;
 import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.history.lock.Locks;
 import dev.lockstep.history.verify.Barrier;
 import dev.lockstep.history.verify.CatalogComparison;
 import dev.lockstep.history.verify.DeepVerify;
@@ -21,7 +22,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 
 /// Waits until the folders of all nodes are up to date, and compares them. The checks run on request and
-/// periodically in the background.
+/// periodically in the background. The cluster locks are built on the same waiting.
 public final class Verification {
     private static final String PREFIX = "verify.";
 
@@ -32,6 +33,7 @@ public final class Verification {
     private final EditTrace trace;
     private final PathReport paths;
     private final SelfCheckRunner own;
+    private final Locks locks;
 
     Verification(
             ThisRun run,
@@ -50,6 +52,14 @@ public final class Verification {
         FolderAudit audit = new FolderAudit(run.node(), storage.catalog(), index, storage.folder());
         this.barrier = new Barrier(
                 run.node(), agreement.consensus(), replica, replication.watch(), withFolder, members::isReader);
+        this.locks = new Locks(
+                run.node(),
+                storage.catalog(),
+                agreement.consensus(),
+                agreement.progress(),
+                barrier.gathering(),
+                members,
+                agreement.withWitness());
         this.deepVerify = new DeepVerify(run.node(), scrub, questions, run.life()::fail);
         this.folders = new FolderComparison(
                 barrier,
@@ -80,6 +90,7 @@ public final class Verification {
         if (!run.terms().isWitness()) {
             life.add(own).start(life::fail);
         }
+        life.every("locks", Locks.SWEEP_EVERY, locks::sweep);
         life.every("catalog-comparison", CatalogComparison.ASK_EVERY, () -> catalogs.compare(peers, life::fail));
     }
 
@@ -103,6 +114,10 @@ public final class Verification {
 
     public Barrier barrier() {
         return barrier;
+    }
+
+    public Locks locks() {
+        return locks;
     }
 
     public FolderComparison folders() {

@@ -114,13 +114,13 @@ final class FormatsTest {
 
     @Test
     void numericFileOwnerIdsRequireAllMembersToBeUpgraded() {
-        assertThat(OptionAgreement.obstacle(OptionAgreement.Option.OWNER_NUMBERS, formats))
+        assertThat(formats.obstacle(CommandCodec.OWNER_NUMBERS, "numeric owners"))
                 .contains("the version of web2 is not known; start or remove that node first");
         formats.reported(WEB2.store(), CommandCodec.MANY_CHANGES);
-        assertThat(OptionAgreement.obstacle(OptionAgreement.Option.OWNER_NUMBERS, formats))
+        assertThat(formats.obstacle(CommandCodec.OWNER_NUMBERS, "numeric owners"))
                 .contains("the version of web2 is too old for numeric owners; upgrade that node first");
         formats.reported(WEB2.store(), CommandCodec.OWNER_NUMBERS);
-        assertThat(OptionAgreement.obstacle(OptionAgreement.Option.OWNER_NUMBERS, formats))
+        assertThat(formats.obstacle(CommandCodec.OWNER_NUMBERS, "numeric owners"))
                 .isEmpty();
         assertThat(formats.required()).isEqualTo(CommandCodec.MANY_CHANGES);
 

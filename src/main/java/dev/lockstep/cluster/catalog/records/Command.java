@@ -3,8 +3,12 @@ package dev.lockstep.cluster.catalog.records;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Proposal;
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.base.model.naming.AttributeSelection;
+import dev.lockstep.base.wire.Messages;
+import dev.lockstep.base.wire.Wire;
+import java.util.Optional;
 
 /// A command in the log. [CommandCodec] encodes it.
 public sealed interface Command {
@@ -33,6 +37,39 @@ public sealed interface Command {
 
     /// Permanently adds these extended attributes to those that the cluster replicates. See docs/samba.md.
     record ReplicateAttributes(AttributeSelection selection) implements Command {}
+
+    /// Replaces the record of a cluster lock (compare-and-set). The command has no effect if the record has
+    /// another version.
+    ///
+    /// @param version the version of the record to replace, or 0 if the lock must be free
+    /// @param next empty to release the lock
+    /// @param run if present, replaces the record of the last run
+    record SwapLock(RelativePath path, long version, Optional<HeldLock> next, Optional<LockRun> run)
+            implements Command {
+        public SwapLock {
+            if (path.toBytes().size() > HeldLock.PATH_BYTES_MAX) {
+                throw new IllegalArgumentException(
+                        "the path of a lock may have at most " + HeldLock.PATH_BYTES_MAX + " bytes");
+            }
+        }
+
+        Wire.LockSwap message() {
+            Wire.LockSwap.Builder message = Wire.LockSwap.newBuilder()
+                    .setPath(Messages.share(path.toBytes()))
+                    .setVersion(version);
+            next.map(HeldLock::message).ifPresent(message::setNext);
+            run.map(LockRun::message).ifPresent(message::setRun);
+            return message.build();
+        }
+
+        static SwapLock of(Wire.LockSwap message) {
+            return new SwapLock(
+                    message.getPath().isEmpty() ? RelativePath.ROOT : RelativePath.of(Messages.copy(message.getPath())),
+                    message.getVersion(),
+                    message.hasNext() ? Optional.of(HeldLock.of(message.getNext())) : Optional.empty(),
+                    message.hasRun() ? Optional.of(LockRun.of(message.getRun())) : Optional.empty());
+        }
+    }
 
     /// Advances the removal of a voter by replacing the [VoterRemoval] record (compare-and-set). The command has
     /// no effect if another command has replaced the record first.

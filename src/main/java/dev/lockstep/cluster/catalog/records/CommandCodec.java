@@ -69,6 +69,9 @@ public final class CommandCodec {
     /// edit no longer follows a file into a recycle bin.
     public static final int DISCARDING_MOVES = 6;
 
+    /// The first log format that supports [Command.SwapLock].
+    public static final int LOCKS = 6;
+
     private static final int BY_NUMBER = 1;
 
     /// The flags that a change can have, in the order of their bits. The flag at index 0 is encoded as bit 0, and
@@ -103,6 +106,7 @@ public final class CommandCodec {
                         .setNode(node.value())
                         .setStore(store.value()));
             case Command.UseOwnerNumbers() -> message.setOwners(BY_NUMBER);
+            case Command.SwapLock swap -> message.setLock(swap.message().toByteString());
             case Command.ReplicateAttributes(AttributeSelection selection) ->
                 message.setExtendedAttributes(selection.number());
             case Command.ChangeHistory(HistoryCommand history) ->
@@ -128,6 +132,7 @@ public final class CommandCodec {
             case Command.ReplicateAttributes _ -> EXTENDED_ATTRIBUTES;
             case Command.ChangeHistory _ -> HISTORY_COMMANDS;
             case Command.StepRemoval _ -> REMOVALS;
+            case Command.SwapLock _ -> LOCKS;
         };
     }
 
@@ -217,6 +222,10 @@ public final class CommandCodec {
             Wire.HistoryCommand history =
                     Messages.decode(Wire.HistoryCommand.parser(), Messages.copy(command.getHistory()));
             return Optional.of(new Command.ChangeHistory(HistoryCommandCodec.command(history)));
+        }
+        if (format >= LOCKS && command.hasLock()) {
+            return Optional.of(
+                    Command.SwapLock.of(Messages.decode(Wire.LockSwap.parser(), Messages.copy(command.getLock()))));
         }
         if (format >= EXTENDED_ATTRIBUTES && command.getExtendedAttributes() != 0) {
             return Optional.of(new Command.ReplicateAttributes(AttributeSelection.of(command.getExtendedAttributes())));

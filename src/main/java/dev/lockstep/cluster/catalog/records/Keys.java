@@ -34,6 +34,11 @@ public final class Keys {
     /// The key that stores which extended attributes the cluster replicates. It is absent if there are none.
     public static final Bytes EXTENDED_ATTRIBUTES = Bytes.utf8("v");
 
+    /// The key prefixes of a [HeldLock] and of a [LockRun]. The path of the lock follows.
+    public static final byte LOCK = 'L';
+
+    public static final byte LOCK_RUN = 'R';
+
     static final byte ANSWER = 'w';
     public static final byte CONFLICT_COPY = 'x';
     /// The key prefix of the index of deleted entries, sorted by their last path.

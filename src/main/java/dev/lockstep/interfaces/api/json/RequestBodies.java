@@ -57,6 +57,15 @@ public final class RequestBodies {
     public record Decide(
             String copy, String copyRevision, @Nullable String fileRevision, String keep) {}
 
+    /// Acquires, renews or releases a lock.
+    ///
+    /// @param action `acquire`, `renew`, `record`, `release` or `abandon`
+    /// @param id the secret that the holder has chosen for this acquisition
+    /// @param perMillis for `acquire`: the period of a job that runs only once per period, or 0
+    /// @param coveredIndex for `record`: the log index up to which the job has handled all changes, or 0
+    public record Lock(
+            String action, String id, boolean takeover, long perMillis, long coveredIndex, long timeoutMillis) {}
+
     /// Moves or copies an entry.
     public record Relocate(String to) {}
 

@@ -50,6 +50,11 @@ public final class Responses {
             @Nullable Long converted,
             @Nullable Long left) {}
 
+    /// The result of releasing a lock, or of recording a run.
+    ///
+    /// @param unsettled the reasons why files are not committed yet, in which case the lock is still held
+    public record Released(boolean done, List<String> unsettled) {}
+
     /// Reports how the cluster identifies the owners of files.
     ///
     /// @param owners either `names` or `numbers`

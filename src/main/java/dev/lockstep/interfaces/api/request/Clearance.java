@@ -207,6 +207,11 @@ public final class Clearance {
                 || (entry.isPresent() && access.entry(path).map(Entry::id).equals(entry));
     }
 
+    /// Returns whether the sender may write to a path, or create it.
+    public boolean mayWrite(RelativePath path) {
+        return may(Wish.WRITE, path);
+    }
+
     /// Returns whether the sender may create a file in a directory.
     public boolean mayAdd(RelativePath directory) {
         // Test the permission with a file name that is not in use.

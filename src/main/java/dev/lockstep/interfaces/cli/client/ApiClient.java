@@ -70,7 +70,8 @@ public final class ApiClient {
             return bytes;
         }
 
-        /// Returns the revision of the downloaded file, or an empty string if the response body is not a file.
+        /// Returns the revision of the downloaded file, or an empty string if the response body is not a
+        /// file.
         String revision() {
             return revision;
         }
@@ -368,6 +369,11 @@ public final class ApiClient {
     /// @param asked the request body, which is one of the records in [RequestBodies]
     public Answer post(String path, Record asked, Duration timeout) throws IOException {
         return post(path, asked, timeout, null);
+    }
+
+    /// Sends a POST request like [#post], but does not show a progress line.
+    public Answer postQuietly(String path, Record asked, Duration timeout) throws IOException {
+        return whole(send("POST", path, JSON, RecordJson.write(asked), timeout));
     }
 
     /// Waits until all changes made so far are in the folder of every server that responds.

@@ -4,6 +4,7 @@ import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.locks.LocksCommand;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import dev.lockstep.interfaces.overview.ClusterView;
@@ -117,6 +118,7 @@ public final class StatusCommand implements Callable<Integer> {
         }
         if (cluster != null) {
             System.out.print(isWide ? StatusText.wide(cluster, statuses) : StatusText.of(cluster, statuses));
+            LocksCommand.summary(clients.getFirst()).forEach(System.out::println);
         }
         failures.forEach(line -> System.err.println("lockstep: " + line));
         if (cluster == null || !failures.isEmpty()) {

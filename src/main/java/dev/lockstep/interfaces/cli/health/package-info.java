@@ -2,8 +2,8 @@
 /// machine. They produce a summary of the cluster's health, a list of findings with remedies, and an exit status
 /// for monitoring systems.
 ///
-/// May use `api.json`, `cli.client`, `cli.config`, `cli.text`, `members.setup`, `members.survey`, `node.checks`,
-/// `node.config`, `node.status`, `overview`, `state` and `verify`.
+/// May use `api.json`, `cli.client`, `cli.config`, `cli.locks`, `cli.text`, `members.setup`, `members.survey`,
+/// `node.checks`, `node.config`, `node.status`, `overview`, `state` and `verify`.
 @NullMarked
 package dev.lockstep.interfaces.cli.health;
 

@@ -33,21 +33,37 @@ import org.tomlj.TomlTable;
 /// @param run       the shell command, which is run with `sh -c`
 /// @param isAtStart whether to run the command once when the hook is new, without waiting for a change
 /// @param timeout   the time after which the command is killed
+/// @param servers   on which servers the command runs
 public record Hook(
-        String name, @Nullable Path folder, List<String> paths, String run, boolean isAtStart, Duration timeout) {
+        String name,
+        @Nullable Path folder,
+        List<String> paths,
+        String run,
+        boolean isAtStart,
+        Duration timeout,
+        Servers servers) {
     public static final Path FILE = Path.of("/etc/lockstep/hooks.toml");
     public static final Duration USUAL_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
-    private static final Set<String> KEYS = Set.of("folder", "paths", "run", "at-start", "timeout");
+    private static final Set<String> KEYS = Set.of("folder", "paths", "run", "at-start", "timeout", "servers");
     private static final Set<String> YES = Set.of("true", "yes", "on", "1");
+
+    public enum Servers {
+        ALL,
+        /// Every server runs the command, under a cluster lock.
+        ONE_AT_A_TIME,
+        /// The first server that gets the lock runs the command. The others skip the changes that it has
+        /// handled.
+        ONE
+    }
 
     public Hook {
         paths = List.copyOf(paths);
     }
 
     public Hook(String name, List<String> paths, String run, boolean isAtStart, Duration timeout) {
-        this(name, null, paths, run, isAtStart, timeout);
+        this(name, null, paths, run, isAtStart, timeout, Servers.ALL);
     }
 
     /// Reads the hooks from a file. The file must be writable only by root or by the current user.
@@ -108,8 +124,8 @@ public record Hook(
         }
         for (String key : table.keySet()) {
             if (!KEYS.contains(key)) {
-                throw new InvalidConfiguration(
-                        where + "no such key: " + key + "; the valid keys are folder, paths, run, at-start, timeout");
+                throw new InvalidConfiguration(where + "no such key: " + key
+                        + "; the valid keys are folder, paths, run, at-start, timeout, servers");
             }
         }
         if (!(table.get("run") instanceof String run) || run.isBlank()) {
@@ -133,7 +149,8 @@ public record Hook(
                     paths,
                     run,
                     parseAtStart(table.get("at-start"), warn),
-                    timeout(table.get("timeout"), warn));
+                    timeout(table.get("timeout"), warn),
+                    servers(table.get("servers")));
         } catch (IllegalArgumentException malformed) {
             throw new InvalidConfiguration(where + malformed.getMessage());
         }
@@ -150,6 +167,19 @@ public record Hook(
         return Files.exists(typed)
                 ? typed
                 : Path.of(SavedText.withOrdinarySpaces(value.toString()).strip());
+    }
+
+    private static Servers servers(@Nullable Object value) {
+        return switch (SavedText.withOrdinarySpaces(Objects.toString(value, "all"))
+                .strip()
+                .toLowerCase(Locale.ROOT)) {
+            case "all" -> Servers.ALL;
+            case "one-at-a-time" -> Servers.ONE_AT_A_TIME;
+            case "one" -> Servers.ONE;
+            default ->
+                throw new IllegalArgumentException(
+                        "servers must be \"all\", \"one-at-a-time\" or \"one\", not " + value);
+        };
     }
 
     private static boolean parseAtStart(@Nullable Object value, Consumer<String> warn) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /// Runs a hook's command once, in its own process group. The whole group is killed if the timeout expires.
@@ -23,6 +24,24 @@ final class HookCommand {
     /// The last lines of the command's output, which are shown if the command fails. Several lines are kept,
     /// because some programs print the reason first and others print it last.
     private final Deque<String> lastLines = new ConcurrentLinkedDeque<>();
+
+    private final Starter starter;
+
+    /// Starts a command as the leader of a new process group.
+    @FunctionalInterface
+    interface Starter {
+        Process start(ProcessBuilder command) throws IOException;
+    }
+
+    HookCommand() {
+        this(command -> command.command(Stream.concat(Stream.of("setsid"), command.command().stream())
+                        .toList())
+                .start());
+    }
+
+    HookCommand(Starter starter) {
+        this.starter = starter;
+    }
 
     /// @param isDone whether the command exited with status 0
     /// @param text   the result as shown to the user; after a failure, it includes the last lines of the output
@@ -43,7 +62,7 @@ final class HookCommand {
     private Ending run(Hook hook, Path folder, String index, Path lines, boolean isAll)
             throws IOException, InterruptedException {
         long begunNanos = System.nanoTime();
-        ProcessBuilder builder = new ProcessBuilder("setsid", "sh", "-c", hook.run())
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", hook.run())
                 .directory(folder.toFile())
                 .redirectErrorStream(true);
         builder.environment().put("LOCKSTEP_INDEX", index);
@@ -52,7 +71,7 @@ final class HookCommand {
         if (isAll) {
             builder.environment().put("LOCKSTEP_ALL", "1");
         }
-        Process process = builder.start();
+        Process process = starter.start(builder);
         process.getOutputStream().close();
         // Read the output on a separate thread, because background processes of the command may keep the pipe
         // open after the command has exited.

@@ -200,6 +200,9 @@ public final class HookRunner {
 
     private HookCommand.Ending result(Path folder, String index) throws InterruptedException {
         try {
+            if (hook.servers() != Hook.Servers.ALL) {
+                return new LockedHook(hook, folder, index, isAll).run(connection.open(), changes);
+            }
             List<JsonNode> lines =
                     changes.stream().map(ChangeStream.Received::json).toList();
             return new HookCommand().run(hook, folder, index, lines, isAll);

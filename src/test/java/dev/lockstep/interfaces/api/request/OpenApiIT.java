@@ -9,6 +9,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,6 +63,13 @@ final class OpenApiIT {
             200 GET /v1/conflicts
             409 GET /v1/conflicts/merge?copy=d/new
             200 GET /v1/trends
+            200 POST /v1/locks/d {"action":"acquire","id":"0123456789abcdef","perMillis":1000}
+            200 POST /v1/locks/d {"action":"record","id":"0123456789abcdef"}
+            409 POST /v1/locks/d {"action":"record","id":"fedcba9876543210"}
+            200 GET /v1/locks/d
+            200 GET /v1/locks
+            200 GET /v1/status
+            200 POST /v1/locks/d {"action":"release","id":"0123456789abcdef"}
             200 GET /v1/changes/
             200 GET /v1/changes/?last=50
             200 GET /v1/entries/
@@ -197,6 +205,15 @@ final class OpenApiIT {
             return value.isNull()
                     ? Stream.of()
                     : misfits(value, schema.path("oneOf").path(0), path);
+        }
+        if (schema.has("anyOf")) {
+            return schema
+                    .path("anyOf")
+                    .valueStream()
+                    .map(choice -> misfits(value, choice, path).toList())
+                    .min(Comparator.comparingInt(List::size))
+                    .orElseThrow()
+                    .stream();
         }
         String type = value.isIntegralNumber()
                 ? "integer"

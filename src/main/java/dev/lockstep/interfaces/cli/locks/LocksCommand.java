@@ -1,0 +1,62 @@
+package dev.lockstep.interfaces.cli.locks;
+
+import dev.lockstep.history.lock.LockState;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.Table;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "locks", description = "List the cluster locks that are held, with their holders.")
+public final class LocksCommand implements Callable<Integer> {
+    private static final int SUMMARIZED_MAX = 5;
+
+    @Mixin
+    private ApiOptions api = new ApiOptions();
+
+    @Option(names = "--json", description = "Print the API's JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return api.run(client -> {
+            ApiClient.Answer answer = client.get("/v1/locks");
+            List<LockState.Holder> locks = answer.as(LockState.AllHolders.class).locks();
+            Table table = new Table(4);
+            table.addHead("PATH", "USER", "NODE", "HELD FOR", "TOKEN");
+            locks.forEach(one -> table.add(
+                    path(one), one.user(), one.node(), age(one) + (one.isSilent() ? ", silent" : ""), one.token()));
+            System.out.print(isJson ? answer.text() + "\n" : locks.isEmpty() ? "no lock is held\n" : table.toString());
+            return ExitCode.OK;
+        });
+    }
+
+    /// Returns the lines about locks for `lockstep status`. There are none if the node is too old for locks.
+    public static List<String> summary(ApiClient client) throws IOException {
+        ApiClient.Answer answer = client.quietly("/v1/locks");
+        List<LockState.Holder> locks = answer.statusCode() == HttpURLConnection.HTTP_OK
+                ? answer.as(LockState.AllHolders.class).locks()
+                : List.of();
+        return locks.size() > SUMMARIZED_MAX
+                ? List.of(locks.size() + " locks are held: lockstep locks")
+                : locks.stream()
+                        .map(one -> "Lock " + path(one) + ": " + one.user() + " on " + one.node() + " has held it for "
+                                + age(one))
+                        .toList();
+    }
+
+    private static String path(LockState.Holder holder) {
+        return holder.path().isEmpty() ? "." : holder.path();
+    }
+
+    static String age(LockState.Holder holder) {
+        long seconds = Math.max(0, System.currentTimeMillis() - holder.since()) / 1_000;
+        return seconds < 120 ? seconds + " s" : seconds < 7_200 ? seconds / 60 + " min" : seconds / 3_600 + " h";
+    }
+}
