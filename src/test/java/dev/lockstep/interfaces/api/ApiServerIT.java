@@ -610,7 +610,7 @@ final class ApiServerIT {
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.head()).contains("text/plain");
         Pattern sample = Pattern.compile("[a-z_]+(\\{[a-z_]+=\"[^\"]*\"(,[a-z_]+=\"[^\"]*\")*})? -?[0-9.E+-]+");
-        Pattern comment = Pattern.compile("# (HELP [a-z_]+ .+|TYPE [a-z_]+ (gauge|histogram))");
+        Pattern comment = Pattern.compile("# (HELP [a-z_]+ .+|TYPE [a-z_]+ (gauge|counter|histogram))");
         assertThat(answer.body().lines().filter(line -> !line.isBlank()))
                 .allMatch(line ->
                         sample.matcher(line).matches() || comment.matcher(line).matches());
