@@ -9,7 +9,7 @@ Release: 1
 Summary: A folder that is the same on every server
 License: Apache-2.0
 AutoReqProv: no
-Requires: /bin/bash /usr/sbin/useradd libstdc++.so.6()(64bit)
+Requires: /bin/bash /usr/bin/setsid /usr/sbin/useradd libstdc++.so.6()(64bit)
 %ifarch aarch64
 Requires: java-25-openjdk-headless
 %endif

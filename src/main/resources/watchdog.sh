@@ -7,6 +7,10 @@
 #   watch PID     the command is the session PID; a line on standard output lets it start
 #   signal NAME   send this signal to the process group of the command
 # The exit status is 1 if the lease has ended, and 0 if standard input was closed.
+
+# systemd sends its signals to all processes of a service. The command still needs its watchdog while it exits.
+trap '' HUP INT TERM USR1 USR2
+
 session='' until=0 line='' now=0
 
 read_clock() {

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -101,6 +103,8 @@ final class LocksIT {
                 .containsPattern(area.name() + "/a +\\S+ +node2 +\\d+ s +"
                         + lines("token").getFirst())
                 .contains("Lock " + area.name() + "/a: ", "lockstep_locks_held 1");
+        // systemd also sends SIGTERM to the watchdog when it stops a service.
+        Shell.in(outside, "pkill -TERM --parent " + wrapper.pid() + " --full 'watchdog [0-9]+$'");
         Shell.in(outside, "kill -USR2 " + wrapper.pid());
         Await.until("the command has the signal", SOON, () -> lines("said").contains("USR2"));
         wrapper.toHandle().destroy();
@@ -151,9 +155,29 @@ final class LocksIT {
                   setpriv --reuid 65534 --regid 65534 --clear-groups curl -s -o /dev/null -w '%{http_code} ' \\
                     --json '{"action":"'${request#*/}'","id":"0123456789abcdef"}' "$LOCKSTEP_API/v1/locks/${PWD##*/}/${request%/*}"
                 done
+                mode=$(stat -c %a ..); chmod 777 ..
+                setpriv --reuid 65534 --regid 65534 --clear-groups curl -s -o /dev/null -w '%{http_code}' \\
+                  --json '{"action":"acquire","id":"0123456789abcdef"}' "$LOCKSTEP_API/v1/locks/.hooks/reload"
+                chmod "$mode" ..
                 """);
 
-        assertThat(answers).isEqualTo("200 200 403 ");
+        assertThat(answers).isEqualTo("200 200 403 403");
+    }
+
+    @Test
+    void serverThatCannotGetTheFilesLetsAnotherServerGoFirst() throws Exception {
+        Area area = SHARED.area();
+        run(area, 1, "echo old >f; lockstep sync --all");
+        Process stuck;
+        // A file is not replaced while a program has it open for writing.
+        try (OutputStream _ = Files.newOutputStream(area.on(2).resolve("f"), StandardOpenOption.APPEND)) {
+            run(area, 1, "echo new >f; lockstep sync");
+            stuck = start(area, cluster.node(2), "exec lockstep lock ./f -- grep new f");
+            Await.until("node2 waits for the file", SOON, () -> output(stuck).contains("open for writing"));
+
+            assertThat(run(area, 1, "lockstep lock ./f --timeout 100 -- cat f")).endsWith("new\n");
+        }
+        assertThat(stuck.waitFor()).as(output(stuck)).isZero();
     }
 
     @Test
@@ -258,6 +282,8 @@ final class LocksIT {
                 .putAll(Map.of(
                         "LOCKSTEP_API",
                         node.http(),
+                        "LOCKSTEP_JAVA_OPTS",
+                        System.getProperty("lockstep.it.flags", ""),
                         "NODE",
                         node.id(),
                         "OUT",

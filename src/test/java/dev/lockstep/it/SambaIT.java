@@ -72,6 +72,14 @@ final class SambaIT {
                     .isZero();
             sync(cluster.node(2));
             assertPrivateWithStream(cluster.node(1), "first");
+
+            // The second version has no Windows permissions, so restoring it keeps the current ones.
+            assertThat(Launch.command(samba, "restore", "--api", cluster.node(2).http(), "office/payroll")
+                            .code())
+                    .isZero();
+            sync(cluster.node(2));
+            assertThat(Shell.in(cluster.node(1).folder(), "cat office/payroll; getfattr -m - office/payroll"))
+                    .contains("second", "security.NTACL");
         }
     }
 

@@ -44,6 +44,11 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group, 
         return new Attributes(mode, newMtimeNanos, owner, group, extended);
     }
 
+    /// Returns the attributes with which this old version replaces an entry that has the attributes `live`.
+    public Attributes restoredOver(Attributes live) {
+        return with(extended.restoredOver(live.extended));
+    }
+
     public Attributes with(ExtendedAttributes newExtended) {
         return newExtended.equals(extended) ? this : new Attributes(mode, mtimeNanos, owner, group, newExtended);
     }

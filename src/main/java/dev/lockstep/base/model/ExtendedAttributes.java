@@ -2,6 +2,7 @@ package dev.lockstep.base.model;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -17,6 +18,9 @@ public record ExtendedAttributes(Bytes encoded) {
     public static final int BYTES_MAX = 4096;
 
     public static final ExtendedAttributes NONE = new ExtendedAttributes(Bytes.EMPTY);
+
+    /// The attribute in which Samba stores Windows permissions. Losing it can open a file to everybody.
+    public static final Bytes NTACL = Bytes.utf8("security.NTACL");
 
     private static final int LENGTH_BYTES = 3;
     private static final int NAME_BYTES_MAX = 255;
@@ -49,7 +53,7 @@ public record ExtendedAttributes(Bytes encoded) {
     }
 
     /// Applies the difference between `before` and `now` to these attributes (a three-way merge by attribute
-    /// name). If the merged attributes would exceed [#BYTES_MAX], the result is `now`.
+    /// name). While the merged attributes exceed [#BYTES_MAX], the largest one other than [#NTACL] is dropped.
     public ExtendedAttributes changed(ExtendedAttributes before, ExtendedAttributes now) {
         if (before.equals(now)) {
             return this;
@@ -62,14 +66,42 @@ public record ExtendedAttributes(Bytes encoded) {
             }
         });
         merged.keySet().removeAll(removed.keySet());
-        Bytes result = encode(merged);
-        return result.size() > BYTES_MAX || result.equals(now.encoded) ? now : new ExtendedAttributes(result);
+        ExtendedAttributes result = fitting(merged);
+        return result.equals(now) ? now : result;
+    }
+
+    /// Returns these attributes of an old version, for a file that has the attributes `live` now. An old version
+    /// without Windows permissions may be older than their replication, so the file keeps its permissions.
+    public ExtendedAttributes restoredOver(ExtendedAttributes live) {
+        Bytes permissions = live.isEmpty() ? null : live.toMap().get(NTACL);
+        if (permissions == null) {
+            return this;
+        }
+        SortedMap<Bytes, Bytes> restored = toMap();
+        restored.putIfAbsent(NTACL, permissions);
+        return fitting(restored);
+    }
+
+    private static ExtendedAttributes fitting(SortedMap<Bytes, Bytes> values) {
+        while (size(values) > BYTES_MAX) {
+            values.remove(values.entrySet().stream()
+                    .filter(one -> !one.getKey().equals(NTACL))
+                    .max(Map.Entry.<Bytes, Bytes>comparingByValue(Comparator.comparingInt(Bytes::size))
+                            .thenComparing(Map.Entry::getKey))
+                    .orElseThrow()
+                    .getKey());
+        }
+        return of(values);
+    }
+
+    private static int size(Map<Bytes, Bytes> values) {
+        return values.entrySet().stream()
+                .mapToInt(one -> sizeOf(one.getKey(), one.getValue()))
+                .sum();
     }
 
     private static Bytes encode(SortedMap<Bytes, Bytes> values) {
-        ByteBuffer out = ByteBuffer.allocate(values.entrySet().stream()
-                .mapToInt(one -> sizeOf(one.getKey(), one.getValue()))
-                .sum());
+        ByteBuffer out = ByteBuffer.allocate(size(values));
         values.forEach((name, value) -> {
             if (name.size() == 0
                     || name.size() > NAME_BYTES_MAX

@@ -25,6 +25,7 @@ import dev.lockstep.disk.owners.Owners;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Prepares the next revision of a file in a staging directory on the same disk as the target. The prepared file
@@ -416,9 +417,26 @@ public final class Staging {
             staged.open().close();
         }
         if (content instanceof Content.File file && staged.isTaken()) {
+            removeExtended(staged);
             contents.staged().restage(file.digest(), staged.at().path());
         } else {
             staged.at().root().unlink(staged.at().path());
+        }
+    }
+
+    /// The content may be taken again for another revision or another entry, which must not inherit the extended
+    /// attributes of this one.
+    private static void removeExtended(Staged staged) throws IOException {
+        Location at = staged.at();
+        LocalAttributes given = at.root().localAttributes(at.path());
+        if (given == null || given.isEmpty()) {
+            return;
+        }
+        EntryPermissions permissions = at.root().rights(at.path(), staged.stamp());
+        permissions.setMode(0600);
+        for (Bytes name :
+                given.without(Set.of(LocalAttributes.SELINUX_LABEL)).values().keySet()) {
+            boolean _ = permissions.setExtended(name, null);
         }
     }
 }

@@ -87,6 +87,10 @@ public final class Xattrs {
         }
         Map<Bytes, Bytes> before = left == null ? new HashMap<>() : values(left);
         before.keySet().retainAll(agreed.toMap().keySet());
+        if (now.extended().isPartial()) {
+            // A missing attribute may only have been left out because of its size, so it does not count as removed.
+            before.keySet().retainAll(now.extended().values().toMap().keySet());
+        }
         return agreed.changed(ExtendedAttributes.of(before), now.extended().values());
     }
 

@@ -14,11 +14,15 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
 /// Merges a text file and its conflict copy against the version from which both started. It runs only when a user
 /// asks for it. Thread-safe; the methods block.
 public record ConflictMerger(Edits edits, FolderHistory history, Uploads uploads) {
+    /// The largest merge needs a considerable part of the heap, which all folders of the process share.
+    private static final ReentrantLock ONE_AT_A_TIME = new ReentrantLock();
+
     /// A merge that has been computed but not saved.
     public record Preview(RelativePath file, Revision fileRevision, Revision copyRevision, MergedText text) {}
 
@@ -32,11 +36,19 @@ public record ConflictMerger(Edits edits, FolderHistory history, Uploads uploads
         Revision base = found.base().orElseThrow(() -> new MergedText.Impossible("no common version is known"));
         Bytes file = read(found.path(), found.file().revision(), "the file", _ -> Optional.empty());
         Bytes other = read(copy, found.copy().revision(), "the conflict copy", _ -> Optional.empty());
-        MergedText text = MergedText.of(
-                read(found.path(), base, "the common version", lost -> CommonVersion.find(file, other, lost)),
-                new MergedText.Side(file, found.fileNode()),
-                new MergedText.Side(other, found.copyNode()));
-        return new Preview(found.path(), found.file().revision(), found.copy().revision(), text);
+        MergedText.requireFewLines(file);
+        MergedText.requireFewLines(other);
+        ONE_AT_A_TIME.lockInterruptibly();
+        try {
+            MergedText text = MergedText.of(
+                    read(found.path(), base, "the common version", lost -> CommonVersion.find(file, other, lost)),
+                    new MergedText.Side(file, found.fileNode()),
+                    new MergedText.Side(other, found.copyNode()));
+            return new Preview(
+                    found.path(), found.file().revision(), found.copy().revision(), text);
+        } finally {
+            ONE_AT_A_TIME.unlock();
+        }
     }
 
     private static Optional<Versions> versions(Catalog.View view, RelativePath path) {

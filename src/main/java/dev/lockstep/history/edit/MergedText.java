@@ -3,6 +3,7 @@ package dev.lockstep.history.edit;
 import dev.lockstep.base.model.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +33,7 @@ public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, Lis
     /// The maximum number of new lines on one side. The time of a diff grows with this number.
     private static final int NEW_LINES_MAX = 5_000;
 
+    private static final int LINES_MAX = 50_000;
     private static final int LINES_SHOWN = 20;
 
     /// Thrown if the versions cannot be merged. The message says why.
@@ -55,18 +57,35 @@ public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, Lis
         }
 
         /// Returns whether the position of this change relative to a later change is ambiguous. An insertion
-        /// next to a change that adds lines is ambiguous too, because both sides may have added the same
-        /// lines.
+        /// next to a change that adds lines, or that has one of the inserted lines, is ambiguous too. Both
+        /// sides may then have added the same lines.
         boolean overlaps(Hunk later) {
             boolean bothAdd = lines.size() > end - begin && later.lines.size() > later.end - later.begin;
-            return later.begin < end || (later.begin == end && bothAdd && (isInsertion() || later.isInsertion()));
+            boolean isBeside = later.begin == end && (isInsertion() || later.isInsertion());
+            return later.begin < end
+                    || (isBeside && (bothAdd || !Collections.disjoint(new HashSet<>(lines), later.lines)));
         }
     }
 
     static MergedText of(Bytes common, Side file, Side copy) throws Impossible {
-        TextLines base = TextLines.of(common);
-        TextLines ours = TextLines.of(file.bytes());
-        TextLines theirs = TextLines.of(copy.bytes());
+        return of(List.of(TextLines.of(common), TextLines.of(file.bytes()), TextLines.of(copy.bytes())), file, copy);
+    }
+
+    /// Refuses a text whose lines would need too much memory.
+    static void requireFewLines(Bytes text) throws Impossible {
+        if (IntStream.range(0, text.size()).filter(i -> text.at(i) == '\n').count() > LINES_MAX) {
+            throw new Impossible("one version has more than " + LINES_MAX + " lines");
+        }
+    }
+
+    private static MergedText of(List<TextLines> versions, Side file, Side copy) throws Impossible {
+        // A spreadsheet mixes line endings on purpose if a cell has several lines, so they must not be unified.
+        List<TextLines> compared = versions.stream().anyMatch(TextLines::isMixed)
+                ? versions.stream().map(TextLines::withReturnsInLines).toList()
+                : versions;
+        TextLines base = compared.get(0);
+        TextLines ours = compared.get(1);
+        TextLines theirs = compared.get(2);
         TextLines.Style style = TextLines.Style.merged(base.style(), ours.style(), theirs.style());
         List<Hunk> hunks = Stream.concat(hunks(base, ours, true), hunks(base, theirs, false))
                 .sorted(Comparator.comparingInt(Hunk::begin).thenComparingInt(Hunk::end))

@@ -102,12 +102,13 @@ public final class Restorer {
             if (above.isPresent()) {
                 return above.get();
             }
+            Attributes old = permissions.of(state.get(), live);
             Change.Put put = new Change.Put(
                     entryPath,
                     live.map(Entry::id),
                     live.map(Entry::revision).orElse(Revision.NONE),
                     state.get().content(),
-                    permissions.of(state.get(), live));
+                    live.map(entry -> old.restoredOver(entry.attributes())).orElse(old));
             chosen = state.get();
             isThere = live.map(Entry::content).equals(Optional.of(put.content()));
             return new Edits.Intent.Propose(List.of(path), put);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// A text file, split into its lines and the style in which an editor saved it. Two files that differ only in their
 /// line endings or byte order marks have equal lines.
@@ -59,6 +60,7 @@ record TextLines(List<String> lines, Style style) {
     }
 
     static TextLines of(Bytes file) throws MergedText.Impossible {
+        MergedText.requireFewLines(file);
         Encoding encoding = encoding(file);
         Bytes narrow = encoding.wide()
                 .map(wide -> Bytes.utf8(new String(file.unsafeArray(), wide)))
@@ -87,6 +89,24 @@ record TextLines(List<String> lines, Style style) {
             return Encoding.LEGACY;
         }
         return text.length() == file.size() ? Encoding.ASCII : Encoding.UTF_8;
+    }
+
+    boolean isMixed() {
+        return style.lineEnding().equals("\n") && lines.stream().anyMatch(line -> line.endsWith("\r"));
+    }
+
+    /// Returns the same text with each carriage return as a part of its line, as in a text with mixed line
+    /// endings.
+    TextLines withReturnsInLines() {
+        if (style.lineEnding().equals("\n")) {
+            return this;
+        }
+        int ended = style.isEnded() ? lines.size() : lines.size() - 1;
+        return new TextLines(
+                IntStream.range(0, lines.size())
+                        .mapToObj(i -> i < ended ? lines.get(i) + "\r" : lines.get(i))
+                        .toList(),
+                new Style(style.encoding(), style.isMarked(), "\n", style.isEnded()));
     }
 
     Bytes bytes() {

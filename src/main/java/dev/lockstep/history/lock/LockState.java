@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// @param isRecent whether the last run still counts for the period that the request names
 /// @param coveredIndex the log index up to which the last run of a hook has handled the changes, or 0
 public record LockState(long version, @Nullable Holder holder, boolean isGranted, boolean isRecent, long coveredIndex) {
+    /// The locks of hooks are below this path.
+    public static final String HOOKS = ".hooks";
+
     /// @param since the time of the acquisition, in milliseconds since 1970
     /// @param isSilent whether the holder has been challenged, and has not answered yet
     public record Holder(String path, String user, String node, long since, long token, boolean isSilent) {

@@ -135,7 +135,7 @@ final class RewindRules {
                                 Optional.of(entry.id()),
                                 entry.revision(),
                                 earlier.content(),
-                                earlier.attributes())),
+                                earlier.attributes().restoredOver(entry.attributes()))),
                 entry.content().equals(earlier.content()) ? Optional.empty() : file(earlier));
     }
 
@@ -281,8 +281,10 @@ final class RewindRules {
         return isAlike(entry, seen) && (isAt(entry, seen.parent(), seen.name()) || isAside(entry));
     }
 
-    static boolean isAlike(Entry one, Entry other) {
-        return one.content().equals(other.content()) && one.attributes().equals(other.attributes());
+    /// Returns whether restoring the older state would leave the entry as it is.
+    static boolean isAlike(Entry entry, Entry older) {
+        return entry.content().equals(older.content())
+                && entry.attributes().equals(older.attributes().restoredOver(entry.attributes()));
     }
 
     private static boolean isAt(Entry entry, EntryId parent, Name name) {

@@ -41,7 +41,7 @@ record LockResources(Locks locks) {
         RelativePath path = call.path();
         String id = ApiCall.required("id", asked.id());
         boolean isNew = asked.action().equals("acquire");
-        if (isNew && !call.clearance().mayWrite(path)) {
+        if (isNew && !mayLock(call.clearance(), path)) {
             call.error(
                     HttpServletResponse.SC_FORBIDDEN,
                     "you may lock only a path that you may write, which " + (path.isRoot() ? "the folder" : path)
@@ -89,5 +89,11 @@ record LockResources(Locks locks) {
             return;
         }
         call.json(answer);
+    }
+
+    /// Root runs the hooks, so an ordinary user must not be able to hold them up.
+    private static boolean mayLock(Clearance sender, RelativePath path) {
+        boolean isOfHook = !path.isRoot() && path.names().getFirst().toString().equals(LockState.HOOKS);
+        return sender.mayWrite(path) && !(isOfHook && sender.isGuest());
     }
 }

@@ -53,7 +53,7 @@ final class CommonVersionTest {
     }
 
     private static String lines(String letters) {
-        return letters.replaceAll(".", "$0\n");
+        return letters.replaceAll("\\w", "$0\n");
     }
 
     private static boolean find(String base, String file, String copy) {

@@ -31,6 +31,7 @@ final class MergedTextTest {
         "abcd, abcdX, abcdY, abcd<X=Y>, 1",
         "abcd, ad, abXcd, a<=bXc>d, 1",
         "abcd, aBXcd, abXcd, a<BX=bX>cd, 1",
+        "abcd, aXcd, abXcd, a<X=bX>cd, 1",
         "abcd, XbcX, YbcY, <X=Y>bc<X=Y>, 2"
     })
     void changesAreTakenOverUnlessTheyOverlap(String base, String file, String copy, String expected, int overlaps)
@@ -79,6 +80,24 @@ final class MergedTextTest {
         assertThat(merged.fileLines()).containsExactly(1);
     }
 
+    @Test
+    void eachLineKeepsItsEndingIfOneVersionMixesThem() throws Exception {
+        assertThat(merge(Bytes.utf8("a\r\nb\r\n"), Bytes.utf8("X\r\nb\r\n"), Bytes.utf8("a\r\nb\r\nc\n"))
+                        .bytes()
+                        .toUtf8())
+                .isEqualTo("X\r\nb\r\nc\n");
+        assertThat(merge(Bytes.utf8("a\nb\r\n"), Bytes.utf8("a\r\nb\r\n"), Bytes.utf8("a\nb\r\nc\r\n"))
+                        .bytes()
+                        .toUtf8())
+                .isEqualTo("a\r\nb\r\nc\r\n");
+    }
+
+    @Test
+    void textWithTooManyLinesIsRefused() {
+        assertThatThrownBy(() -> merge(lines("ab"), Bytes.utf8("a\n".repeat(500_000)), lines("ac")))
+                .hasMessageContaining("more than 50000 lines");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM", "windows-1252"})
     void encodingIsPreserved(String encoding) throws Exception {
@@ -104,6 +123,6 @@ final class MergedTextTest {
     }
 
     private static Bytes lines(String letters) {
-        return Bytes.utf8(letters.replaceAll(".", "$0\n"));
+        return Bytes.utf8(letters.replaceAll("\\w", "$0\n"));
     }
 }

@@ -22,14 +22,17 @@ import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.it.Shell;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -183,7 +186,7 @@ final class KeptAttributesTest {
                 Bytes.utf8("small"),
                 Bytes.utf8("user.stream"),
                 Bytes.utf8("s".repeat(2_000)),
-                AttributeSelection.NTACL,
+                ExtendedAttributes.NTACL,
                 Bytes.utf8("p".repeat(3_000)));
         SeenAttributes seen = SeenAttributes.of(new LocalAttributes(all), AttributeSelection.USER_AND_NTACL);
         Owners owners = new Owners(() -> 0, () -> false, seen::selection);
@@ -193,8 +196,65 @@ final class KeptAttributesTest {
         Attributes agreed = owners.attributesOf(stamp, null, null);
         owners.compare(agreed, stamp, Name.of("big.psd"));
 
-        assertThat(agreed.extended().toMap()).containsOnlyKeys(Bytes.utf8(TAG), AttributeSelection.NTACL);
+        assertThat(agreed.extended().toMap()).containsOnlyKeys(Bytes.utf8(TAG), ExtendedAttributes.NTACL);
         assertThat(owners.unset()).contains("big.psd exceed 4096 bytes");
+    }
+
+    @Test
+    void attributeThatOutgrowsTheSizeLimitIsNotRemovedOnOtherNodes() {
+        Owners owners = new Owners(() -> 0, () -> false, () -> AttributeSelection.USER_AND_NTACL);
+        Function<String, Stamp> having = permissions -> new Stamp(Kind.FILE, 0, 1, 0, 0, 0, 0, 0644, 1, 0, 0)
+                .having("")
+                .with(SeenAttributes.of(
+                        new LocalAttributes(Map.of(ExtendedAttributes.NTACL, Bytes.utf8(permissions))),
+                        AttributeSelection.USER_AND_NTACL));
+        Attributes agreed = owners.attributesOf(having.apply("deny"), null, null);
+
+        assertThat(owners.attributesOf(having.apply("deny".repeat(2_000)), agreed, having.apply("deny"))
+                        .extended())
+                .isEqualTo(extended(Map.of(NTACL, "deny")));
+    }
+
+    @Test
+    void simultaneousAdditionsBeyondTheSizeLimitDropOnlyTheLargestAttribute() {
+        ExtendedAttributes before = extended(Map.of(NTACL, "allow"));
+        Map<String, String> first = Map.of(NTACL, "deny", "user.a", "a".repeat(2_400));
+
+        assertThat(extended(first).changed(before, extended(Map.of(NTACL, "allow", "user.b", "b".repeat(2_500)))))
+                .isEqualTo(extended(first));
+    }
+
+    @Test
+    void restoringAVersionWithoutWindowsPermissionsKeepsTheCurrentOnes() {
+        ExtendedAttributes live = extended(Map.of(NTACL, "deny", TAG, "paid"));
+
+        assertThat(ExtendedAttributes.NONE.restoredOver(live)).isEqualTo(extended(Map.of(NTACL, "deny")));
+        assertThat(extended(Map.of(NTACL, "allow")).restoredOver(live)).isEqualTo(extended(Map.of(NTACL, "allow")));
+    }
+
+    @Test
+    void downloadedFileDoesNotKeepTheAttributesOfARevisionThatCouldNotBePlaced() throws Exception {
+        replicate("f", Map.of(TAG, "invoice"));
+        Entry seen = solo.entry("f");
+
+        try (OutputStream _ = Files.newOutputStream(solo.folder.resolve("f"), StandardOpenOption.APPEND)) {
+            solo.peerCommits(
+                    new Change.Put(
+                            solo.entryPath("f"),
+                            Optional.of(seen.id()),
+                            seen.revision(),
+                            SoloFolder.file(LARGE),
+                            seen.attributes()),
+                    LARGE);
+            solo.until(() -> solo.status().toString().contains("open for writing"));
+            solo.peerCommits(Change.SetAttributes.between(
+                    seen.id(), seen.attributes(), seen.attributes().with(ExtendedAttributes.NONE)));
+        }
+        solo.until(() -> solo.files().containsValue(LARGE));
+        solo.awaitSettled();
+
+        assertThat(attributes("f")).isEmpty();
+        assertThat(replicated("f")).isEmpty();
     }
 
     /// The kernel refuses the name `user.` on every file system.

@@ -1,6 +1,7 @@
 package dev.lockstep.base.model.naming;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.ExtendedAttributes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -13,8 +14,6 @@ public enum AttributeSelection {
     USER("user", 1),
     /// The namespace `user`, and the attribute in which Samba stores Windows permissions.
     USER_AND_NTACL("user,security.NTACL", 2);
-
-    public static final Bytes NTACL = Bytes.utf8("security.NTACL");
 
     private final String text;
     private final int number;
@@ -64,6 +63,8 @@ public enum AttributeSelection {
     public boolean includes(Bytes name) {
         String known = name.toUtf8();
         boolean isOwn = known.equals("user.lockstep") || known.startsWith("user.lockstep.");
-        return name.equals(NTACL) ? this == USER_AND_NTACL : this != NONE && known.startsWith("user.") && !isOwn;
+        return name.equals(ExtendedAttributes.NTACL)
+                ? this == USER_AND_NTACL
+                : this != NONE && known.startsWith("user.") && !isOwn;
     }
 }

@@ -23,8 +23,8 @@ public final class DiscardedNames {
             "lockstep-moving-[0-9]+");
 
     private static final Pattern TEMPORARY = pattern(
-            // Microsoft Office, AutoCAD, vim and Emacs
-            ".+\\.(tmp|bak)|.+~",
+            // Microsoft Office, AutoCAD, vim, Emacs, patch and many scripts
+            ".+\\.(tmp|temp|bak|old|orig)|.+~",
             // macOS, on its own disks and on SMB shares
             ".+\\.sb-[0-9a-f]+-[0-9a-z]+|\\.smbdelete.+",
             // JetBrains editors

@@ -19,7 +19,7 @@ public record SeenAttributes(AttributeSelection selection, ExtendedAttributes va
         List<Map.Entry<Bytes, Bytes>> selected = all.values().entrySet().stream()
                 .filter(one -> selection.includes(one.getKey()))
                 .sorted(Comparator.comparing(
-                                (Map.Entry<Bytes, Bytes> one) -> !one.getKey().equals(AttributeSelection.NTACL))
+                                (Map.Entry<Bytes, Bytes> one) -> !one.getKey().equals(ExtendedAttributes.NTACL))
                         .thenComparingInt(one -> one.getValue().size())
                         .thenComparing(Map.Entry::getKey))
                 .toList();

@@ -35,6 +35,16 @@ public final class PathResolver {
     ///     empty for the folder itself.
     /// @throws Outside if the path is not inside the folder
     public static String find(String typed, Path current, ApiClient client) throws IOException {
+        return find(typed, current, client, true);
+    }
+
+    /// Like [#find], but a relative path always starts at a working directory inside the folder. The result
+    /// therefore does not depend on which files exist, which matters for the name of a lock.
+    public static String findFromHere(String typed, Path current, ApiClient client) throws IOException {
+        return find(typed, current, client, false);
+    }
+
+    private static String find(String typed, Path current, ApiClient client, boolean prefersTop) throws IOException {
         boolean isFromHere = FROM_HERE.matcher(typed).lookingAt();
         String top = typed.startsWith("/") ? null : plain(typed);
         Path here = Places.ofMachine()
@@ -56,7 +66,7 @@ public final class PathResolver {
             }
             throw new Outside(typed + " is not in the folder of " + status.node() + ", " + folder);
         }
-        if (top == null || isFromHere || inside.equals(top) || !isKnown(top, folder, client)) {
+        if (top == null || isFromHere || !prefersTop || inside.equals(top) || !isKnown(top, folder, client)) {
             return inside;
         }
         if (isKnown(inside, folder, client)) {

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.cli.hooks;
 
+import dev.lockstep.history.lock.LockState;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ChangeStream;
 import dev.lockstep.interfaces.cli.locks.LeasedLock;
@@ -24,7 +25,7 @@ record LockedHook(Hook hook, Path folder, String index, boolean isAll) {
         // A server that has failed must not stop the hooks of the other servers, so its lock is taken over.
         LockWait wait = new LockWait(
                 node,
-                ".hooks/" + hook.name(),
+                LockState.HOOKS + "/" + hook.name(),
                 true,
                 Duration.ZERO,
                 reason -> System.out.println(hook.name() + ": waiting for its lock: " + reason));

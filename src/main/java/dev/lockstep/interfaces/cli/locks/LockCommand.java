@@ -2,7 +2,6 @@ package dev.lockstep.interfaces.cli.locks;
 
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
-import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import java.time.Duration;
@@ -65,7 +64,7 @@ public final class LockCommand implements Callable<Integer> {
             ApiClient node = run.node(clients);
             LockWait wait = new LockWait(
                     node,
-                    PathArgument.uri(path, node),
+                    run.uri(node),
                     isTakeover,
                     Duration.ZERO,
                     reason -> LogFormat.tell("waiting for " + path + ": " + reason));

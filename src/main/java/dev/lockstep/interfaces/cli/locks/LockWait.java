@@ -10,6 +10,8 @@ import dev.lockstep.interfaces.overview.ClusterView;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -24,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 public record LockWait(ApiClient client, String uri, boolean isTakeover, Duration period, Consumer<String> tell) {
     static final Duration ROUND = Duration.ofSeconds(5);
     static final Duration RETRY = Duration.ofMillis(200);
+
+    /// How long a new holder waits for its files before it lets other servers go first. A server with a full disk
+    /// must not block the others. The time doubles with each attempt, so that a slow server also gets its turn.
+    private static final Duration FIRST_TURN = Duration.ofSeconds(15);
 
     /// Thrown if the lock could not be acquired or released in time, or was lost. The message says why.
     public static final class Failed extends IOException {
@@ -43,7 +49,7 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
     public Optional<LeasedLock> acquire(Duration lockTimeout, Duration filesTimeout, Consumer<LeasedLock> held)
             throws IOException, InterruptedException {
         long begunNanos = System.nanoTime();
-        while (true) {
+        for (Duration turn = FIRST_TURN; ; turn = Collections.min(List.of(turn.multipliedBy(2), LockedRun.FOREVER))) {
             LeasedLock lock = claim(begunNanos + lockTimeout.toNanos());
             if (lock == null) {
                 return Optional.empty();
@@ -51,7 +57,7 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
             held.accept(lock);
             boolean isReady = false;
             try {
-                isReady = gather(lock, begunNanos + filesTimeout.toNanos());
+                isReady = gather(lock, begunNanos + filesTimeout.toNanos(), System.nanoTime() + turn.toNanos());
             } finally {
                 if (!isReady) {
                     lock.abandon();
@@ -60,6 +66,8 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
             if (isReady) {
                 return Optional.of(lock);
             }
+            // Waiters on other servers take the lock during this pause.
+            Thread.sleep(Lease.RENEW_EVERY);
         }
     }
 
@@ -153,10 +161,10 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
         Thread.sleep(RETRY);
     }
 
-    /// @return false if the lease ended while the files were arriving
-    private boolean gather(LeasedLock lock, long deadline) throws IOException, InterruptedException {
+    /// @return false if the lease or the turn ended while the files were arriving
+    private boolean gather(LeasedLock lock, long deadline, long turnEnd) throws IOException, InterruptedException {
         String told = "";
-        while (!lock.isLost()) {
+        while (!lock.isLost() && System.nanoTime() - turnEnd < 0) {
             String reason;
             try {
                 GatherReport report = client.postQuietly(

@@ -1,6 +1,8 @@
 package dev.lockstep.interfaces.cli.locks;
 
 import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import java.io.IOException;
@@ -70,6 +72,11 @@ final class LockedRun {
             }
         }
         return clients.getFirst();
+    }
+
+    /// Returns the path of the lock, encoded as in API URLs.
+    String uri(ApiClient node) throws IOException {
+        return PathArgument.encode(PathResolver.findFromHere(name, Path.of(""), node));
     }
 
     /// Returns the exit status for this process.

@@ -2,7 +2,6 @@ package dev.lockstep.interfaces.cli.locks;
 
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
-import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.text.Amount;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +59,7 @@ public final class OnceCommand implements Callable<Integer> {
                     Duration.ofSeconds(timeoutSeconds == null ? Math.max(period.toSeconds(), 60) : timeoutSeconds);
             LockedRun run = new LockedRun(name, command);
             ApiClient node = run.node(clients);
-            return run.run(new LockWait(node, PathArgument.uri(name, node), true, period, _ -> {}), timeout, timeout);
+            return run.run(new LockWait(node, run.uri(node), true, period, _ -> {}), timeout, timeout);
         });
     }
 }

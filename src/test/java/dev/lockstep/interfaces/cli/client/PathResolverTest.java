@@ -113,6 +113,15 @@ class PathResolverTest {
                 .isEqualTo(path);
     }
 
+    @Test
+    void nameOfALockDoesNotDependOnWhichFilesExist() throws Exception {
+        assertThat(PathResolver.findFromHere("a/b", home.resolve("shared/docs"), client))
+                .isEqualTo("docs/a/b");
+        assertThat(PathResolver.findFromHere("gone", home.resolve("shared/docs"), client))
+                .isEqualTo("docs/gone");
+        assertThat(PathResolver.findFromHere("gone", home, client)).isEqualTo("gone");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"HOME/other/docs/c", "./c", "./docs", ".", "HOME/sharedx", "/etc/passwd", "../x", ".."})
     void pathIsRefusedIfItIsOutsideTheFolder(String typed) {
