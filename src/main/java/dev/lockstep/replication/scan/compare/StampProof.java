@@ -9,6 +9,8 @@ import java.time.InstantSource;
 /// Decides whether unchanged stat data proves that the content of a file is unchanged. Git calls this the "racily
 /// clean" problem. Thread-safe.
 public final class StampProof {
+    private static final long SECOND_NANOS = 1_000_000_000L;
+
     private final long tickNanos;
     private final InstantSource wallClock;
     private volatile long doubtedFromNanos;
@@ -63,7 +65,7 @@ public final class StampProof {
         return record.isSettled()
                 || stamp.sizeBytes() == 0
                 || (cause != Cause.WRITTEN
-                        && (tickNanos == 0 || Math.abs(stamp.ctimeNanos() - stamp.mtimeNanos()) > tickNanos));
+                        && (tickOf(stamp) == 0 || Math.abs(stamp.ctimeNanos() - stamp.mtimeNanos()) > tickOf(stamp)));
     }
 
     boolean isChangedWithin(Stamp stamp, long nanos) {
@@ -78,6 +80,12 @@ public final class StampProof {
     /// Returns whether the file changed within the current clock tick, so that another write might not change its
     /// ctime.
     boolean isChangedThisTick(Stamp stamp) {
-        return isChangedWithin(stamp, tickNanos);
+        return isChangedWithin(stamp, tickOf(stamp));
+    }
+
+    /// The tick was measured in the state directory, but a file may be on another file system. A ctime without
+    /// a fraction of a second indicates one such as exFAT, whose clock advances only every one or two seconds.
+    private long tickOf(Stamp stamp) {
+        return stamp.ctimeNanos() % SECOND_NANOS == 0 ? Math.max(tickNanos, 2 * SECOND_NANOS) : tickNanos;
     }
 }
