@@ -226,7 +226,10 @@ final class EverydayWorkIT {
                 byte[] _ = broken.getInputStream().readNBytes(1);
             }
             assertThat(get(path).statusCode()).isEqualTo(404);
-            assertThat(finish(path, upload, 300_001)).isEqualTo(400);
+            // This request has no body. The server would close the connection instead of reading a refused body.
+            assertThat(ask("PUT", path, new byte[0], "Lockstep-Upload", upload, "Lockstep-Offset", "300001")
+                            .statusCode())
+                    .isEqualTo(400);
 
             assertThat(finish(path, upload, offset)).isEqualTo(201);
         } finally {
