@@ -34,7 +34,7 @@ final class PlacingExhaustiveTest {
     private static final int OPERATIONS_MAX = 2_000;
     /// The sampling interval: only every n-th sequence is tested. The interval must be coprime to the size of
     /// `ALPHABET`. Otherwise, all sampled sequences would begin with the same few operations.
-    private static final int STRIDE = Effort.of(23, 13, 1);
+    private static final int STRIDE = Effort.of(23, 5, 1);
 
     private static final Setting SETTING = new Setting(1, 3, 1, true, Long.MAX_VALUE, 2 * MILLI, false);
 
